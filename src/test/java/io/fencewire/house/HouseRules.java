@@ -49,6 +49,7 @@ final class HouseRules {
       "io.fencewire.server.ListedPeers",
       "io.fencewire.server.JfrEvents",
       "io.fencewire.server.FlightLog",
+      "io.fencewire.basics.AtomicFiles",
       "io.fencewire.journal.Disk",
       "io.fencewire.journal.DiskJournal",
       "io.fencewire.journal.Folder",
