@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.admin.Http.Answer;
 import io.fencewire.admin.Http.Events;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.fencewire.released.Shape;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -50,6 +52,7 @@ class ReleasedAnswersTest {
     }
     String peer = port.nodes.betaId().toString();
     get("peers/PEER", "peers/" + peer);
+    request(peer);
     post("peers/disconnect", token);
     post("peers/disconnect", token); // which is over
     try (Nobody nobody = new Nobody()) {
@@ -66,13 +69,15 @@ class ReleasedAnswersTest {
     for (String path : new String[] {"/health/live", "/health/ready"}) {
       take("GET " + path, port.http.get(path));
     }
-    for (String path : new String[] {"/", "/openapi.json", "/metrics", "/api/v1/flight"}) {
+    for (String path :
+        new String[] {"/", "/openapi.json", "/metrics", "/api/v1/flight", "/bus/websocket"}) {
       now.add("GET " + path + " -> " + port.http.get(path).status());
     }
     told("topics/TOPIC/messages", "message", messages.next());
     told("events", "disconnected", next(events, isA("disconnected")));
     messages.kinds().forEach(kind -> now.add("GET /api/v1/topics/TOPIC/messages tells " + kind));
     events.kinds().forEach(kind -> now.add("GET /api/v1/events tells " + kind));
+    readHistory(); // last: its streams take the remaining connections of the client
 
     new Released("admin.txt").mustBeAmong(now);
   }
@@ -94,6 +99,34 @@ class ReleasedAnswersTest {
             .forEach(label -> now.add(line.group(1) + " has the label " + label.group(1))));
 
     new Released("metrics.txt").mustBeAmong(now);
+  }
+
+  private void request(String peer) {
+    PeerNetwork.of(port.nodes.vertx, "beta")
+        .handle("chess", request -> Future.succeededFuture(request.body()))
+        .await();
+    JsonObject move = new JsonObject().put("topic", "chess").put("text", "e4");
+    post("request", move.copy().put("repeatable", true).put("seconds", 20));
+    post("request", move.put("peer", peer));
+    post("request", move.put("topic", "go"));
+  }
+
+  private void readHistory() {
+    Map<String, String> json = Map.of("Content-Type", "application/json");
+    take(
+        "DELETE /api/v1/topics/TOPIC",
+        port.http.ask(HttpMethod.DELETE, "/api/v1/topics/news", json, ""));
+    JsonObject order = new JsonObject().put("topic", "orders").put("text", "tea");
+    String first = post("publish", order).getString("id");
+    post("publish", order);
+    for (String query : new String[] {"from=start", "last=1", "after=ID"}) {
+      String path = "topics/TOPIC/messages?" + query;
+      Events old = port.http.events(
+          "/api/v1/" + path.replace("TOPIC", "orders").replace("ID", first), Map.of());
+      told(path, "message", old.next());
+      told(path, "complete", next(old, event -> !event.containsKey("id")));
+      old.kinds().forEach(kind -> now.add("GET /api/v1/" + path + " tells " + kind));
+    }
   }
 
   /** Waits until a list has this in its first entry. */

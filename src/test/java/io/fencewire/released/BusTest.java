@@ -50,6 +50,8 @@ class BusTest {
     ask(
         ALPHA,
         "{'do': 'request', 'peer': '" + peer + "', 'topic': 'go', 'body': '', 'seconds': 9}");
+    shareWork();
+    readHistory();
     ask(ALPHA, "{'do': 'disconnect', 'token': '" + token + "'}");
     next("reason");
     try (Nobody nobody = new Nobody()) {
@@ -58,6 +60,31 @@ class BusTest {
     ask(ALPHA, "{'do': 'ban', 'peer': '" + peer + "', 'seconds': 1}");
 
     new Released("bus.txt").mustBeAmong(now);
+  }
+
+  private void shareWork() {
+    ask(BETA, "{'do': 'handle', 'topic': 'chess', 'atOnce': 4}");
+    ask(ALPHA, "{'do': 'request', 'topic': 'chess', 'text': 'e4'}");
+    ask(ALPHA, "{'do': 'request', 'topic': 'chess', 'body': '', 'repeatable': true, 'seconds': 9}");
+  }
+
+  private void readHistory() throws InterruptedException {
+    JsonObject order = new JsonObject().put("do", "publish").put("topic", "orders");
+    String first = send(ALPHA, order.put("text", "{\"item\": \"jam\"}")).getString("id");
+    send(ALPHA, order.put("text", "{\"item\": \"tea\"}"));
+    ask(ALPHA, "{'do': 'read', 'topic': 'orders'}");
+    ask(ALPHA, "{'do': 'read', 'topic': 'orders', 'last': 1}");
+    ask(ALPHA, "{'do': 'read', 'topic': 'orders', 'after': '" + first + "', 'most': 5}");
+    String table = "{'do': 'latest', 'topic': 'orders', 'key': 'item', ";
+    ask(ALPHA, table + "'of': 'tea'}");
+    ask(ALPHA, table + "'removed': 'sold', 'after': 'jam', 'most': 5}");
+    listen(ALPHA + ".continue.orders.billing", ALPHA + ".continue.orders.billing");
+    ask(ALPHA, "{'do': 'continue', 'topic': 'orders', 'as': 'billing'}");
+    next("number");
+    ask(ALPHA, "{'do': 'continue', 'topic': 'orders', 'as': 'audit', 'fromNow': true}");
+    ask(ALPHA, "{'do': 'readers'}");
+    ask(ALPHA, "{'do': 'forget', 'topic': 'orders', 'as': 'unused'}");
+    ask(ALPHA, "{'do': 'forget', 'topic': 'prices'}");
   }
 
   private void awaitRoundTrip() {

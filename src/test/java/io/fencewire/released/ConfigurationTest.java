@@ -40,7 +40,8 @@ class ConfigurationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"configuration.json", "aleo-configuration.json"})
+  @ValueSource(
+      strings = {"configuration.json", "aleo-configuration.json", "second/configuration.json"})
   void aFileOfTheReleaseMeansTheSameHereAndInTheEnvironment(String name) throws Exception {
     JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(name)));
     Settings settings = Settings.read(file);

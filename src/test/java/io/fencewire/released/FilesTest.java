@@ -70,6 +70,13 @@ class FilesTest {
   }
 
   @Test
+  void theStartNumberOfTheSecondReleaseIsContinued() throws IOException {
+    Files.copy(FOLDER.resolve("second/node.key.starts"), folder.resolve("node.key.starts"));
+
+    assertThat(Starts.next(folder.resolve("node.key"), false, 0)).isEqualTo(515_968);
+  }
+
+  @Test
   void aListHasTheSameIdentities() throws IOException {
     assertThat(ListedPeers.read(FOLDER.resolve("listed-peers.txt")))
         .containsExactlyInAnyOrder(SHOP, BAKER);
