@@ -10,8 +10,10 @@ import io.fencewire.history.HistoryVerticle;
 import io.fencewire.identity.Identity;
 import io.fencewire.identity.KeyFile;
 import io.fencewire.identity.Starts;
+import io.fencewire.journal.Disk;
 import io.fencewire.journal.DiskJournal;
 import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.NetworkFilter;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.Settings;
 import io.fencewire.options.StartRefused;
@@ -24,6 +26,7 @@ import io.fencewire.reach.ReachVerticle;
 import io.fencewire.refresh.RefreshVerticle;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.text.Letters;
+import io.fencewire.wire.Bytes;
 import io.fencewire.work.WorkVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -31,6 +34,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -38,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +64,7 @@ public final class NodeVerticle extends VerticleBase {
   private @Nullable Reservations reservations;
   private @Nullable Closeable keyLock;
   private @Nullable DiskJournal journal;
+  private UnaryOperator<Disk> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
 
   /** A node that takes its options from the verticle's configuration. */
@@ -91,6 +97,11 @@ public final class NodeVerticle extends VerticleBase {
     this.startNumber = 0; // nobody knows this identity yet
     this.discovery = told.discovery();
     this.mayRename = told.isNameDrawn();
+  }
+
+  /** Wraps the disk of {@code gossip.folder}, to inject faults. Call it before the start. */
+  void wrapDisk(UnaryOperator<Disk> wrapper) {
+    diskWrapper = wrapper;
   }
 
   /** What the node is called in this Vert.x, once it has started. */
@@ -145,7 +156,7 @@ public final class NodeVerticle extends VerticleBase {
       identity = known;
       made.identity(known.peerId());
       return agreed(chosen, known)
-          .compose(agreed -> openJournal(chosen))
+          .compose(agreed -> openJournal(chosen, known))
           .compose(opened -> deployAll(chosen, known))
           .recover(problem -> closeJournal().transform(closed -> Future.failedFuture(problem)));
     });
@@ -198,20 +209,36 @@ public final class NodeVerticle extends VerticleBase {
     });
   }
 
-  private Future<?> openJournal(NodeOptions chosen) {
+  private Future<?> openJournal(NodeOptions chosen, Identity known) {
     JournalOptions told = chosen.journal();
     return told.folder() == null || !chosen.roles().contains(Role.GOSSIP)
         ? Future.succeededFuture()
         : vertx.executeBlocking(() -> {
           try {
-            journal =
-                DiskJournal.open(told, chosen.gossip().journalBytes(), System::currentTimeMillis);
+            journal = DiskJournal.open(
+                diskWrapper.apply(Disk.folder(Objects.requireNonNull(told.folder()))),
+                told,
+                networkFilter(chosen.gossip(), known),
+                chosen.gossip().journalBytes(),
+                System::currentTimeMillis,
+                System::nanoTime);
           } catch (IOException problem) {
-            throw new StartRefused(
-                "gossip.folder = " + told.folder() + " is wrong: " + problem.getMessage());
+            throw new StartRefused("gossip.folder = " + told.folder() + " is wrong: "
+                + (problem instanceof FileSystemException
+                    ? problem.toString()
+                    : problem.getMessage()));
           }
           return told;
         });
+  }
+
+  /** In a network without signatures, a batch has zeros in their place. */
+  private static NetworkFilter networkFilter(GossipOptions gossip, Identity known) {
+    return new NetworkFilter(
+        gossip.network(),
+        batch -> gossip.signs()
+            ? known.verify(batch.log().author(), batch.digest(gossip.network()), batch.signature())
+            : batch.signature().equals(Bytes.wrap(new byte[batch.signature().size()])));
   }
 
   /** The parts that use it do so when they end; here they have not begun. */

@@ -18,6 +18,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,29 +116,37 @@ final class Publisher {
     List<Bytes> bodies = letters.stream().map(Letter::body).toList();
     Future<Published> written = tellGossip(topic, bodies);
     written
-        .compose(this::kept)
-        .onSuccess(published -> {
+        .onSuccess(published -> kept(published).onComplete(stored -> {
           for (int i = 0; i < letters.size(); i++) {
             long number = published.numbers().get(i);
+            Promise<MessageId> name = letters.get(i).name;
             if (number == 0) {
-              letters.get(i).name.fail(new IllegalArgumentException(published.problem()));
+              name.fail(new IllegalArgumentException(published.problem()));
+            } else if (stored.failed()) {
+              name.fail(
+                  new NotStoredException(new MessageId(published.log(), number), stored.cause()));
             } else {
-              letters.get(i).name.complete(new MessageId(published.log(), number));
+              name.complete(new MessageId(published.log(), number));
             }
           }
-        })
+        }))
         .onFailure(problem -> letters.forEach(letter -> letter.name.fail(problem)));
     return written; // what is to follow need not wait for the disk
   }
 
   /** Where the node has a journal on disk, a message is there before the application hears of it. */
-  private Future<Published> kept(Published published) {
-    return published.keeper() == null
-        ? Future.succeededFuture(published)
-        : bus.ask(published.keeper(), new AskKept(), NodeServers.ANSWER_MILLIS, Taken.class)
-            .map(published)
-            .recover(problem -> Future.failedFuture(new IllegalStateException(
-                "the message was published, and is not on disk within 5 s", problem)));
+  private Future<Taken> kept(Published published) {
+    long first =
+        published.numbers().stream().filter(number -> number != 0).findFirst().orElse(0L);
+    if (published.keeper() == null || first == 0) {
+      return Future.succeededFuture();
+    }
+    AskKept question = new AskKept(new MessageId(published.log(), first));
+    return bus.ask(published.keeper(), question, NodeServers.ANSWER_MILLIS, Taken.class)
+        .recover(problem -> Future.failedFuture(
+            problem instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT
+                ? new IOException("it is not on disk within 5 s", problem)
+                : new IOException(problem.getMessage(), problem)));
   }
 
   /** Gossip in this JVM takes the messages; where there is none, one in another JVM does. */

@@ -23,6 +23,9 @@ public interface Tables extends Shareable {
     /** What it has now. */
     Saved save();
 
+    /** Its topic is deleted: it is empty when this returns. Called on any thread. */
+    default void forget() {}
+
     /** Nothing more comes. */
     void nodeHasEnded();
   }

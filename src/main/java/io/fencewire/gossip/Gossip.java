@@ -490,6 +490,16 @@ final class Gossip {
     subscriptions.unsubscribeAllBut(jvms);
   }
 
+  /** Drops the messages of a topic from memory. */
+  void forget(String topic) {
+    journal.forget(topic);
+  }
+
+  /** Drops the messages that were accepted before this time from memory. */
+  void expire(long before) {
+    journal.expire(before);
+  }
+
   // Time.
 
   /** The time asked for with {@link #deadline()} has come; earlier does no harm. */

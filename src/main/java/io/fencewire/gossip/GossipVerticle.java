@@ -55,6 +55,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   /** How long old messages may take to be found. */
   private static final long RECALL_MILLIS = 20_000;
+
+  /** A replay is retried this long after a read error. */
+  private static final long RETRY_MILLIS = 500;
 
   private final String node;
   private final GossipOptions options;
@@ -204,6 +208,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           now);
     });
     siblings = new Siblings(bus, presence.instance(), gossip);
+    if (journal != null && journal.options().keepFor() != null) {
+      long keepNanos = TimeUnit.NANOSECONDS.convert(journal.options().keepFor());
+      vertx.setPeriodic(journal.options().expiryIntervalMillis(), due -> {
+        long now = nanoTime.getAsLong();
+        turn(() -> gossip.expire(now - keepNanos), now);
+      });
+    }
     if (vertx.isClustered()) {
       others = bus.listen(bus.addresses().servers(), message -> {
         long now = nanoTime.getAsLong();
@@ -273,10 +284,20 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
               message, journal == null ? published : published.keptBy(presence.instance())));
       return null;
     }
-    if (record instanceof HistoryMessage.AskKept) {
-      Objects.requireNonNull(journal, "nothing is kept")
-          .whenKept(() -> NodeBus.answer(message, new RoleAnswer.Taken()));
+    if (record instanceof HistoryMessage.AskKept asked) {
+      DiskJournal disk = Objects.requireNonNull(journal, "nothing is kept");
+      disk.whenStored(asked.first(), failure -> {
+        if (failure.isEmpty() || !disk.options().requireDisk()) {
+          NodeBus.answer(message, new RoleAnswer.Taken());
+        } else {
+          message.fail(0, failure);
+        }
+      });
       return null;
+    }
+    if (record instanceof HistoryMessage.Forget forget) {
+      gossip.forget(forget.topic());
+      return new RoleAnswer.Taken();
     }
     if (record instanceof HistoryMessage.AskHeld asked) {
       return new HistoryMessage.Held(gossip.held(asked.topic(), now));
@@ -430,7 +451,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           Bytes.wrap(new ByteWriter(Long.BYTES).u64(wallMillis.getAsLong()).toArray()));
       vertx
           .executeBlocking(() -> disk.want(topic), false)
-          .onFailure(problem -> LOG.warn("{}: {} could not be given room", node, topic, problem));
+          .onFailure(problem -> disk.failures().report("copy a topic that came into use", problem));
     }
   }
 
@@ -454,6 +475,10 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   public void recall(Recall question, Answer<Recalled> answer) {
     bus.askHere(bus.addresses().history(bus.jvm()), question, RECALL_MILLIS, Recalled.class)
         .onComplete(done -> {
+          if (done.succeeded() && done.result().error() != null) {
+            vertx.setTimer(RETRY_MILLIS, due -> later(answer, done.result()));
+            return;
+          }
           boolean isSlow = done.failed() && !NodeBus.isAbsence(done.cause()); // it is asked again
           later(
               answer,

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,31 @@ final class Journal {
     bytes[entry.row().ordinal()] += entry.cost();
     while (bytes() > bytesMax && size > 1) {
       drop(oldest(Row.tooLarge(bytes[Row.OTHERS.ordinal()], bytesMax)));
+      tally.add(Count.EXPIRED);
     }
+  }
+
+  /** Drops the batches that were accepted before this time. */
+  void expire(long before) {
+    for (Entry first = from(0); first != null && first.acceptedAt() - before < 0; first = from(0)) {
+      remove(first);
+    }
+  }
+
+  /** Drops the batches of a topic. */
+  void forget(String topic) {
+    logs.of(topic).stream().flatMap(Log::all).toList().forEach(this::remove);
+  }
+
+  /** The ring has no holes, so the batches before this one leave it. */
+  private void remove(Entry entry) {
+    while (begin <= entry.position()) {
+      Entry next = Objects.requireNonNull(ring[index(begin)]);
+      ring[index(begin++)] = null;
+      rowOf(next.row()).put(next.position(), next);
+    }
+    rowOf(entry.row()).remove(entry.position());
+    drop(entry);
   }
 
   /** A topic is in use now: what there is of it has the room of such topics. */
@@ -231,7 +256,6 @@ final class Journal {
     if (!oldest.log().isHeld()) {
       logs.emptied(oldest.log());
     }
-    tally.add(Count.EXPIRED);
   }
 
   private void grow() {

@@ -215,6 +215,9 @@ final class Subscription {
   /** Some old messages are here. */
   void recalled(Recalled some, long now) {
     isAsking = false;
+    if (some.error() != null) {
+      parts.add(new Part(null, null, some.error()));
+    }
     for (Position begin : some.skipped()) {
       places.putIfAbsent(begin.log(), new Place(begin.batch(), begin.message()));
     }

@@ -8,6 +8,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.Tables;
 import io.fencewire.identity.Identity;
 import io.fencewire.journal.DiskJournal;
+import io.fencewire.journal.FailureLog;
 import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.TopicReader;
 import io.fencewire.message.ApplicationQuestion.Judge;
@@ -71,6 +72,7 @@ public final class HistoryVerticle extends VerticleBase {
   private final @Nullable DiskJournal journal;
   private final Map<Long, Open> recollections = new HashMap<>();
   private final Map<String, Future<Subscription>> offered = new LinkedHashMap<>();
+  private final FailureLog failures;
   private final Door door = new Door();
   private final Line line = new Line();
 
@@ -122,6 +124,7 @@ public final class HistoryVerticle extends VerticleBase {
     this.signs = signs;
     this.options = options;
     this.journal = journal;
+    this.failures = journal == null ? new FailureLog(node, System::nanoTime) : journal.failures();
   }
 
   @Override
@@ -143,8 +146,8 @@ public final class HistoryVerticle extends VerticleBase {
       }
     }
     return vertx
-        .executeBlocking(
-            () -> new Readers(vertx, bus, journal == null ? null : options.folder(), this::ends))
+        .executeBlocking(() ->
+            new Readers(vertx, bus, journal == null ? null : journal.disk(), failures, this::ends))
         .compose(known -> {
           readers = known;
           Bookmarks.all(vertx).put(node, known);
@@ -153,7 +156,8 @@ public final class HistoryVerticle extends VerticleBase {
               peers,
               new Shell(),
               door,
-              journal == null ? null : options.folder(),
+              journal == null ? null : new TableStore(journal.disk(), journal.network()),
+              failures,
               options.tableBytes());
           Tables.all(vertx).put(node, tables);
           vertx.setPeriodic(SECOND_MILLIS, due -> {
@@ -235,18 +239,35 @@ public final class HistoryVerticle extends VerticleBase {
     } else if (record instanceof Progress progress && readers != null) {
       readers.heard(progress);
     } else if (record instanceof Forget forget) {
-      DiskJournal all = journal;
-      (all == null
-              ? Future.succeededFuture()
-              : workers.executeBlocking(() -> {
-                all.delete(forget.topic());
-                return all;
-              }))
-          .onSuccess(done -> NodeBus.answer(message, new Taken()))
-          .onFailure(problem -> message.fail(0, String.valueOf(problem.getMessage())));
+      forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
+        failures.report("delete a topic", problem);
+        message.fail(0, "topic '" + forget.topic() + "' is not fully deleted: " + problem);
+      });
     } else if (record instanceof AskStats) {
       NodeBus.answer(message, figures());
     }
+  }
+
+  /** Purges memory, then segments, then tables: each of them could refill the next. */
+  private Future<?> forget(Forget command) {
+    String topic = command.topic();
+    Runnable restartReplays =
+        () -> List.copyOf(recollections.values()).forEach(open -> open.recollection.forget(topic));
+    restartReplays.run(); // Windows can't replace a segment that a paused replay has open
+    return bus.askHere(bus.addresses().role(Role.GOSSIP), command, ANSWER_MILLIS, Taken.class)
+        .compose(purged -> workers.executeBlocking(() -> {
+          if (journal != null) {
+            journal.delete(topic);
+          }
+          return topic;
+        }))
+        .compose(deleted -> {
+          restartReplays.run();
+          return workers.executeBlocking(() -> {
+            Objects.requireNonNull(tables).forget(topic);
+            return topic;
+          });
+        });
   }
 
   private RoleStats figures() {
@@ -259,6 +280,7 @@ public final class HistoryVerticle extends VerticleBase {
     gauges.put("lag", readers == null ? 0 : readers.lag());
     gauges.putAll(tables == null ? Map.of() : tables.gauges());
     counters.put("given", keeper == null ? 0 : keeper.given());
+    counters.put("errors", failures.count());
     counters.put("refused", door.refused());
     return new RoleStats(gauges, counters);
   }
@@ -309,7 +331,11 @@ public final class HistoryVerticle extends VerticleBase {
       String eldest = offered.keySet().iterator().next();
       Objects.requireNonNull(offered.remove(eldest)).onSuccess(Subscription::cancel);
     }
-    offered.put(topic, peers.onStream(Frames.service(topic), stream -> open.serve(stream, topic)));
+    offered.put(
+        topic,
+        peers
+            .onStream(Frames.service(topic), stream -> open.serve(stream, topic))
+            .onFailure(problem -> failures.report("offer a topic", problem)));
   }
 
   private final class Shell implements Recollection.Shell {
@@ -367,7 +393,12 @@ public final class HistoryVerticle extends VerticleBase {
             batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
         last = last.compose(done -> bus.judge(question, ANSWER_MILLIS)
             .map(judgement -> judgement == Judgement.ACCEPT)
-            .otherwise(NodeBus::isAbsence)
+            .otherwise(problem -> {
+              if (!NodeBus.isAbsence(problem)) {
+                failures.report("validate a fetched batch, which is skipped", problem);
+              }
+              return NodeBus.isAbsence(problem);
+            })
             .map(isGood -> {
               if (isGood) {
                 good.add(batch);
@@ -376,6 +407,11 @@ public final class HistoryVerticle extends VerticleBase {
             }));
       }
       return last.map(all -> good);
+    }
+
+    @Override
+    public void report(String action, Throwable cause) {
+      failures.report(action, cause);
     }
 
     @Override

@@ -110,7 +110,7 @@ final class Keeper {
       vertx.cancelTimer(silence);
       vertx.cancelTimer(patience);
       door.leave(stream);
-      var unused = stream.end();
+      var unused = stream.end(); // fails only if the peer is gone, which needs no answer
     }
 
     @Override
@@ -136,6 +136,9 @@ final class Keeper {
       written.onComplete(end -> {
         vertx.cancelTimer(patience);
         if (end.failed()) {
+          if (end.cause() instanceof IOException) {
+            journal.failures().report("read messages for a peer", end.cause());
+          }
           stream.reset(0);
         } else if (!over) {
           questions -= question;
@@ -234,12 +237,14 @@ final class Keeper {
     }
 
     private void close(TopicReader reader) {
-      var unused = readers.executeBlocking(
-          () -> {
-            reader.close();
-            return reader;
-          },
-          false);
+      readers
+          .executeBlocking(
+              () -> {
+                reader.close();
+                return reader;
+              },
+              false)
+          .onFailure(problem -> journal.failures().report("close a segment", problem));
     }
   }
 }

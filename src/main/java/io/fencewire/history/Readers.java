@@ -5,24 +5,24 @@ import io.fencewire.bus.Bookmarks;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.journal.BookmarkFile;
 import io.fencewire.journal.BookmarkFile.Place;
+import io.fencewire.journal.Disk;
+import io.fencewire.journal.FailureLog;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.HistoryMessage.Progress;
 import io.fencewire.peer.LogId;
+import io.fencewire.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Lock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +41,12 @@ final class Readers implements Bookmarks {
   /** What is not done is counted so often. */
   private static final int LAG_SECONDS = 15;
 
+  private static final String SAVE = "save a reader's offset";
+
   private final Vertx vertx;
   private final NodeBus bus;
-  private final @Nullable Path folder;
+  private final @Nullable Disk folder;
+  private final FailureLog failures;
   private final Function<String, Future<List<Position>>> ends;
   private final Map<Key, Kept> all = new HashMap<>();
   private volatile boolean isClosed;
@@ -61,37 +64,46 @@ final class Readers implements Bookmarks {
   Readers(
       Vertx vertx,
       NodeBus bus,
-      @Nullable Path folder,
+      @Nullable Disk folder,
+      FailureLog failures,
       Function<String, Future<List<Position>>> ends)
       throws IOException {
     this.vertx = vertx;
     this.bus = bus;
     this.folder = folder;
     this.ends = ends;
+    this.failures = failures;
     if (folder != null) {
-      try (var files = Files.list(folder)) {
-        for (Path file :
-            files.filter(one -> one.toString().endsWith(BookmarkFile.ENDING)).toList()) {
-          take(file);
+      try {
+        for (String name : folder.names()) {
+          if (name.endsWith(BookmarkFile.ENDING)) {
+            take(folder, name);
+          }
         }
+      } catch (IOException problem) {
+        close();
+        throw problem;
       }
     }
   }
 
-  private void take(Path path) {
+  /** A read error fails the start: a reader that began anew could skip messages. */
+  private void take(Disk disk, String name) throws IOException {
     try {
-      BookmarkFile file = new BookmarkFile(path);
+      BookmarkFile file = new BookmarkFile(disk, name);
       all.put(new Key(file.topic(), file.name()), new Kept(file, file.places()));
-    } catch (IOException damaged) {
-      LOG.warn("a reader of this name begins anew: {}", damaged.getMessage());
+    } catch (WireException damaged) {
+      LOG.warn(
+          "{}: {} is damaged, so its reader begins anew: {}", disk, name, damaged.getMessage());
     }
   }
 
   /** Where one reader is. */
-  private static final class Kept {
+  private final class Kept {
     private final @Nullable BookmarkFile file;
     private final Map<LogId, Place> places;
     private final Map<LogId, Place> news = new HashMap<>();
+    private final AtomicBoolean isForcing = new AtomicBoolean();
     private boolean isReading;
 
     private Kept(@Nullable BookmarkFile file, Map<LogId, Place> places) {
@@ -113,7 +125,7 @@ final class Readers implements Bookmarks {
         try {
           file.put(there.log(), place);
         } catch (IOException full) {
-          LOG.debug("the place of a reader is in memory alone", full);
+          failures.report(SAVE, full);
         }
       }
     }
@@ -136,9 +148,9 @@ final class Readers implements Bookmarks {
     }
   }
 
-  private Path path(Path parent, Key key) {
+  private static String fileName(Key key) {
     byte[] hash = Sha256.of((key.topic + "\0" + key.name).getBytes(StandardCharsets.UTF_8));
-    return parent.resolve(HexFormat.of().formatHex(hash, 0, 16) + BookmarkFile.ENDING);
+    return HexFormat.of().formatHex(hash, 0, 16) + BookmarkFile.ENDING;
   }
 
   @Override
@@ -160,13 +172,8 @@ final class Readers implements Bookmarks {
     }
     Future<List<Position>> from =
         isFromNow ? ends.apply(key.topic) : Future.succeededFuture(List.of());
-    return from.compose(places -> vertx.executeBlocking(() -> {
-      Kept made = make(key, places);
-      synchronized (all) {
-        all.put(key, made);
-      }
-      return new Held(key, made, lock, true);
-    }));
+    return from.compose(
+        places -> vertx.executeBlocking(() -> new Held(key, make(key, places), lock, true)));
   }
 
   private @Nullable Kept known(Key key) {
@@ -175,23 +182,21 @@ final class Readers implements Bookmarks {
     }
   }
 
-  /** The file gets its name when it says where the reader begins. */
-  private Kept make(Key key, List<Position> places) throws IOException {
-    BookmarkFile file = null;
-    if (folder != null) {
-      Path path = path(folder, key);
-      Path draft = path.resolveSibling(path.getFileName() + ".draft");
-      Files.deleteIfExists(draft);
-      file = new BookmarkFile(draft, key.topic, key.name);
-      for (Position place : places) {
-        file.put(place.log(), new Place(place.batch(), place.message()));
-      }
-      file.close();
-      Files.move(draft, path, StandardCopyOption.REPLACE_EXISTING);
-      file = new BookmarkFile(path);
+  /** Creates a reader that begins at these offsets, unless another thread has just done so. */
+  private synchronized Kept make(Key key, List<Position> places) throws IOException {
+    Kept known = known(key);
+    if (known != null) {
+      return known;
     }
-    Kept made = new Kept(file, Map.of());
-    places.forEach(place -> made.put(place, true));
+    Map<LogId, Place> start = new HashMap<>();
+    places.forEach(place -> start.put(place.log(), new Place(place.batch(), place.message())));
+    Kept made = new Kept(
+        folder == null ? null : new BookmarkFile(folder, fileName(key), key.topic, key.name, start),
+        start);
+    made.news.putAll(start);
+    synchronized (all) {
+      all.put(key, made);
+    }
     return made;
   }
 
@@ -279,7 +284,8 @@ final class Readers implements Bookmarks {
         kept.file.close();
       }
       if (folder != null) {
-        Files.deleteIfExists(path(folder, key));
+        folder.delete(fileName(key));
+        folder.forceNames();
       }
       return null;
     });
@@ -304,7 +310,8 @@ final class Readers implements Bookmarks {
     if (seconds++ % LAG_SECONDS == 0) {
       list()
           .onSuccess(known -> lag =
-              known.stream().filter(Known::isReading).mapToLong(Known::lag).sum());
+              known.stream().filter(Known::isReading).mapToLong(Known::lag).sum())
+          .onFailure(problem -> failures.report("count the lag of readers", problem));
     }
     Map<Key, Kept> some;
     synchronized (all) {
@@ -320,20 +327,23 @@ final class Readers implements Bookmarks {
                 new Progress(key.topic, key.name, news));
           }
         }
-        force(kept);
       }
+      force(kept);
     });
   }
 
   private void force(Kept kept) {
     BookmarkFile file = kept.file;
-    if (file != null) {
-      var unused = vertx.executeBlocking(
-          () -> {
-            file.force();
-            return file;
-          },
-          false);
+    if (file != null && file.isDirty() && kept.isForcing.compareAndSet(false, true)) {
+      vertx
+          .executeBlocking(
+              () -> {
+                file.force();
+                return file;
+              },
+              false)
+          .onComplete(done -> kept.isForcing.set(false))
+          .onFailure(problem -> failures.report(SAVE, problem));
     }
   }
 
@@ -345,21 +355,22 @@ final class Readers implements Bookmarks {
       progress.places().forEach(place -> known.put(place, false));
       return;
     }
-    var unused = vertx.executeBlocking(() -> {
-      Kept made = make(key, progress.places());
-      synchronized (all) {
-        all.putIfAbsent(key, made);
-      }
-      return made;
-    });
+    vertx
+        .executeBlocking(() -> make(key, progress.places()))
+        .onSuccess(made -> progress.places().forEach(place -> made.put(place, false)))
+        .onFailure(problem -> failures.report(SAVE, problem));
   }
 
   /** The node ends. */
-  void close() throws IOException {
+  void close() {
     isClosed = true;
     for (Kept kept : List.copyOf(all.values())) {
-      if (kept.file != null) {
-        Objects.requireNonNull(kept.file).close();
+      try {
+        if (kept.file != null) {
+          kept.file.close();
+        }
+      } catch (IOException problem) {
+        failures.report(SAVE, problem);
       }
     }
   }

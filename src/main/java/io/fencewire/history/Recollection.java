@@ -52,6 +52,7 @@ final class Recollection implements Visit.Host {
   private @Nullable Consumer<Recalled> answer;
   private Others others = Others.ASKED;
   private Line.@Nullable Turn turn;
+  private @Nullable Throwable failure;
   private int opening;
   private long timer = -1;
   private boolean isEnough;
@@ -87,6 +88,9 @@ final class Recollection implements Visit.Host {
     /** Which of these the validator of the topic accepts. */
     Future<List<Batch>> judged(List<Batch> batches, PeerId from);
 
+    /** Logs and counts a failure. */
+    void report(String action, Throwable cause);
+
     long setTimer(long millis, Runnable task);
 
     void cancelTimer(long timer);
@@ -115,11 +119,15 @@ final class Recollection implements Visit.Host {
         close();
         return;
       }
+      if (done.failed()) {
+        fail(done.cause());
+        return;
+      }
       Map<LogId, Long> places = new HashMap<>();
       asked.places().forEach(place -> places.put(place.log(), place.batch()));
       skipped.forEach((log, place) -> places.merge(log, place.batch(), Math::max));
       Merge made = new Merge(places, asked.others());
-      own = made.add(done.succeeded() ? done.result() : new Catalogue());
+      own = made.add(done.result());
       merge = made;
       Merge.Source here = own;
       long now = shell.wallMillis();
@@ -195,14 +203,19 @@ final class Recollection implements Visit.Host {
     isEnough = asked.newest() > 0 && all.contents().messages() >= asked.newest();
     Catalogue has = Catalogue.of(all.contents());
     if (after != null && found[0]) {
-      Stored next = all.next();
-      while (next != null) {
-        skip(next.batch(), after);
-        if (has(next.batch(), after)) {
-          first = next;
-          break;
+      try {
+        Stored next = all.next();
+        while (next != null) {
+          skip(next.batch(), after);
+          if (has(next.batch(), after)) {
+            first = next;
+            break;
+          }
+          next = all.next();
         }
-        next = all.next();
+      } catch (IOException problem) {
+        all.close();
+        throw problem;
       }
     } else if (after != null) {
       skipped.clear(); // nobody knows what came before it
@@ -251,7 +264,11 @@ final class Recollection implements Visit.Host {
             close(from);
             return;
           }
-          List<Stored> some = read.succeeded() ? read.result() : List.of();
+          if (read.failed()) {
+            fail(read.cause());
+            return;
+          }
+          List<Stored> some = read.result();
           long now = shell.wallMillis();
           for (Stored one : some) {
             long age = one.batch().age();
@@ -268,10 +285,12 @@ final class Recollection implements Visit.Host {
   }
 
   private void close(TopicReader from) {
-    var unused = shell.work(() -> {
-      from.close();
-      return from;
-    });
+    shell
+        .work(() -> {
+          from.close();
+          return from;
+        })
+        .onFailure(problem -> shell.report("close a segment", problem));
   }
 
   // Others.
@@ -371,8 +390,24 @@ final class Recollection implements Visit.Host {
 
   // To the subscriber.
 
+  /** The subscriber gets the error, and asks again from its offsets. */
+  private void fail(Throwable cause) {
+    shell.report("read messages for a replay", cause);
+    failure = cause;
+    pump();
+  }
+
   private void pump() {
     Consumer<Recalled> taker = answer;
+    Throwable cause = failure;
+    if (cause != null) {
+      if (taker != null) {
+        answer = null;
+        close();
+        taker.accept(new Recalled(List.of(), List.of(), false, others, cause.toString()));
+      }
+      return;
+    }
     if (taker != null && own != null && !over) {
       List<Batch> batches = new ArrayList<>();
       int bytes = 0;
@@ -415,6 +450,13 @@ final class Recollection implements Visit.Host {
     close();
     if (taker != null) {
       taker.accept(new Recalled(List.copyOf(skipped.values()), List.of(), false, others));
+    }
+  }
+
+  /** What it has read ahead of a deleted topic is not delivered. */
+  void forget(String topic) {
+    if (!over && asked.topic().equals(topic)) {
+      rest();
     }
   }
 

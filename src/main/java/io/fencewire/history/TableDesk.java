@@ -3,8 +3,8 @@ package io.fencewire.history;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerStream;
-import io.fencewire.basics.Sha256;
 import io.fencewire.bus.Tables;
+import io.fencewire.journal.FailureLog;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteReader;
@@ -14,12 +14,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +42,16 @@ final class TableDesk implements Tables {
   private final PeerNetwork peers;
   private final Recollection.Shell shell;
   private final Door door;
-  private final @Nullable Path folder;
+  private final @Nullable TableStore store;
+  private final FailureLog failures;
   private final long bytesMax;
   private final Line line = new Line();
   private final Map<Key, Holder> holders = new HashMap<>();
+  private final Map<Holder, String> topics = new HashMap<>(); // also those that share a name
   private final Map<String, Future<Subscription>> services = new HashMap<>();
+
+  // Tables whose file is not read yet. Saving one would overwrite that file.
+  private final Set<Holder> loading = new HashSet<>();
 
   private record Key(String topic, String name) {}
 
@@ -59,13 +61,15 @@ final class TableDesk implements Tables {
       PeerNetwork peers,
       Recollection.Shell shell,
       Door door,
-      @Nullable Path folder,
+      @Nullable TableStore store,
+      FailureLog failures,
       long bytesMax) {
     this.context = context;
     this.peers = peers;
     this.shell = shell;
     this.door = door;
-    this.folder = folder;
+    this.store = store;
+    this.failures = failures;
     this.bytesMax = bytesMax;
   }
 
@@ -74,23 +78,40 @@ final class TableDesk implements Tables {
     return bytesMax;
   }
 
-  private @Nullable Path path(Key key) {
-    byte[] name = (key.topic + "\0" + key.name).getBytes(StandardCharsets.UTF_8);
-    return folder == null
-        ? null
-        : folder.resolve(HexFormat.of().formatHex(Sha256.of(name), 0, 16) + TableFile.ENDING);
-  }
-
   @Override
   public Future<@Nullable Saved> open(String topic, String name, Holder holder) {
     Key key = new Key(topic, name);
+    TableStore files = store;
     synchronized (this) {
-      if (holders.putIfAbsent(key, holder) != null) {
+      topics.put(holder, topic);
+      if (holders.putIfAbsent(key, holder) != null || files == null) {
         return Future.succeededFuture(null);
       }
+      loading.add(holder);
     }
-    Path path = path(key);
-    return path == null ? Future.succeededFuture(null) : shell.work(() -> TableFile.read(path));
+    return shell.<@Nullable Saved>work(() -> files.load(topic, name)).andThen(loaded -> {
+      synchronized (this) {
+        loading.remove(holder);
+        if (loaded.failed()) {
+          holders.remove(key, holder);
+          topics.remove(holder);
+          failures.report("read a table", loaded.cause());
+        }
+      }
+    });
+  }
+
+  /** Empties the open tables of a topic, and deletes its table files. Blocks. */
+  void forget(String topic) throws IOException {
+    List<Holder> open;
+    synchronized (this) {
+      open =
+          topics.keySet().stream().filter(one -> topic.equals(topics.get(one))).toList();
+    }
+    open.forEach(Holder::forget);
+    if (store != null) {
+      store.delete(topic);
+    }
   }
 
   @Override
@@ -99,7 +120,10 @@ final class TableDesk implements Tables {
       synchronized (this) {
         if (holders.keySet().stream().anyMatch(key -> key.topic.equals(topic))) {
           services.computeIfAbsent(
-              topic, none -> peers.onStream(Frames.tables(topic), stream -> give(stream, topic)));
+              topic,
+              none -> peers
+                  .onStream(Frames.tables(topic), stream -> give(stream, topic))
+                  .onFailure(problem -> failures.report("offer a table", problem)));
         }
       }
     });
@@ -108,23 +132,25 @@ final class TableDesk implements Tables {
   @Override
   public Future<Void> save(String topic, String name, Holder holder) {
     Key key = new Key(topic, name);
-    Path path = path(key);
+    TableStore files = store;
     synchronized (this) {
-      if (path == null || holders.get(key) != holder) {
+      if (files == null || holders.get(key) != holder || loading.contains(holder)) {
         return Future.succeededFuture();
       }
     }
-    Saved saved = holder.save();
-    return shell.work(() -> {
-      TableFile.write(saved, path);
-      return null;
-    });
+    return shell
+        .<Void>work(() -> {
+          files.save(topic, name, holder::save);
+          return null;
+        })
+        .onFailure(problem -> failures.report("save a table", problem));
   }
 
   @Override
   public Future<Void> close(String topic, String name, Holder holder) {
     return save(topic, name, holder).onComplete(saved -> {
       synchronized (this) {
+        topics.remove(holder);
         holders.remove(new Key(topic, name), holder);
         if (holders.keySet().stream().noneMatch(key -> key.topic.equals(topic))) {
           Future<Subscription> service = services.remove(topic);
@@ -137,16 +163,21 @@ final class TableDesk implements Tables {
   }
 
   /** The node ends: each table is kept for the next start. */
-  void end() throws IOException {
+  void end() {
+    Set<Holder> unread;
     Map<Key, Holder> all;
     synchronized (this) {
       all = Map.copyOf(holders);
+      unread = Set.copyOf(loading);
     }
     all.values().forEach(Holder::nodeHasEnded);
     for (Map.Entry<Key, Holder> one : all.entrySet()) {
-      Path path = path(one.getKey());
-      if (path != null) {
-        TableFile.write(one.getValue().save(), path);
+      try {
+        if (store != null && !unread.contains(one.getValue())) {
+          store.save(one.getKey().topic, one.getKey().name, one.getValue()::save);
+        }
+      } catch (IOException problem) {
+        failures.report("save a table", problem);
       }
     }
   }

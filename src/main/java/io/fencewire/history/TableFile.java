@@ -9,15 +9,11 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteReader;
 import io.fencewire.wire.ByteWriter;
+import io.fencewire.wire.Bytes;
 import io.fencewire.wire.WireException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -36,8 +32,10 @@ final class TableFile {
 
   private TableFile() {}
 
-  /** Writes it in place of the last one, which is there until this is on the disk. */
-  static void write(Saved table, Path path) throws IOException {
+  /** A table, and the network that its file names, if any. */
+  record Content(Saved table, @Nullable Bytes network) {}
+
+  static byte[] encode(Saved table, Bytes network) {
     ByteWriter out = new ByteWriter(1 << 20).bytes(HEAD.getBytes(StandardCharsets.US_ASCII));
     put(out.u32(FORMAT), table.places());
     out.u32(table.batches().size());
@@ -50,23 +48,10 @@ final class TableFile {
         out.u8(mark.index()).u8(mark.isRemoved() ? 1 : 0).u16(key.length).bytes(key);
       }
     }
-    byte[] body = out.toArray();
-    byte[] sum = new ByteWriter(Integer.BYTES).u32(sum(body, body.length)).toArray();
-    Path draft = path.resolveSibling(path.getFileName() + ".draft");
-    try (FileChannel file = FileChannel.open(
-        draft,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.WRITE)) {
-      for (byte[] part : List.of(body, sum)) {
-        ByteBuffer bytes = ByteBuffer.wrap(part);
-        while (bytes.hasRemaining()) {
-          file.write(bytes);
-        }
-      }
-      file.force(true);
-    }
-    Files.move(draft, path, StandardCopyOption.REPLACE_EXISTING);
+    byte[] all = out.bytes(network).u32(0).toArray();
+    int length = all.length - Integer.BYTES;
+    ByteBuffer.wrap(all).order(ByteOrder.LITTLE_ENDIAN).putInt(length, (int) sum(all, length));
+    return all;
   }
 
   /** How far logs were read. */
@@ -94,12 +79,8 @@ final class TableFile {
     return crc.getValue();
   }
 
-  /** Reads one; null if there is none that is whole. */
-  static @Nullable Saved read(Path path) throws IOException {
-    if (!Files.exists(path)) {
-      return null;
-    }
-    byte[] all = Files.readAllBytes(path);
+  /** Null if the file is damaged. */
+  static @Nullable Content decode(byte[] all) {
     int length = all.length - Integer.BYTES;
     try {
       ByteReader in = new ByteReader(all, 0, Math.max(0, length));
@@ -107,7 +88,9 @@ final class TableFile {
           && new ByteReader(all, length, all.length).u32("sum") == sum(all, length)
           && new String(in.array(HEAD.length(), "head"), StandardCharsets.US_ASCII).equals(HEAD)
           && in.u32("format") == FORMAT;
-      return isOurs ? read(in) : null;
+      return isOurs
+          ? new Content(read(in), in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"))
+          : null;
     } catch (WireException damaged) {
       return null;
     }

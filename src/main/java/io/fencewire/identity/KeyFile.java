@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.fencewire.basics.AtomicFiles;
 import io.fencewire.text.Letters;
 import io.fencewire.text.SavedText;
 import java.io.Closeable;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
@@ -309,17 +309,12 @@ public final class KeyFile {
     } finally {
       Files.deleteIfExists(draft);
     }
-    sync();
+    AtomicFiles.syncDirectory(directory);
   }
 
   private void makePrivate(Path draft) throws IOException {
-    FileAttribute<?>[] attributes = {};
-    if (isPosix()) {
-      Set<PosixFilePermission> owner = PosixFilePermissions.fromString("rw-------");
-      attributes = new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(owner)};
-    }
     try {
-      Files.createFile(draft, attributes);
+      Files.createFile(draft, AtomicFiles.mode(draft, "rw-------"));
     } catch (FileSystemException | ReadOnlyFileSystemException e) {
       String reason = e instanceof FileSystemException named ? named.getReason() : null;
       String why = reason == null ? e.getClass().getSimpleName() : reason;
@@ -378,15 +373,6 @@ public final class KeyFile {
       channel.lock();
     } catch (IOException | UnsupportedOperationException noLocksHere) {
       LOG.debug("{} is made without a lock", path, noLocksHere);
-    }
-  }
-
-  /** Makes the new name durable, where a directory can be opened and written out. */
-  private void sync() {
-    try (FileChannel entry = FileChannel.open(directory, READ)) {
-      entry.force(true);
-    } catch (IOException | UnsupportedOperationException notHere) {
-      LOG.debug("{} can't be synchronised", directory, notHere);
     }
   }
 

@@ -7,20 +7,17 @@ import io.fencewire.wire.ByteWriter;
 import io.fencewire.wire.WireException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel.MapMode;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * How far a reader with a name has come, in a file that is in memory, too: two places for each log,
+ * How far a reader with a name has come, in a file: two places for each log,
  * which are written in turn. docs/JOURNAL.md has the format. What is put there survives the end of
  * the process at once, and a power cut after {@link #force}.
  */
@@ -34,20 +31,26 @@ public final class BookmarkFile implements Closeable {
   private static final int PLACE_SIZE = 64;
   private static final int SUM_AT = PLACE_SIZE - 2 * Integer.BYTES;
 
-  /** The file has room for so many logs at first, and for twice as many each time it is full. */
+  /** The file has room for so many logs at first. */
   private static final int LOGS_MIN = 24;
 
-  // One that is interrupted would close a channel for all.
-  private final RandomAccessFile file;
+  private final Disk disk;
+  private final String fileName;
+  private final Disk.Output file;
+
+  // Held during an fsync, which must not block put.
+  private final Object forcing = new Object();
   private final Map<LogId, Place> places = new LinkedHashMap<>();
   private final Map<LogId, Integer> slots = new HashMap<>();
   private final ByteBuffer place = ByteBuffer.allocate(PLACE_SIZE).order(ByteOrder.LITTLE_ENDIAN);
   private final CRC32C sum = new CRC32C();
   private final String topic;
   private final String name;
-  private MappedByteBuffer memory;
+  private byte[] content;
   private int logs;
   private boolean isForced = true;
+  private boolean hasFailed;
+  private boolean isClosed;
 
   /**
    * A place in a log.
@@ -57,58 +60,57 @@ public final class BookmarkFile implements Closeable {
    */
   public record Place(long batch, long message) {}
 
-  /** Makes a file for a new reader. */
-  public BookmarkFile(Path path, String topic, String name) throws IOException {
-    this.file = new RandomAccessFile(path.toFile(), "rw");
+  /** Creates the file of a new reader atomically, with the offsets at which it begins. */
+  public BookmarkFile(
+      Disk disk, String fileName, String topic, String name, Map<LogId, Place> start)
+      throws IOException {
+    this.disk = disk;
+    this.fileName = fileName;
     this.topic = topic;
     this.name = name;
     byte[] about = topic.getBytes(StandardCharsets.UTF_8);
     byte[] called = name.getBytes(StandardCharsets.UTF_8);
-    file.write(new ByteWriter(HEAD_SIZE)
+    byte[] head = new ByteWriter(HEAD_SIZE)
         .bytes(HEAD.getBytes(StandardCharsets.US_ASCII))
         .u32(FORMAT)
         .u16(about.length)
         .bytes(about)
         .u16(called.length)
         .bytes(called)
-        .toArray());
-    this.memory = grown(LOGS_MIN);
+        .toArray();
+    this.content = Arrays.copyOf(head, position(2 * LOGS_MIN));
+    places.putAll(start);
+    start.forEach(this::encode);
+    disk.replace(fileName, content);
+    this.file = disk.update(fileName);
   }
 
-  /** Opens a file that is there; fails if it is none of ours. */
-  public BookmarkFile(Path path) throws IOException {
-    this.file = new RandomAccessFile(path.toFile(), "rw");
-    try {
-      byte[] head = new byte[HEAD_SIZE];
-      file.readFully(head);
-      ByteReader in = new ByteReader(head, 0, HEAD_SIZE);
-      String kind = new String(in.array(HEAD.length(), "head"), StandardCharsets.US_ASCII);
-      if (!kind.equals(HEAD) || in.u32("format") != FORMAT) {
-        throw new IOException(path + " is no bookmark of format " + FORMAT);
-      }
-      this.topic = text(in);
-      this.name = text(in);
-      this.memory = grown(LOGS_MIN);
-      readPlaces();
-    } catch (WireException | IOException problem) {
-      file.close();
-      throw new IOException(problem.getMessage(), problem);
+  /**
+   * Opens an existing file.
+   *
+   * @throws WireException if its header is damaged
+   */
+  public BookmarkFile(Disk disk, String fileName) throws IOException, WireException {
+    this.disk = disk;
+    this.fileName = fileName;
+    this.content = disk.readAll(fileName);
+    ByteReader in = new ByteReader(content, 0, content.length).part(HEAD_SIZE, "header");
+    String kind = new String(in.array(HEAD.length(), "head"), StandardCharsets.US_ASCII);
+    if (!kind.equals(HEAD) || in.u32("format") != FORMAT) {
+      throw new WireException("it is not an offset file of format " + FORMAT);
     }
+    this.topic = text(in);
+    this.name = text(in);
+    readPlaces();
+    this.file = disk.update(fileName);
   }
 
   private static String text(ByteReader in) throws WireException {
     return new String(in.array(in.u16("length"), "text"), StandardCharsets.UTF_8);
   }
 
-  /** Has room for so many logs. It is written, for the disk may be full when memory needs it. */
-  private MappedByteBuffer grown(int room) throws IOException {
-    long size = HEAD_SIZE + 2L * PLACE_SIZE * room;
-    if (file.length() < size) {
-      file.seek(file.length());
-      file.write(new byte[Math.toIntExact(size - file.length())]);
-      file.getFD().sync();
-    }
-    return file.getChannel().map(MapMode.READ_WRITE, HEAD_SIZE, file.length() - HEAD_SIZE);
+  private static int position(int slot) {
+    return HEAD_SIZE + slot * PLACE_SIZE;
   }
 
   public String topic() {
@@ -128,8 +130,8 @@ public final class BookmarkFile implements Closeable {
   }
 
   private void readPlaces() {
-    for (int slot = 0; (slot + 1) * PLACE_SIZE <= memory.capacity(); slot++) {
-      memory.get(slot * PLACE_SIZE, place.array());
+    for (int slot = 0; position(slot + 1) <= content.length; slot++) {
+      place.put(0, content, position(slot), PLACE_SIZE);
       if (place.getInt(SUM_AT) == sum()) {
         byte[] author = new byte[PeerId.SIZE];
         place.get(0, author);
@@ -152,12 +154,31 @@ public final class BookmarkFile implements Closeable {
     return (int) sum.getValue();
   }
 
-  /** The reader is there now. */
+  /** Saves an offset. If that fails, {@link #force} retries it. */
   public synchronized void put(LogId log, Place next) throws IOException {
+    int at = encode(log, next);
+    ByteBuffer bytes = ByteBuffer.wrap(content, at, PLACE_SIZE);
+    isForced = false;
+    try {
+      if (isClosed) { // a handler may finish after its node has closed
+        try (Disk.Output late = disk.update(fileName)) {
+          late.write(bytes, at);
+        }
+      } else {
+        file.write(bytes, at);
+      }
+    } catch (IOException problem) {
+      hasFailed = true;
+      throw problem;
+    }
+  }
+
+  /** Puts an offset into the content, and returns its position. */
+  private int encode(LogId log, Place next) {
     Integer last = slots.get(log);
     int slot = last == null ? 2 * logs++ : last ^ 1;
-    if ((slot + 1) * PLACE_SIZE > memory.capacity()) {
-      memory = grown(2 * logs);
+    if (position(slot + 1) > content.length) {
+      content = Arrays.copyOf(content, position(4 * logs));
     }
     place
         .put(0, log.author().toBytes())
@@ -165,22 +186,52 @@ public final class BookmarkFile implements Closeable {
         .putLong(PeerId.SIZE + Long.BYTES, next.batch)
         .putLong(PeerId.SIZE + 2 * Long.BYTES, next.message);
     place.putInt(SUM_AT, sum());
-    memory.put(slot * PLACE_SIZE, place.array());
+    place.get(0, content, position(slot), PLACE_SIZE);
     slots.put(log, slot);
-    isForced = false;
+    return position(slot);
   }
 
-  /** What was put there survives a power cut from now on. */
-  public synchronized void force() {
-    if (!isForced) {
-      isForced = true;
-      memory.force();
+  /** Whether {@link #force} has something to do. */
+  public synchronized boolean isDirty() {
+    return !isForced && !isClosed;
+  }
+
+  /** Fsyncs the offsets. After a failure the system may have dropped pages, so all are rewritten. */
+  public void force() throws IOException {
+    synchronized (forcing) {
+      try {
+        synchronized (this) {
+          if (!isDirty()) {
+            return;
+          }
+          if (hasFailed) {
+            file.write(ByteBuffer.wrap(content), 0);
+          }
+          hasFailed = false;
+          isForced = true;
+        }
+        file.force();
+      } catch (IOException problem) {
+        synchronized (this) {
+          hasFailed = true;
+          isForced = false;
+        }
+        throw problem;
+      }
     }
   }
 
   @Override
-  public synchronized void close() throws IOException {
-    force();
-    file.close();
+  public void close() throws IOException {
+    synchronized (forcing) {
+      try {
+        force();
+      } finally {
+        synchronized (this) {
+          isClosed = true;
+          file.close();
+        }
+      }
+    }
   }
 }

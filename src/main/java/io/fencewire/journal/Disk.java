@@ -1,12 +1,19 @@
 package io.fencewire.journal;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 
-/** What a journal needs of a file system: one folder, and files that are written once. */
-interface Disk extends Closeable {
+/** The folder of the journal, offset and table files. The methods block. */
+public interface Disk extends Closeable {
+  /** Locks a folder, and creates it if it is missing. Fails if another node uses it. */
+  static Disk folder(Path path) throws IOException {
+    return new Folder(path);
+  }
+
   /** The names of all files. */
   List<String> names() throws IOException;
 
@@ -16,16 +23,41 @@ interface Disk extends Closeable {
   /** Writes a short file at once. A power cut may take it. */
   void write(String name, byte[] content) throws IOException;
 
+  /** Replaces a file atomically and durably. */
+  void replace(String name, byte[] content) throws IOException;
+
+  /** Opens a file for writes of any size in place. A write survives the end of the process. */
+  Output update(String name) throws IOException;
+
+  /** Reads a whole file. */
+  default byte[] readAll(String name) throws IOException {
+    try (Input file = open(name)) {
+      byte[] content = new byte[Math.toIntExact(file.size())];
+      ByteBuffer rest = ByteBuffer.wrap(content);
+      while (rest.hasRemaining()) {
+        if (file.read(rest, rest.position()) < 0) {
+          throw new EOFException(name + " was truncated while it was read");
+        }
+      }
+      return content;
+    }
+  }
+
+  /** The free bytes of the volume; {@code Long.MAX_VALUE} if unknown. */
+  default long freeBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** Opens a file for reading. */
   Input open(String name) throws IOException;
 
-  /** Gives a file another name; what had that is gone. */
+  /** Renames a file atomically, over any file of that name. */
   void rename(String name, String other) throws IOException;
 
   /** Deletes a file, if it is there. */
   void delete(String name) throws IOException;
 
-  /** Whether there is such a file. */
+  /** False only if the file is known to be missing. */
   boolean has(String name);
 
   /** From now on a power cut changes nothing about the names of files. */

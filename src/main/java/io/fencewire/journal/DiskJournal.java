@@ -1,9 +1,13 @@
 package io.fencewire.journal;
 
+import io.fencewire.basics.BoundedMap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -14,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +38,7 @@ public final class DiskJournal implements Closeable {
   /** Logs whose state is remembered after a restart: more than there are in memory at a time. */
   private static final int LOGS_MAX = 65_536;
 
-  /** The disk is tried again after so long. */
+  /** The disk is tried again after so long; after a tenth of it if somebody waits. */
   private static final long RETRY_NANOS = 10 * SECOND_NANOS;
 
   private final Disk disk;
@@ -46,18 +51,26 @@ public final class DiskJournal implements Closeable {
   private final OpenFiles files;
   private final Thread writer;
 
+  // Held while a topic is copied or deleted: a copy must not bring deleted messages back.
+  private final Object rewriting = new Object();
+
   // What waits for the thread: guarded by this.
   private final ArrayDeque<Item> waiting = new ArrayDeque<>();
   private final List<Runnable> asked = new ArrayList<>();
   private long waitingBytes;
   private long waitingSince;
-  private boolean isToRoll;
+  private @Nullable String toDelete;
+  private @Nullable String deleting;
   private boolean closing;
   private boolean hasTriedLast;
   private boolean ended;
   private String trouble = "";
   private long troubleAt;
   private long dropped;
+  private long expiredAt = System.nanoTime();
+
+  // For each log, the last message that was dropped while the disk failed.
+  private final Map<LogId, Long> lastDropped = new BoundedMap<>(LOGS_MAX, true);
 
   /**
    * Opens the journal in a folder, or makes one. All that is intact there is used; what is not is
@@ -67,18 +80,36 @@ public final class DiskJournal implements Closeable {
    */
   public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
       throws IOException {
-    Disk folder = new Folder(Objects.requireNonNull(options.folder(), "no folder"));
+    Disk folder = Disk.folder(Objects.requireNonNull(options.folder(), "no folder"));
+    return open(folder, options, NetworkFilter.any(), memory, wallMillis, System::nanoTime);
+  }
+
+  /** The same for one network on any disk. The journal closes the disk, also if this fails. */
+  public static DiskJournal open(
+      Disk disk,
+      JournalOptions options,
+      NetworkFilter network,
+      long memory,
+      LongSupplier wallMillis,
+      LongSupplier nanoTime)
+      throws IOException {
     try {
-      return new DiskJournal(folder, options, memory, wallMillis, RETRY_NANOS);
-    } catch (IOException problem) {
-      folder.close();
+      return new DiskJournal(disk, options, network, memory, wallMillis, nanoTime, RETRY_NANOS);
+    } catch (IOException | RuntimeException problem) {
+      disk.close();
       throw problem;
     }
   }
 
-  /** The same on any disk, which is tried again after so long when it has taken nothing. */
+  /** The same with this delay between retries of a failed write. */
   DiskJournal(
-      Disk disk, JournalOptions options, long memory, LongSupplier wallMillis, long retryNanos)
+      Disk disk,
+      JournalOptions options,
+      NetworkFilter network,
+      long memory,
+      LongSupplier wallMillis,
+      LongSupplier nanoTime,
+      long retryNanos)
       throws IOException {
     this.disk = disk;
     this.options = options;
@@ -86,7 +117,21 @@ public final class DiskJournal implements Closeable {
     this.earlyBytes = Math.min(EARLY_BYTES, memory / 4);
     this.wallMillis = wallMillis;
     this.retryNanos = retryNanos;
-    this.shelf = new Shelf(disk, options, wallMillis);
+    this.shelf = new Shelf(
+        disk,
+        options,
+        new RetentionPolicy(options.keepFor(), wallMillis, nanoTime),
+        network,
+        new FailureLog(disk.toString(), nanoTime));
+    long free = disk.freeBytes();
+    if (options.keepBytes() - shelf.bytes() > free) {
+      LOG.warn(
+          "{}: gossip.keep is {} MiB, but the volume has space for {} MiB. Lower it, or the disk"
+              + " will be full before old messages are deleted",
+          disk,
+          options.keepBytes() >> 20,
+          (free + shelf.bytes()) >> 20);
+    }
     if (shelf.damaged() > 0) {
       LOG.warn(
           "{}: {} bytes are damaged, and were left out; the rest is used", disk, shelf.damaged());
@@ -146,7 +191,12 @@ public final class DiskJournal implements Closeable {
     waiting.add(item);
     waitingBytes += item.size();
     while (!trouble.isEmpty() && waitingBytes > waitingMax && waiting.size() > 1) {
-      waitingBytes -= waiting.remove().size();
+      Item oldest = waiting.remove();
+      waitingBytes -= oldest.size();
+      Batch batch = oldest.batch();
+      if (batch != null) {
+        lastDropped.merge(batch.log(), batch.first() + batch.count() - 1, Math::max);
+      }
       dropped++;
     }
     if (waitingBytes > earlyBytes) {
@@ -164,6 +214,26 @@ public final class DiskJournal implements Closeable {
     notifyAll();
   }
 
+  /**
+   * Tells, on another thread, why the messages of a log that were added from this one on are not all
+   * on disk; an empty text once they are.
+   */
+  public void whenStored(MessageId first, Consumer<String> failure) {
+    whenKept(() -> failure.accept(failureOf(first)));
+  }
+
+  private synchronized String failureOf(MessageId first) {
+    if (!trouble.isEmpty()) {
+      return trouble;
+    }
+    if (ended && !waiting.isEmpty()) {
+      return "the journal is closed";
+    }
+    return lastDropped.getOrDefault(first.log(), 0L) >= first.number()
+        ? "the write queue overflowed while the disk failed"
+        : "";
+  }
+
   /** Waits until all is on disk that was added so far, or can't be. Not for an event loop. */
   public void awaitKept() throws IOException {
     CountDownLatch kept = new CountDownLatch(1);
@@ -178,6 +248,12 @@ public final class DiskJournal implements Closeable {
 
   /** A topic has come into use: what there is of it among the others gets a place with the wanted. */
   public long want(String topic) throws IOException {
+    synchronized (rewriting) {
+      return copyToWanted(topic);
+    }
+  }
+
+  private long copyToWanted(String topic) throws IOException {
     List<Volume> others =
         shelf.volumes(topic).stream().filter(one -> one.row == Row.OTHERS).toList();
     long count = 0;
@@ -200,11 +276,18 @@ public final class DiskJournal implements Closeable {
 
   /** Deletes a topic. */
   public void delete(String topic) throws IOException {
-    synchronized (this) {
-      isToRoll = true;
+    synchronized (rewriting) {
+      synchronized (this) {
+        toDelete = topic;
+      }
+      awaitKept();
+      synchronized (this) {
+        if (ended) {
+          throw new IOException("the journal is closed");
+        }
+      }
+      shelf.delete(topic);
     }
-    awaitKept();
-    shelf.delete(topic);
   }
 
   // The thread.
@@ -218,10 +301,11 @@ public final class DiskJournal implements Closeable {
           files.put(group);
           works();
         }
-        rollIfAsked();
       } catch (IOException | RuntimeException problem) {
         fails(problem, group);
       }
+      prepareDelete();
+      expireIfDue();
       kept.forEach(Runnable::run);
       group.clear();
       kept.clear();
@@ -234,16 +318,19 @@ public final class DiskJournal implements Closeable {
   private synchronized boolean take(List<Item> group, List<Runnable> kept) {
     while (!closing && !isDue()) {
       try {
-        wait(Math.max(1, restMillis()));
+        wait(Math.max(1, Math.min(restMillis(), untilExpiryMillis())));
       } catch (InterruptedException nobodyDoesThat) {
         LOG.debug("interrupted", nobodyDoesThat);
       }
     }
     kept.addAll(asked);
     asked.clear();
+    deleting = toDelete;
+    toDelete = null;
     ended = hasTriedLast;
     hasTriedLast = closing;
-    boolean rests = !trouble.isEmpty() && System.nanoTime() - troubleAt < retryNanos && !closing;
+    long delay = kept.isEmpty() ? retryNanos : retryNanos / 10;
+    boolean rests = !trouble.isEmpty() && System.nanoTime() - troubleAt < delay && !closing;
     if (!rests && !ended) {
       group.addAll(waiting);
       waiting.clear();
@@ -253,28 +340,48 @@ public final class DiskJournal implements Closeable {
   }
 
   private boolean isDue() {
-    return !asked.isEmpty() || (!waiting.isEmpty() && restMillis() <= 0);
+    return !asked.isEmpty() || restMillis() <= 0 || untilExpiryMillis() <= 0;
   }
 
   private long restMillis() {
     long now = System.nanoTime();
+    if (waiting.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
     if (!trouble.isEmpty()) {
       return (troubleAt + retryNanos - now) / 1_000_000;
     }
-    return waiting.isEmpty()
-        ? retryNanos / 1_000_000
-        : waitingBytes > earlyBytes ? 0 : (waitingSince + SECOND_NANOS - now) / 1_000_000;
+    return waitingBytes > earlyBytes ? 0 : (waitingSince + SECOND_NANOS - now) / 1_000_000;
   }
 
-  /** Somebody wants to write all files anew. */
-  private void rollIfAsked() throws IOException {
-    boolean isAsked;
-    synchronized (this) {
-      isAsked = isToRoll;
-      isToRoll = false;
+  private long untilExpiryMillis() {
+    return options.expiryIntervalMillis() - (System.nanoTime() - expiredAt) / 1_000_000;
+  }
+
+  private void expireIfDue() {
+    if (untilExpiryMillis() <= 0) {
+      expiredAt = System.nanoTime();
+      try {
+        files.expire();
+      } catch (IOException | RuntimeException problem) {
+        failures().report("expire old messages", problem);
+        files.close();
+      }
     }
-    if (isAsked) {
-      files.roll();
+  }
+
+  /** Closes the segments so that they can be rewritten. A retry must not bring the topic back. */
+  private void prepareDelete() {
+    String topic = deleting;
+    if (topic == null) {
+      return;
+    }
+    files.close();
+    synchronized (this) {
+      if (!trouble.isEmpty()) {
+        waiting.removeIf(item -> item.batch() != null && item.batch().topic().equals(topic));
+        waitingBytes = waiting.stream().mapToLong(Item::size).sum();
+      }
     }
   }
 
@@ -290,10 +397,11 @@ public final class DiskJournal implements Closeable {
   }
 
   private void fails(Exception problem, List<Item> group) {
-    String why = String.valueOf(problem.getMessage());
+    String why = reason(problem);
+    failures().report("write messages", problem);
     boolean isNew;
     synchronized (this) {
-      isNew = !why.equals(trouble);
+      isNew = trouble.isEmpty();
       trouble = why;
       troubleAt = System.nanoTime();
       for (int i = group.size() - 1; i >= 0; i--) {
@@ -311,6 +419,14 @@ public final class DiskJournal implements Closeable {
     }
     files.close();
     shelf.look();
+  }
+
+  /** The message of a file system's exception may be a path alone; its class names the cause. */
+  private static String reason(Exception problem) {
+    String text = problem.getMessage();
+    return text == null || text.isEmpty() || problem instanceof FileSystemException
+        ? problem.toString()
+        : text;
   }
 
   // What there is. May be called from any thread.
@@ -381,6 +497,24 @@ public final class DiskJournal implements Closeable {
       }
     });
     return some;
+  }
+
+  /** The folder, which also holds offset and table files. */
+  public Disk disk() {
+    return disk;
+  }
+
+  public JournalOptions options() {
+    return options;
+  }
+
+  public NetworkFilter network() {
+    return shelf.network();
+  }
+
+  /** Where failed operations on the folder are reported. */
+  public FailureLog failures() {
+    return shelf.failures();
   }
 
   Shelf shelf() {

@@ -4,15 +4,14 @@ import io.fencewire.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The files that are being written, one for each row. They belong to the thread that writes. */
 final class OpenFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
   private static final long FILE_MAX = 16L << 20;
 
   /** A file is a small part of the journal, because room is made by whole files. */
@@ -24,6 +23,9 @@ final class OpenFiles {
   private final LongSupplier wallMillis;
   private final Map<Row, Open> open = new EnumMap<>(Row.class);
 
+  // Open segments without a stored item. A failure deletes them, or each retry would leave one.
+  private final Set<Volume> empty = new HashSet<>();
+
   OpenFiles(Disk disk, Shelf shelf, JournalOptions options, LongSupplier wallMillis) {
     this.disk = disk;
     this.shelf = shelf;
@@ -31,7 +33,8 @@ final class OpenFiles {
     this.wallMillis = wallMillis;
   }
 
-  private record Open(Volume volume, Segment segment, long begun, List<Item> unforced) {
+  private record Open(
+      Volume volume, Segment segment, long begun, long begunUptime, List<Item> unforced) {
     private void put(Item item) throws IOException {
       item.putInto(segment);
       unforced.add(item);
@@ -45,6 +48,7 @@ final class OpenFiles {
         throw new IOException("its files were deleted");
       }
     }
+    rollOld();
     long fileMax = Math.min(FILE_MAX, options.keepBytes() / FILES_MIN);
     for (Item item : group) {
       Open file = open(item.row());
@@ -55,15 +59,24 @@ final class OpenFiles {
     }
     for (Open file : List.copyOf(open.values())) {
       force(file);
-      if (isOld(file)) {
+    }
+  }
+
+  private void rollOld() throws IOException {
+    for (Open file : List.copyOf(open.values())) {
+      if (shelf.retention().isToRoll(file.begun, file.begunUptime)) {
         roll(file);
       }
     }
   }
 
-  private boolean isOld(Open file) {
-    return options.keepFor() != null
-        && wallMillis.getAsLong() - file.begun > options.keepFor().toMillis() / 10;
+  /** Deletes expired segments, also while nothing is written. */
+  void expire() throws IOException {
+    rollOld();
+    shelf.tidy();
+    if (shelf.notesBlockExpiry()) {
+      roll(open(Row.WANTED));
+    }
   }
 
   /** The file that is being written of a row. A new one begins with all notes. */
@@ -75,8 +88,13 @@ final class OpenFiles {
     Volume volume = new Volume(shelf.next(), row);
     Segment segment = new Segment(disk.create(volume.name()), volume.number, Shelf.mark());
     long now = wallMillis.getAsLong();
-    Open file = new Open(volume, segment, now, new ArrayList<>());
+    Open file = new Open(volume, segment, now, shelf.retention().uptimeMillis(), new ArrayList<>());
     open.put(row, file);
+    empty.add(volume);
+    byte[] network = shelf.network().id().toArray();
+    if (network.length > 0) {
+      segment.put(Segment.NETWORK, now, network.length, out -> out.put(network));
+    }
     if (row == Row.WANTED) {
       for (Map.Entry<String, Bytes> note : shelf.notes().entrySet()) {
         file.put(new Item(row, now, null, note.getKey(), note.getValue()));
@@ -91,21 +109,18 @@ final class OpenFiles {
   private void force(Open file) throws IOException {
     if (!file.unforced.isEmpty() || file.volume.bytes == 0) {
       file.segment.force();
+      if (file.volume.bytes > 0) {
+        empty.remove(file.volume);
+      }
       shelf.has(file.volume, file.unforced, file.segment.size());
       file.unforced.clear();
-    }
-  }
-
-  /** What comes next goes into new files. */
-  void roll() throws IOException {
-    for (Open file : List.copyOf(open.values())) {
-      roll(file);
     }
   }
 
   private void roll(Open file) throws IOException {
     force(file);
     open.remove(file.volume.row);
+    empty.remove(file.volume);
     close(file);
     shelf.tidy();
   }
@@ -124,8 +139,16 @@ final class OpenFiles {
     try {
       file.segment.close();
     } catch (IOException problem) {
-      LOG.debug("{}: {} could not be closed", disk, file.volume.name(), problem);
+      file.volume.isTorn = true;
+      shelf.failures().report("close a segment", problem);
     }
     shelf.close(file.volume);
+    if (empty.remove(file.volume)) {
+      try {
+        shelf.remove(file.volume);
+      } catch (IOException problem) {
+        shelf.failures().report("delete an empty segment", problem);
+      }
+    }
   }
 }

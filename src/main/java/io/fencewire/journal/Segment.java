@@ -21,6 +21,9 @@ final class Segment implements Closeable {
   /** A record with a note: the length of its name, the name, and what it says. */
   static final int NOTE = 2;
 
+  /** A record with the id of the network to which the batches of the file belong. */
+  static final int NETWORK = 3;
+
   /** How many bytes the head has. */
   static final int HEAD = 28;
 
@@ -42,7 +45,7 @@ final class Segment implements Closeable {
   // Where the piece begins in the file: at a block, whose begin may have been written before.
   private long base;
   private boolean isWritten;
-  private long written;
+  private long forced;
 
   /**
    * Begins one.
@@ -134,13 +137,13 @@ final class Segment implements Closeable {
     piece.clear().put(0, piece, size - begun, begun).position(begun);
     base += size - begun;
     isWritten = true;
-    written = size();
   }
 
   /** All that was put here is on the disk from now on. */
   void force() throws IOException {
     flush();
     out.force();
+    forced = size();
   }
 
   /** How long the file is. */
@@ -151,7 +154,7 @@ final class Segment implements Closeable {
   @Override
   public void close() throws IOException {
     try {
-      out.truncate(written); // what could not be written is no part of it
+      out.truncate(forced); // the rest is written again, to another file
     } finally {
       out.close();
     }

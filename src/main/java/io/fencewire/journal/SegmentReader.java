@@ -1,10 +1,12 @@
 package io.fencewire.journal;
 
 import io.fencewire.wire.ByteReader;
+import io.fencewire.wire.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +31,18 @@ final class SegmentReader implements Closeable {
   private long damaged;
   private boolean isEmpty = true;
   private boolean over;
+  private @Nullable Bytes network;
 
   /** Reads a file up to its present end. */
   SegmentReader(Disk.Input in) throws IOException {
     this.in = in;
-    this.end = in.size();
-    fill(Segment.HEAD);
+    try {
+      this.end = in.size();
+      fill(Segment.HEAD);
+    } catch (IOException problem) {
+      in.close();
+      throw problem;
+    }
     this.mark = Segment.mark(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
     this.at = Segment.HEAD;
     this.good = mark == 0 ? 0 : Segment.HEAD;
@@ -63,6 +71,9 @@ final class SegmentReader implements Closeable {
         at = body + size;
         good = base + at;
         isEmpty = true;
+        if (kind() == Segment.NETWORK) {
+          network = Bytes.wrap(Arrays.copyOfRange(bytes, body, at));
+        }
         return true;
       }
       isEmpty &= bytes[at] == 0;
@@ -97,6 +108,12 @@ final class SegmentReader implements Closeable {
     view.clear();
     limit += Math.max(0, read);
     return read > 0;
+  }
+
+  /** The network that the file has named so far, or null. */
+  @Nullable
+  Bytes network() {
+    return network;
   }
 
   /** What kind of record it is. */

@@ -7,14 +7,13 @@ import io.fencewire.wire.ByteWriter;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.WireException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,36 +36,75 @@ final class Shelf {
 
   private final Disk disk;
   private final JournalOptions options;
-  private final LongSupplier wallMillis;
+  private final RetentionPolicy retention;
+  private final NetworkFilter network;
+  private final FailureLog failures;
   private final TreeMap<Long, Volume> volumes = new TreeMap<>();
   private final Map<String, Bytes> notes;
   private final Map<String, Boolean> topics = new BoundedMap<>(TOPICS_MAX, true);
   private Consumer<String> topicListener = topic -> {};
   private long damaged;
+  private long lastNumber;
 
   /** Finds what is there. */
-  Shelf(Disk disk, JournalOptions options, LongSupplier wallMillis) throws IOException {
+  Shelf(
+      Disk disk,
+      JournalOptions options,
+      RetentionPolicy retention,
+      NetworkFilter network,
+      FailureLog failures)
+      throws IOException {
     this.disk = disk;
     this.options = options;
-    this.wallMillis = wallMillis;
+    this.retention = retention;
+    this.network = network;
+    this.failures = failures;
     this.notes =
         new BoundedMap<>((int) Math.min(NOTES_MAX, options.keepBytes() / BYTES_FOR_NOTE), true);
+    FolderRepair.run(disk);
     for (String name : disk.names()) {
       Volume volume = Volume.of(name);
       if (volume != null) {
         take(volume);
       }
     }
+    if (retention.start(volumes.values())) {
+      LOG.warn(
+          "{}: by the clock, more than gossip.keepFor has passed between two runs. Older messages"
+              + " are not delivered. The clock may be wrong, so they are deleted only later",
+          disk);
+    }
+    long foreign = volumes.values().stream().mapToLong(one -> one.foreign).sum();
+    if (foreign > 0) {
+      LOG.warn(
+          "{}: {} batches belong to another network and are not delivered. Check network.name, or"
+              + " give each network its own gossip.folder",
+          disk,
+          foreign);
+    }
     tidy();
   }
 
+  RetentionPolicy retention() {
+    return retention;
+  }
+
+  NetworkFilter network() {
+    return network;
+  }
+
+  FailureLog failures() {
+    return failures;
+  }
+
   private void take(Volume volume) throws IOException {
+    lastNumber = Math.max(lastNumber, volume.number);
     Contents contents = summary(volume);
     if (contents == null) {
       contents = scan(volume);
       writeSummary(volume, contents);
     }
-    if (contents.logs().isEmpty() && contents.notes().isEmpty()) {
+    if (contents.logs().isEmpty() && contents.notes().isEmpty() && volume.foreign == 0) {
       remove(volume);
       return;
     }
@@ -90,12 +128,19 @@ final class Shelf {
     return contents;
   }
 
-  private static void note(SegmentReader reader, Contents contents, Volume volume) {
+  private void note(SegmentReader reader, Contents contents, Volume volume) {
     try {
       if (reader.isBatch(null)) {
-        contents.add(Batch.decode(reader.body()));
+        Batch batch = Batch.decode(reader.body());
+        if (network.accepts(batch, reader.network())) {
+          contents.add(batch);
+        } else {
+          volume.foreign++;
+        }
       } else if (reader.kind() == Segment.NOTE) {
         contents.note(reader.body());
+      } else {
+        return;
       }
       volume.came(reader.time());
     } catch (WireException later) {
@@ -122,8 +167,9 @@ final class Shelf {
         return copy;
       }
     }
-    Contents known = summary(volume);
-    return known != null ? known : scan(volume);
+    Volume copy = new Volume(volume.number, volume.row); // other threads use the original
+    Contents known = summary(copy);
+    return known != null ? known : scan(copy);
   }
 
   /** It is never forced: one that is missing or wrong is made again. */
@@ -131,6 +177,7 @@ final class Shelf {
     ByteWriter out = new ByteWriter(4_096).u32(Segment.FORMAT).u64(volume.bytes);
     out.u64(volume.from).u64(volume.to);
     contents.encode(out);
+    out.u64(volume.foreign).bytes(network.id());
     byte[] body = out.toArray();
     CRC32C crc = new CRC32C();
     crc.update(body);
@@ -139,7 +186,7 @@ final class Shelf {
           new ByteWriter(Integer.BYTES + body.length).u32(crc.getValue()).bytes(body);
       disk.write(volume.summary(), all.toArray());
     } catch (IOException full) {
-      LOG.debug("{}: {} can't be written", disk, volume.summary(), full);
+      failures.report("write a segment summary", full);
     }
   }
 
@@ -147,18 +194,35 @@ final class Shelf {
     if (!disk.has(volume.summary())) {
       return null;
     }
-    try (Disk.Input file = disk.open(volume.summary())) {
-      ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      while (all.hasRemaining() && file.read(all, all.position()) > 0) {}
+    try {
+      byte[] all = disk.readAll(volume.summary());
       CRC32C crc = new CRC32C();
-      crc.update(all.array(), Integer.BYTES, all.capacity() - Integer.BYTES);
-      ByteReader in = new ByteReader(all.array(), 0, all.capacity());
-      boolean isWhole = in.u32("sum") == crc.getValue() && in.u32("format") == Segment.FORMAT;
-      volume.bytes = in.u64("size");
-      volume.from = in.u64("first time");
-      volume.to = in.u64("last time");
-      return isWhole && volume.bytes == size(volume.name()) ? Contents.decode(in) : null;
-    } catch (IOException | WireException | RuntimeException unreadable) {
+      crc.update(all, Integer.BYTES, all.length - Integer.BYTES);
+      ByteReader in = new ByteReader(all, 0, all.length);
+      long bytes = size(volume.name());
+      if (in.u32("sum") != crc.getValue()
+          || in.u32("format") != Segment.FORMAT
+          || in.u64("size") != bytes) {
+        return null;
+      }
+      long from = in.u64("first time");
+      long to = in.u64("last time");
+      Contents contents = Contents.decode(in);
+      long foreign = in.u64("batches of other networks");
+      if (!in.bytes(in.remaining(), "network").equals(network.id())) {
+        return null;
+      }
+      volume.bytes = bytes;
+      volume.from = from;
+      volume.to = to;
+      volume.foreign = foreign;
+      return contents;
+    } catch (NoSuchFileException deleted) {
+      return null;
+    } catch (IOException problem) {
+      failures.report("read a segment summary", problem);
+      return null;
+    } catch (WireException | RuntimeException unreadable) {
       LOG.debug("{}: {} is made again", disk, volume.summary(), unreadable);
       return null;
     }
@@ -168,7 +232,7 @@ final class Shelf {
 
   /** The number of the next file. */
   synchronized long next() {
-    return volumes.isEmpty() ? 1 : volumes.lastKey() + 1;
+    return ++lastNumber;
   }
 
   /** This has been forced to the disk, at the end of a file of so many bytes. */
@@ -186,6 +250,7 @@ final class Shelf {
       }
     }
     volume.bytes = bytes;
+    retention.written(volume);
     volumes.put(volume.number, volume);
   }
 
@@ -222,55 +287,104 @@ final class Shelf {
         .sum();
   }
 
-  /** Whether a message that came then has expired. */
-  boolean isExpired(long time) {
-    return options.keepFor() != null
-        && wallMillis.getAsLong() - time > options.keepFor().toMillis();
-  }
-
-  /** Makes room: whole files go, the oldest of the row that has more than its share. */
-  void tidy() throws IOException {
-    Volume oldest = surplus();
-    while (oldest != null) {
-      remove(oldest);
-      oldest = surplus();
+  /** Deletes expired segments, then the oldest of the row that has more than its share. */
+  void tidy() {
+    try {
+      for (Volume one : expired()) {
+        if (!one.equals(lastNotes())) {
+          remove(one);
+        }
+      }
+      for (Volume oldest = surplus(); oldest != null; oldest = surplus()) {
+        remove(oldest);
+      }
+    } catch (IOException problem) {
+      failures.report("delete an old segment", problem);
     }
   }
 
-  private synchronized @Nullable Volume surplus() {
-    Row row =
-        bytes(Row.FETCHED) > 0 ? Row.FETCHED : Row.tooLarge(bytes(Row.OTHERS), options.keepBytes());
-    boolean isFull = bytes() > options.keepBytes();
-    Volume lastNotes = volumes.descendingMap().values().stream()
+  private synchronized List<Volume> expired() {
+    return retention.deletable(volumes.descendingMap().values());
+  }
+
+  /** The segment with the current notes. It stays until there is a newer one. */
+  private synchronized @Nullable Volume lastNotes() {
+    return volumes.descendingMap().values().stream()
         .filter(one -> one.row == Row.WANTED)
         .findFirst()
         .orElse(null);
-    for (Volume one : volumes.values()) {
-      boolean mayGo = one.contents == null && one != lastNotes;
-      if (mayGo && (isExpired(one.to) || (isFull && one.row == row))) {
-        return volumes.remove(one.number);
-      }
+  }
+
+  /** Whether expired messages stay on disk only for the notes in their segment. */
+  synchronized boolean notesBlockExpiry() {
+    Volume last = lastNotes();
+    return last != null && last.hasMessages() && expired().contains(last);
+  }
+
+  private synchronized @Nullable Volume surplus() {
+    if (bytes() <= options.keepBytes()) {
+      return null;
     }
-    return null;
+    Row row =
+        bytes(Row.FETCHED) > 0 ? Row.FETCHED : Row.tooLarge(bytes(Row.OTHERS), options.keepBytes());
+    Volume lastNotes = lastNotes();
+    return volumes.values().stream()
+        .filter(one -> one.row == row && one.contents == null && !one.equals(lastNotes))
+        .findFirst()
+        .orElse(null);
   }
 
-  private void remove(Volume volume) throws IOException {
-    disk.delete(volume.summary());
-    disk.delete(volume.name());
+  /** A segment that can't be deleted stays listed, so that it is tried again. */
+  void remove(Volume volume) throws IOException {
+    Volume listed;
+    synchronized (this) {
+      listed = volumes.remove(volume.number);
+    }
+    try {
+      disk.delete(volume.summary());
+      disk.delete(volume.name());
+    } catch (IOException problem) {
+      synchronized (this) {
+        volumes.compute(volume.number, (number, none) -> listed);
+      }
+      throw problem;
+    }
   }
 
-  /** Writes each file that has a topic anew, without it. Its place and its name stay. */
+  /** Removes a topic from all closed segments. Those with nothing else go first, to free space. */
   void delete(String topic) throws IOException {
+    List<Volume> affected;
     synchronized (this) {
       topics.remove(topic);
+      affected = volumes.values().stream()
+          .filter(
+              one -> one.contents == null && (one.mayHave(topic) || one.isTorn || one.foreign > 0))
+          .toList();
     }
-    for (Volume volume : volumes(topic)) {
-      deleteFrom(volume, topic);
+    for (boolean mayCopy : List.of(false, true)) {
+      for (Volume one : affected) {
+        try {
+          if (mayCopy) {
+            deleteFrom(one, topic);
+          } else if (one.foreign == 0
+              && !one.equals(lastNotes())
+              && contents(one).topics().equals(List.of(topic))) {
+            remove(one);
+          }
+        } catch (NoSuchFileException problem) {
+          if (disk.has(one.name())) {
+            throw problem;
+          }
+        } finally {
+          disk.delete(one.name() + Volume.DRAFT);
+        }
+      }
     }
+    disk.forceNames();
   }
 
   private void deleteFrom(Volume volume, String topic) throws IOException {
-    String draft = volume.name() + ".draft";
+    String draft = volume.name() + Volume.DRAFT;
     Volume after = new Volume(volume.number, volume.row);
     Contents left = new Contents();
     byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
@@ -290,13 +404,16 @@ final class Shelf {
       throw new IOException(impossible);
     }
     after.close(left);
+    after.isBackdated = volume.isBackdated;
+    after.writtenUptimeMillis = volume.writtenUptimeMillis;
     synchronized (this) {
-      if (volumes.replace(volume.number, after) != null) { // else it had to make room
-        disk.delete(volume.summary());
-        disk.rename(draft, volume.name());
+      if (!volumes.containsKey(volume.number)) {
+        return; // it had to make room
       }
+      disk.delete(volume.summary());
+      disk.rename(draft, volume.name());
+      volumes.put(volume.number, after);
     }
-    disk.forceNames();
     writeSummary(after, left);
   }
 

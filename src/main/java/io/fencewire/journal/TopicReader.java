@@ -70,7 +70,7 @@ public final class TopicReader implements Closeable {
       Lane lane = new Lane();
       lanes.add(lane);
       for (Volume file : files) {
-        if (file.row == row && !shelf.isExpired(file.to)) {
+        if (file.row == row && !shelf.retention().isExpired(file, file.to)) {
           Contents some = contentsOf(shelf, file, topic);
           if ((topic == null || !some.logs().isEmpty()) && wants.test(some)) {
             lane.files.add(file);
@@ -79,8 +79,13 @@ public final class TopicReader implements Closeable {
         }
       }
     }
-    for (Lane lane : lanes) {
-      lane.next = readOn(lane);
+    try {
+      for (Lane lane : lanes) {
+        lane.next = readOn(lane);
+      }
+    } catch (IOException problem) {
+      close();
+      throw problem;
     }
   }
 
@@ -123,16 +128,20 @@ public final class TopicReader implements Closeable {
   }
 
   private @Nullable Stored readOn(Lane lane) throws IOException {
-    while (lane.reader != null || !lane.files.isEmpty()) {
+    while (!lane.files.isEmpty()) {
+      Volume file = lane.files.element();
       SegmentReader reader = lane.reader;
       try {
         if (reader == null) {
-          reader = shelf.read(lane.files.remove());
+          reader = shelf.read(file);
           lane.reader = reader;
         }
         while (reader.next()) {
-          if (reader.isBatch(topic) && !shelf.isExpired(reader.time())) {
-            return new Stored(Batch.decode(reader.body()), reader.time());
+          if (reader.isBatch(topic) && !shelf.retention().isExpired(file, reader.time())) {
+            Batch batch = Batch.decode(reader.body());
+            if (file.foreign == 0 || shelf.network().accepts(batch, reader.network())) {
+              return new Stored(batch, reader.time());
+            }
           }
         }
       } catch (NoSuchFileException gone) {
@@ -144,6 +153,7 @@ public final class TopicReader implements Closeable {
         reader.close();
       }
       lane.reader = null;
+      lane.files.remove();
     }
     return null;
   }

@@ -1,13 +1,18 @@
 package io.fencewire.journal;
 
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One file of the journal: what has to be known of it all the time. */
 final class Volume {
-  private static final Pattern NAME = Pattern.compile("([0-9]{19})-(wanted|others|fetched)\\.log");
+  private static final Pattern NAME =
+      Pattern.compile("(\\p{Nd}{19})-(wanted|others|fetched)\\.log");
+
+  /** The suffix of a segment while it is rewritten. */
+  static final String DRAFT = ".draft";
 
   final long number;
   final Row row;
@@ -17,6 +22,18 @@ final class Volume {
 
   long to;
   long bytes;
+
+  /** The number of batches of other networks. They are not part of its contents. */
+  long foreign;
+
+  /** Whether a failed write may have left records that are not part of its contents. */
+  boolean isTorn;
+
+  /** Whether the clock was behind when it was written. */
+  volatile boolean isBackdated;
+
+  /** The node's uptime at the last write; 0 if that was before this start. */
+  volatile long writtenUptimeMillis;
 
   /** What is in it, as long as it is being written. */
   @Nullable
@@ -39,12 +56,12 @@ final class Volume {
   }
 
   String name() {
-    return "%019d-%s.log".formatted(number, row.word());
+    return String.format(Locale.ROOT, "%019d-%s.log", number, row.word());
   }
 
   /** Where it says what is in the file. It can always be made again. */
   String summary() {
-    return "%019d-%s.sum".formatted(number, row.word());
+    return String.format(Locale.ROOT, "%019d-%s.sum", number, row.word());
   }
 
   /** Something has come. */
@@ -57,6 +74,11 @@ final class Volume {
   void close(Contents whole) {
     topics = whole.topics().stream().mapToInt(String::hashCode).sorted().toArray();
     contents = null;
+  }
+
+  /** Whether a closed segment has any batch. */
+  boolean hasMessages() {
+    return topics.length > 0 || foreign > 0;
   }
 
   boolean mayHave(String topic) {

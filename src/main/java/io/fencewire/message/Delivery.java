@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
 public record Delivery(long subscriber, long attempt, long sequence, List<Part> parts)
     implements BusRecord {
   /**
-   * Messages that were published together, or what is missing before them. A part without either
-   * says that all was given that there was when he began.
+   * Messages that were published together, or what is missing before them, or a read error, after
+   * which the node retries. An empty part says that the replay has caught up.
    */
-  public record Part(@Nullable Batch batch, @Nullable Gap gap) {}
+  public record Part(
+      @Nullable Batch batch, @Nullable Gap gap, @Nullable String error) {
+    /** A part without an error. */
+    public Part(@Nullable Batch batch, @Nullable Gap gap) {
+      this(batch, gap, null);
+    }
+  }
 
   /**
    * How far somebody has read in one log.

@@ -44,9 +44,20 @@ public sealed interface HistoryMessage extends BusRecord {
    *
    * @param skipped where the subscriber begins, if it has named a message
    * @param isLast whether there are no more; else it has to ask again
+   * @param error why the messages could not be read; null if they could
    */
-  record Recalled(List<Position> skipped, List<Batch> batches, boolean isLast, Others others)
-      implements HistoryMessage {}
+  record Recalled(
+      List<Position> skipped,
+      List<Batch> batches,
+      boolean isLast,
+      Others others,
+      @Nullable String error)
+      implements HistoryMessage {
+    /** An answer without an error. */
+    public Recalled(List<Position> skipped, List<Batch> batches, boolean isLast, Others others) {
+      this(skipped, batches, isLast, others, null);
+    }
+  }
 
   /** A subscriber asks for no more old messages with this attempt. */
   record Enough(long subscriber, long attempt) implements HistoryMessage {}
@@ -57,12 +68,12 @@ public sealed interface HistoryMessage extends BusRecord {
   /** In the order in which they came, with their present age. */
   record Held(List<Batch> batches) implements HistoryMessage {}
 
-  /** To gossip: is all on disk that was published so far? Answered when it is so, or can't be. */
-  record AskKept() implements HistoryMessage {}
+  /** To gossip: answers when the messages from this one on are on disk, or fails with the cause. */
+  record AskKept(MessageId first) implements HistoryMessage {}
 
   /** To the other JVMs of a node: a reader with a name has come so far. */
   record Progress(String topic, String name, List<Position> places) implements HistoryMessage {}
 
-  /** Deletes what there is of a topic on disk; answered when that is done. */
+  /** Deletes a topic from disk, memory and tables; answered when that is done. */
   record Forget(String topic) implements HistoryMessage {}
 }

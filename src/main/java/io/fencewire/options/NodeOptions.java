@@ -127,7 +127,8 @@ public record NodeOptions(
         all.get(OptionKeys.GOSSIP_KEEP),
         keepFor.isZero() ? null : keepFor,
         all.get(OptionKeys.GOSSIP_GIVE),
-        all.get(OptionKeys.GOSSIP_TABLES));
+        all.get(OptionKeys.GOSSIP_TABLES),
+        all.get(OptionKeys.GOSSIP_REQUIRE_DISK));
   }
 
   /** The same for a node with this name. */

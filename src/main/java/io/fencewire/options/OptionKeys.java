@@ -156,6 +156,11 @@ final class OptionKeys {
       all -> Duration.ZERO,
       "none",
       "how old messages in that folder may become; an empty text for any age"));
+  static final OptionKey<Boolean> GOSSIP_REQUIRE_DISK = key(
+      "gossip.requireDisk",
+      flag(),
+      true,
+      "whether publish fails if the message could not be stored in that folder");
   static final OptionKey<Integer> GOSSIP_GIVE = key(
       "gossip.give",
       size(1024),

@@ -1,5 +1,6 @@
 package io.fencewire.refresh;
 
+import io.fencewire.basics.AtomicFiles;
 import io.fencewire.message.KnownAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.text.SavedText;
@@ -7,20 +8,12 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +32,12 @@ final class BookFile {
 
   private final Path path;
   private final Path directory;
-  private final boolean posix;
 
   /** The book at this path, which need not exist yet. */
   BookFile(Path path) {
     this.path = path.toAbsolutePath().normalize();
     Path parent = this.path.getParent();
     this.directory = parent == null ? this.path : parent;
-    this.posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   /**
@@ -73,27 +64,13 @@ final class BookFile {
   /** Writes the book: all of it or, with an exception, nothing. */
   void save(List<KnownAddress> entries) throws IOException {
     Files.createDirectories(directory);
-    Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
-    Files.deleteIfExists(temporary);
-    byte[] bytes = encode(entries).getBytes(StandardCharsets.UTF_8);
-    try (FileChannel channel = FileChannel.open(
-        temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly())) {
-      ByteBuffer rest = ByteBuffer.wrap(bytes);
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
-      channel.force(true);
+    try {
+      AtomicFiles.replace(path, encode(entries).getBytes(StandardCharsets.UTF_8));
     } catch (FileSystemException named) {
       throw named;
     } catch (IOException e) { // a full disk does not say where
       throw new IOException(path + " (peers.book) can't be written: " + e.getMessage(), e);
     }
-    try {
-      Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-    } catch (AtomicMoveNotSupportedException severalDrivesAsOne) {
-      Files.move(temporary, path, StandardCopyOption.REPLACE_EXISTING);
-    }
-    syncDirectory();
   }
 
   private List<KnownAddress> read() throws IOException {
@@ -110,7 +87,7 @@ final class BookFile {
       number++;
     }
     try {
-      Files.move(path, corrupt(number), StandardCopyOption.REPLACE_EXISTING);
+      AtomicFiles.rename(path, corrupt(number));
       return "set aside as " + corrupt(number);
     } catch (IOException e) {
       return "it could not be set aside: " + e;
@@ -119,24 +96,6 @@ final class BookFile {
 
   private Path corrupt(int number) {
     return path.resolveSibling(path.getFileName() + ".corrupt-" + number);
-  }
-
-  private FileAttribute<?>[] ownerOnly() {
-    if (!posix) {
-      return new FileAttribute<?>[0];
-    }
-    return new FileAttribute<?>[] {
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-    };
-  }
-
-  /** Makes the new name durable, where a directory can be opened and written out. */
-  private void syncDirectory() {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    } catch (IOException | UnsupportedOperationException notHere) {
-      // The book is written; a crash may bring the one before it back.
-    }
   }
 
   private static String encode(List<KnownAddress> entries) {

@@ -53,6 +53,8 @@ final class HouseRules {
       "io.fencewire.journal.Disk",
       "io.fencewire.journal.DiskJournal",
       "io.fencewire.journal.Folder",
+      "io.fencewire.journal.FolderRepair",
+      "io.fencewire.journal.FailureLog",
       "io.fencewire.journal.Item",
       "io.fencewire.journal.OpenFiles",
       "io.fencewire.journal.Segment",

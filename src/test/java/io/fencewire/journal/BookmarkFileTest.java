@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.journal.BookmarkFile.Place;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,9 +26,10 @@ class BookmarkFileTest {
   }
 
   /** Each log was read up to message 3, which is in its first place again. */
-  private Path written() throws IOException {
+  private Path written() throws Exception {
     Path path = folder.resolve("one.reader");
-    try (BookmarkFile file = new BookmarkFile(path, "orders", "billing")) {
+    try (Disk disk = Disk.folder(folder);
+        BookmarkFile file = new BookmarkFile(disk, "one.reader", "orders", "billing", Map.of())) {
       for (int message = 1; message <= 3; message++) {
         for (int number = 0; number < LOGS; number++) {
           file.put(log(number), new Place(message, message));
@@ -40,8 +40,10 @@ class BookmarkFileTest {
   }
 
   @Test
-  void itSaysWhereTheReaderWasInEachLog() throws IOException {
-    try (BookmarkFile file = new BookmarkFile(written())) {
+  void itSaysWhereTheReaderWasInEachLog() throws Exception {
+    written();
+    try (Disk disk = Disk.folder(folder);
+        BookmarkFile file = new BookmarkFile(disk, "one.reader")) {
       assertThat(file.topic()).isEqualTo("orders");
       assertThat(file.name()).isEqualTo("billing");
       assertThat(file.places())
@@ -49,13 +51,14 @@ class BookmarkFileTest {
           .allSatisfy((log, place) -> assertThat(place).isEqualTo(new Place(3, 3)));
       file.put(log(LOGS), new Place(7, 7));
     }
-    try (BookmarkFile file = new BookmarkFile(folder.resolve("one.reader"))) {
+    try (Disk disk = Disk.folder(folder);
+        BookmarkFile file = new BookmarkFile(disk, "one.reader")) {
       assertThat(file.places()).hasSize(LOGS + 1).containsEntry(log(LOGS), new Place(7, 7));
     }
   }
 
   @Test
-  void ofADamagedPlaceTheOneBeforeItCounts() throws IOException {
+  void ofADamagedPlaceTheOneBeforeItCounts() throws Exception {
     Path path = written();
     byte[] bytes = Files.readAllBytes(path);
     Map<LogId, Place> expected = new HashMap<>();
@@ -65,7 +68,8 @@ class BookmarkFileTest {
       expected.put(log(number), isDamaged ? new Place(2, 2) : new Place(3, 3));
     }
     Files.write(path, bytes);
-    try (BookmarkFile file = new BookmarkFile(path)) {
+    try (Disk disk = Disk.folder(folder);
+        BookmarkFile file = new BookmarkFile(disk, "one.reader")) {
       assertThat(file.places()).isEqualTo(expected);
     }
   }

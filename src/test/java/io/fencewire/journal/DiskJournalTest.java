@@ -32,7 +32,8 @@ class DiskJournalTest {
 
   private final Map<String, Long> numbers = new HashMap<>();
   private ForgetfulDisk disk = new ForgetfulDisk();
-  private long wall = 1_800_000_000_000L;
+  private volatile long nanos;
+  private volatile long wall = 1_800_000_000_000L;
 
   private Batch next(String topic, int author, int size) {
     byte[] name = new byte[PeerId.SIZE];
@@ -53,7 +54,8 @@ class DiskJournalTest {
 
   private DiskJournal open(JournalOptions options) {
     try {
-      return new DiskJournal(disk, options, MEMORY, () -> wall, 1);
+      return new DiskJournal(
+          disk, options, NetworkFilter.any(), MEMORY, () -> wall, () -> nanos, 1);
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }
@@ -61,7 +63,8 @@ class DiskJournalTest {
 
   @Test
   void whatThisNodePublishesIsThereHoweverSlowTheDisk() throws Exception {
-    try (DiskJournal journal = new DiskJournal(disk, JournalOptions.NONE, 1_000, () -> wall, 1)) {
+    try (DiskJournal journal = new DiskJournal(
+        disk, JournalOptions.NONE, NetworkFilter.any(), 1_000, () -> wall, () -> nanos, 1)) {
       for (int i = 0; i < 1_000; i++) {
         journal.addOwn(next("prices", 1, 900), Row.WANTED);
       }
@@ -69,6 +72,11 @@ class DiskJournalTest {
       assertThat(read(journal, "prices")).isEqualTo(upTo(1_000));
       assertThat(journal.dropped()).isZero();
     }
+  }
+
+  private synchronized void pass(Duration time) {
+    wall += time.toMillis();
+    nanos += time.toNanos();
   }
 
   private static void settle(DiskJournal journal) throws InterruptedException {
@@ -333,12 +341,12 @@ class DiskJournalTest {
 
   @Test
   void whatIsTooOldIsNotGivenAndItsFilesGo() throws Exception {
-    JournalOptions aDay = new JournalOptions(null, 1 << 24, Duration.ofDays(1), 1, 1);
+    JournalOptions aDay = new JournalOptions(null, 1 << 24, Duration.ofDays(1), 1, 1, true);
     try (DiskJournal journal = open(aDay)) {
       for (int hour = 0; hour < 100; hour++) {
         journal.add(next("prices", 1, 100), Row.WANTED);
         settle(journal);
-        wall += Duration.ofHours(1).toMillis();
+        pass(Duration.ofHours(1));
       }
       assertThat(read(journal, "prices")).hasSizeBetween(23, 25).endsWith(100L);
       assertThat(disk.names().stream().filter(name -> name.endsWith(".log"))).hasSizeLessThan(15);

@@ -101,10 +101,30 @@ final class ForgetfulDisk implements Disk {
   public synchronized Output create(String name) {
     Content content = new Content();
     files.put(name, content);
+    return output(content, BLOCK);
+  }
+
+  @Override
+  public synchronized Output update(String name) throws IOException {
+    return output(content(name), 1);
+  }
+
+  @Override
+  public synchronized void replace(String name, byte[] content) throws IOException {
+    Content whole = new Content();
+    try (Output out = output(whole, 1)) {
+      out.write(ByteBuffer.wrap(content), 0);
+      out.force();
+    }
+    files.put(name, whole);
+    forceNames();
+  }
+
+  private Output output(Content content, int block) {
     return new Output() {
       @Override
       public int block() {
-        return BLOCK;
+        return block;
       }
 
       @Override
@@ -113,7 +133,7 @@ final class ForgetfulDisk implements Disk {
           if (bytes.remaining() > room) {
             throw new IOException("No space left on device");
           }
-          if (position % BLOCK != 0 || bytes.remaining() % BLOCK != 0) {
+          if (position % block != 0 || bytes.remaining() % block != 0) {
             throw new IOException("Invalid argument");
           }
           room -= room == Long.MAX_VALUE ? 0 : bytes.remaining();

@@ -28,7 +28,9 @@ class SegmentFuzzTest {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.write(NAME, input);
     Allocation.held(CONSTANT + TIMES * input.length, () -> {
-      new DiskJournal(disk, JournalOptions.NONE, 1 << 20, () -> 1L, 1).close();
+      new DiskJournal(
+              disk, JournalOptions.NONE, NetworkFilter.any(), 1 << 20, () -> 1L, () -> 0L, 1)
+          .close();
       return true;
     });
     long records = 0;
