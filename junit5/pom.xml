@@ -65,6 +65,23 @@
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
+        <executions>
+          <execution>
+            <!-- TestKitTest shares two classes with the tests of Fencewire itself. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../src/test/java/io/fencewire/released</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/**/*.java</include>
+                <include>Released.java</include>
+                <include>Signatures.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

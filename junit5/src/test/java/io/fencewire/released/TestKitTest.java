@@ -5,10 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that were compiled against the released kit still compile and run. {@code junit5/run} brings
- * the classes that look, from the tests of Fencewire itself.
- */
+/** Tests that were compiled against the released kit still compile and run. */
 class TestKitTest {
   @Test
   void everythingThatWasReleasedIsStillThere() throws Exception {
