@@ -41,6 +41,9 @@ record AnyNode(
   /** When no second node was free for a slow request, it is tried again after so long. */
   private static final long SLOW_MILLIS = 500;
 
+  /** How long an answer from another JVM of the node may be under way. */
+  private static final long BUS_MILLIS = 1_000;
+
   Future<Buffer> ask(String topic, Buffer body, Asking how) {
     Requests.check(topic, how.patience());
     PeerException tooLarge = Requests.tooLarge(body);
@@ -49,6 +52,7 @@ record AnyNode(
         : new Delivery(topic, Bytes.wrap(body.getBytes()), how).begin();
   }
 
+  /** Never fails: a choice without a peer has the reason. */
   private Future<Choice> choose(
       Service service, List<PeerId> without, int tries, long age, long millis) {
     Chooser here = Chooser.all(vertx).get(bus.addresses().node());
@@ -62,7 +66,7 @@ record AnyNode(
 
   /** The node does not run in this JVM. */
   private Future<Choice> chooseElsewhere(Choose choose, long millis) {
-    return bus.ask(bus.addresses().work(), choose, millis, Chosen.class)
+    return bus.ask(bus.addresses().work(), choose, millis + BUS_MILLIS, Chosen.class)
         .map(chosen -> {
           var desk = new NodeBus.RemoteListener(chosen.jvm(), bus.addresses().work(chosen.jvm()));
           return new Choice(
@@ -78,10 +82,10 @@ record AnyNode(
             null,
             false,
             0,
-            NodeBus.isAbsence(problem) ? Failure.NO_HANDLER : Failure.BUSY,
+            Failure.NOT_CONNECTED,
             NodeBus.isAbsence(problem)
                 ? "this node can't look for others that handle it"
-                : "all nodes that handle it are busy",
+                : "this node did not answer on the event bus: " + problem.getMessage(),
             (failure, way) -> {}));
   }
 
@@ -128,8 +132,9 @@ record AnyNode(
     private void next() {
       long millis = millisLeft();
       if (millis < 1) { // also when a place in line has taken all its time
-        fail(
-            new PeerException(Failure.BUSY, "no node has taken '" + service.topic() + "' in time"));
+        if (open.isEmpty()) { // else the node that has it reports the timeout
+          choose(service, List.of(), tries, 0, 0).onSuccess(why -> fail(none(service, why)));
+        }
         return;
       }
       Future<Choice> choice =

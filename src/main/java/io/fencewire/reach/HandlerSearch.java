@@ -19,12 +19,16 @@ final class HandlerSearch {
   /** After so long the next ones are asked, too. */
   static final long STEP_NANOS = 100_000_000L;
 
-  /** How long the last ones may take to answer. */
+  /** How long the last ones may take before the network is asked. */
   static final long ANSWER_NANOS = 200_000_000L;
 
-  /** How long the answers of the network are waited for. */
+  /** How long the answers of the network are waited for, plus two round trips. */
   static final long NETWORK_NANOS = 1_200_000_000L;
 
+  /** Longer than the timeout of a question to a neighbour. */
+  private static final long TIMEOUT_NANOS = 2_500_000_000L;
+
+  private final boolean needsNetwork;
   private final boolean isThorough;
   private final Port port;
   private final Queue<PeerId> neighbours;
@@ -32,19 +36,26 @@ final class HandlerSearch {
   private final Set<PeerId> asked = new HashSet<>();
   private long until;
   private boolean awaitsNetwork;
+  private long networkAskedAt;
+  private boolean reachedNetwork;
+  private int unanswered;
   private boolean found;
   private boolean over;
 
   /** What a search does. Nothing calls back in the same turn. */
   interface Port {
-    /** Asks a neighbour whether it provides the service; {@link #answered} follows. */
+    /** Asks a neighbour whether it provides the service; {@link #answered} or {@link #failed} follows. */
     void ask(PeerId neighbour);
 
-    /** Has a neighbour ask the network; {@link #refused} may follow. */
+    /** Has a neighbour ask the network; {@link #published} or {@link #refused} follows. */
     void askNetwork(PeerId neighbour);
 
-    /** All who were asked have answered, or had their time. */
-    void end();
+    /**
+     * The search is over.
+     *
+     * @param isSure false if a timeout or a refusal may be why it found nobody
+     */
+    void end(boolean isSure);
   }
 
   /**
@@ -58,16 +69,31 @@ final class HandlerSearch {
     this.neighbours = new ArrayDeque<>(neighbours);
     this.publishers = new ArrayDeque<>(publishers);
     this.isThorough = isThorough;
+    this.needsNetwork = !publishers.isEmpty();
+    this.unanswered = neighbours.size();
     this.port = port;
     this.until = now;
     settle(now);
   }
 
-  /** A neighbour has answered, or can't. */
+  /** A neighbour has answered. */
   void answered(PeerId neighbour, boolean provides, long now) {
     asked.remove(neighbour);
+    unanswered--;
     found |= provides;
     settle(now);
+  }
+
+  /** The question to a neighbour has failed. */
+  void failed(PeerId neighbour, long now) {
+    asked.remove(neighbour);
+    settle(now);
+  }
+
+  /** The question is on its way through the network. Slow links get more time for the answers. */
+  void published(long now) {
+    reachedNetwork = true;
+    until = now + NETWORK_NANOS + 2 * (now - networkAskedAt);
   }
 
   /** The neighbour does not ask the network. */
@@ -94,10 +120,12 @@ final class HandlerSearch {
           asked.add(next);
           port.ask(next);
         }
-        until = now + (neighbours.isEmpty() ? ANSWER_NANOS : STEP_NANOS);
+        long last = needsNetwork ? ANSWER_NANOS : TIMEOUT_NANOS;
+        until = now + (neighbours.isEmpty() ? last : STEP_NANOS);
       } else if (!publishers.isEmpty() && !awaitsNetwork) {
         awaitsNetwork = true;
-        until = now + NETWORK_NANOS;
+        networkAskedAt = now;
+        until = now + TIMEOUT_NANOS;
         port.askNetwork(publishers.remove());
       } else {
         end();
@@ -111,7 +139,7 @@ final class HandlerSearch {
   private void end() {
     if (!over) {
       over = true;
-      port.end();
+      port.end(found || (needsNetwork ? reachedNetwork : unanswered == 0));
     }
   }
 

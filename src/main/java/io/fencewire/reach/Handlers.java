@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * node, and answers for it when others look.
  */
 final class Handlers {
-  private static final long KNOCK_MILLIS = 1_000;
+  private static final long KNOCK_MILLIS = 500;
 
   /** What others have told is good for so long. */
   private static final long AGE_NANOS = 600_000_000_000L;
@@ -45,7 +46,7 @@ final class Handlers {
   private final Neighbours neighbours;
   private final PeerId self;
   private final Ask ask;
-  private final Consumer<byte[]> publish;
+  private final Function<byte[], Future<Boolean>> publish;
   private final Offers offers = new Offers();
   private final Map<Provider, Long> told = new BoundedMap<>(TOLD_MAX);
   private final Map<Wanted, Long> heard = new BoundedMap<>(TOLD_MAX);
@@ -62,7 +63,7 @@ final class Handlers {
       Neighbours neighbours,
       PeerId self,
       Ask ask,
-      Consumer<byte[]> publish) {
+      Function<byte[], Future<Boolean>> publish) {
     this.context = context;
     this.bus = bus;
     this.neighbours = neighbours;
@@ -82,7 +83,7 @@ final class Handlers {
             bus.addresses().streams(service.topic()), new Knock(), KNOCK_MILLIS, Knock.class)
         : bus.askNear(
             bus.addresses().handler(service.topic()), new Knock(), KNOCK_MILLIS, Knock.class);
-    return answer.map(true).otherwise(false);
+    return answer.map(true).otherwise(NodeBus::isTimeout); // a slow handler is still a handler
   }
 
   // What others want to know.
@@ -144,14 +145,15 @@ final class Handlers {
 
   /**
    * Looks for nodes; each is told when it is found. Done when all have had their time, with whether
-   * there were peers to ask, and no new one came meanwhile.
+   * it reached all that it was to ask, and no new peer came meanwhile.
    */
   Future<Boolean> find(FindProviders wanted) {
     long seen = peersSeen;
     Service service = wanted.service();
     told.forEach((provider, at) -> {
       if (provider.service.equals(service) && now() - at < AGE_NANOS) {
-        tell(wanted, provider.peer, true);
+        // Where everybody is asked anew, an old offer must not outweigh a later denial.
+        tell(wanted, provider.peer, wanted.odds() != FindProviders.FEW);
       }
     });
     return isHere(service)
@@ -173,7 +175,7 @@ final class Handlers {
               .compose(all -> new Errand(wanted, ask == Ask.OFF ? List.of() : all)
                   .end
                   .future()
-                  .map(end -> !all.isEmpty() && seen == peersSeen));
+                  .map(isSure -> isSure && seen == peersSeen));
         });
   }
 
@@ -187,7 +189,7 @@ final class Handlers {
 
   private final class Errand implements HandlerSearch.Port {
     private final FindProviders wanted;
-    private final Promise<Void> end = Promise.promise();
+    private final Promise<Boolean> end = Promise.promise();
     private final Set<PeerId> answered = new HashSet<>();
     private @Nullable HandlerSearch search;
     private long timer = -1;
@@ -225,7 +227,11 @@ final class Handlers {
     public void ask(PeerId neighbour) {
       Wanted question = new Wanted(wanted.service(), FindProviders.FEW);
       neighbours.ask(neighbour, Questions.DO_YOU.of(question)).onComplete(answer -> {
-        boolean does = answer.succeeded() && Questions.isYes(answer.result());
+        if (answer.failed()) {
+          turn(one -> one.failed(neighbour, now()));
+          return;
+        }
+        boolean does = Questions.isYes(answer.result());
         if (does && answered.add(neighbour)) {
           tell(wanted, neighbour, true);
         }
@@ -235,29 +241,34 @@ final class Handlers {
 
     @Override
     public void askNetwork(PeerId neighbour) {
+      publishThrough(neighbour)
+          .onComplete(sent -> turn(one -> {
+            if (sent.succeeded() && sent.result()) {
+              one.published(now());
+            } else {
+              one.refused(now());
+            }
+          }));
+    }
+
+    private Future<Boolean> publishThrough(PeerId neighbour) {
       Wanted question = new Wanted(wanted.service(), wanted.odds());
       Long lately = heard.get(question);
       if (wanted.odds() < 0 && lately != null && now() - lately < HEARD_NANOS) {
-        return; // the answers to that one are good for us, too
+        return Future.succeededFuture(true); // the answers to that one are good for us, too
       }
-      if (neighbour.equals(self)) {
-        publish.accept(question.encode());
-      } else {
-        neighbours
-            .ask(neighbour, Questions.ASK_NETWORK_WHO_DOES.of(question))
-            .onComplete(answer -> {
-              if (answer.failed() || !Questions.isYes(answer.result())) {
-                turn(one -> one.refused(now()));
-              }
-            });
-      }
+      return neighbour.equals(self)
+          ? publish.apply(question.encode())
+          : neighbours
+              .ask(neighbour, Questions.ASK_NETWORK_WHO_DOES.of(question))
+              .map(Questions::isYes);
     }
 
     @Override
-    public void end() {
+    public void end(boolean isSure) {
       context.owner().cancelTimer(timer);
       errands.remove(this);
-      end.complete();
+      end.complete(isSure);
     }
   }
 }

@@ -35,12 +35,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds ways for applications of this node to peers that are not connected, and passes on what
  * others have for its own peers. Nothing is sent while nobody asks.
  */
 public final class ReachVerticle extends VerticleBase {
+  private static final Logger LOG = LoggerFactory.getLogger(ReachVerticle.class);
+
   static final String CARDS = TopicMessage.OF_NODES + "cards";
   static final String PASS = TopicMessage.OF_NODES + "pass";
   private static final String COME = TopicMessage.OF_NODES + "come";
@@ -73,7 +77,9 @@ public final class ReachVerticle extends VerticleBase {
   @SuppressWarnings("NullAway.Init")
   private Handlers handlers;
 
+  private final Budget warnings = new Budget(1, 1);
   private long questionsRefused;
+  private long errors;
 
   /** Reach for the node with this name and identity. */
   public ReachVerticle(String node, PeerId self, ReachOptions options, Guests guests) {
@@ -117,7 +123,7 @@ public final class ReachVerticle extends VerticleBase {
             message.body() instanceof AskServers
                 ? new ServersAnswer(guests.servers())
                 : figures()));
-    network.subscribe(CARDS).handler(this::heard);
+    network.subscribe(CARDS).exceptionHandler(this::failed).handler(this::heard);
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
         neighbours.connected();
@@ -148,6 +154,7 @@ public final class ReachVerticle extends VerticleBase {
     Map<String, Long> counters = new HashMap<>(relay.counters());
     counters.putAll(searches.counters());
     counters.put("questions_refused", questionsRefused);
+    counters.put("errors", errors);
     return new RoleStats(Map.of("streams", relay.streams(), "searches", searches.size()), counters);
   }
 
@@ -170,16 +177,14 @@ public final class ReachVerticle extends VerticleBase {
       case WHERE ->
         neighbours.all().map(all -> yes(options.passBytes() > 0 && all.contains(asked.peer())));
       case ASK_NETWORK ->
-        Future.succeededFuture(
-            yes(askNetwork(request.from(), Card.question(Objects.requireNonNull(asked.peer())))));
+        askNetwork(request.from(), Card.question(Objects.requireNonNull(asked.peer())));
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
       case WHERE_ARE_YOU -> neighbours.ownAddress().map(Questions::answer);
       case DIAL_ME -> dialBack(request.from());
       case DO_YOU ->
         handlers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
       case ASK_NETWORK_WHO_DOES ->
-        Future.succeededFuture(yes(
-            askNetwork(request.from(), Objects.requireNonNull(asked.wanted()).encode())));
+        askNetwork(request.from(), Objects.requireNonNull(asked.wanted()).encode());
     };
   }
 
@@ -224,22 +229,36 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   /** The question is in our name: no other node learns who asks. */
-  private boolean askNetwork(PeerId asker, byte[] question) {
+  private Future<Buffer> askNetwork(PeerId asker, byte[] question) {
     if (questions.size() > ASKERS_MAX) {
       questions.values().removeIf(budget -> !budget.isOver(now()) && budget.busyNanos(now()) == 0);
     }
     Budget budget = questions.computeIfAbsent(asker, none -> new Budget(1, 8));
     if (budget.isOver(now()) || questions.size() > 2 * ASKERS_MAX) {
       questionsRefused++;
-      return false;
+      return Future.succeededFuture(yes(false));
     }
     budget.take(1, now());
-    publish(question);
-    return true;
+    return publish(question).map(ReachVerticle::yes);
   }
 
-  private void publish(byte[] body) {
-    var unused = network.publish(CARDS, Buffer.buffer(body));
+  /** Completes with whether it was published. */
+  private Future<Boolean> publish(byte[] body) {
+    return network
+        .publish(CARDS, Buffer.buffer(body))
+        .onFailure(this::failed)
+        .map(true)
+        .otherwise(false);
+  }
+
+  /** Counts a failure that has no caller to be told. */
+  private void failed(Throwable problem) {
+    errors++;
+    if (!warnings.isOver(now())) {
+      warnings.take(1, now());
+      LOG.warn(
+          "{}: a search or its answer was lost ({} so far): {}", node, errors, problem.toString());
+    }
   }
 
   /** Somebody looks for a peer, or a peer tells where it is. */
@@ -259,7 +278,7 @@ public final class ReachVerticle extends VerticleBase {
           && self.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))
           && !ownCards.isOver(now())) {
         ownCards.take(1, now());
-        card().onSuccess(card -> publish(card.encode()));
+        card().onSuccess(card -> publish(card.encode())).onFailure(this::failed);
       }
     } catch (WireException broken) {
       // a later version may say more
@@ -267,7 +286,7 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   private void offer(Service service) {
-    card().onSuccess(card -> publish(Wanted.offer(service, card)));
+    card().onSuccess(card -> publish(Wanted.offer(service, card))).onFailure(this::failed);
   }
 
   /** Peers that we have dialled can be dialled by others; of those that dialled us, some can. */
@@ -280,6 +299,8 @@ public final class ReachVerticle extends VerticleBase {
       return options.card() == Tells.ADDRESSES
           ? neighbours
               .ownAddress()
+              .onFailure(this::failed)
+              .otherwiseEmpty() // the relays still lead here
               .map(own -> own == null
                   ? new Card(dialled.toList())
                   : new Card(

@@ -144,7 +144,7 @@ final class Relay {
       }
       to = opened;
       if (header.length() > PeerId.SIZE) {
-        var unused = opened.write(header.getBuffer(PeerId.SIZE, header.length()));
+        opened.write(header.getBuffer(PeerId.SIZE, header.length())).onFailure(problem -> cut());
       }
       directions.add(new Direction(from, opened));
       directions.add(new Direction(opened, from));
@@ -179,13 +179,13 @@ final class Relay {
       private void write(Buffer bytes) {
         passed += bytes.length();
         written = target.write(bytes);
-        written.onSuccess(left -> source.fetch(1)); // if it fails, both streams have ended
+        written.onSuccess(left -> source.fetch(1)).onFailure(problem -> cut());
       }
     }
 
     /** One end has said its last word; the other one may say it, too. */
     private void end(PeerStream target) {
-      var unused = target.end();
+      var unused = target.end(); // a failure also reaches its exception handler
       if (isEnding) {
         passages.remove(this);
         vertx.cancelTimer(timer);

@@ -104,6 +104,7 @@ final class Searches {
     private final PeerId peer;
     private final Promise<Reached> end = Promise.promise();
     private @Nullable Search search;
+    private boolean wasRefused;
     private long timer = -1;
 
     private Errand(PeerId peer) {
@@ -158,7 +159,10 @@ final class Searches {
       if (neighbour.equals(self)) {
         publish.accept(Card.question(peer));
       } else {
-        var unused = neighbours.ask(neighbour, Questions.ASK_NETWORK.of(peer));
+        neighbours
+            .ask(neighbour, Questions.ASK_NETWORK.of(peer))
+            .onComplete(
+                answer -> wasRefused |= answer.failed() || !Questions.isYes(answer.result()));
       }
     }
 
@@ -196,7 +200,8 @@ final class Searches {
       context.owner().cancelTimer(timer);
       errands.remove(peer, this);
       failed += connected ? 0 : 1;
-      end.tryComplete(new Reached(connected, why)); // a way may have led there meanwhile
+      String hint = wasRefused && !connected ? "; a peer did not pass the search on, so retry" : "";
+      end.tryComplete(new Reached(connected, why + hint)); // a way may have led there meanwhile
     }
   }
 
@@ -244,7 +249,7 @@ final class Searches {
     return network
         .openStream(relay, ReachVerticle.PASS)
         .compose(stream -> {
-          var unused = stream.write(Buffer.buffer(peer.toBytes()));
+          var unused = stream.write(Buffer.buffer(peer.toBytes())); // else connect fails, too
           return guests.connect(stream, peer);
         })
         .onSuccess(answer -> {

@@ -18,7 +18,7 @@ final class Jobs {
   /** So many may wait in line. */
   static final int LINE_MAX = 16_384;
 
-  /** When nobody has answered for so long, what waits is told that all are busy. */
+  /** When all workers are full or away, and none has answered for so long, requests fail. */
   static final long PATIENCE_NANOS = 2_000_000_000L;
 
   /** With so many workers no more are looked for. */
@@ -27,16 +27,11 @@ final class Jobs {
   /** While there is work, the peers are asked so often; and after no node was found. */
   static final long SOON_NANOS = 1_000_000_000L;
 
+  /** The pause before a failed search is retried, while no worker is known. */
   static final long AGAIN_NANOS = 500_000_000L;
 
   /** The network is asked after twice the pause each time that this brings nothing, up to this. */
   static final long LATER_NANOS = 300_000_000_000L;
-
-  /** The same while no node is known at all. */
-  static final long NOBODY_NANOS = 8_000_000_000L;
-
-  /** A node that is still looking for peers can't say that nobody provides the service. */
-  static final long YOUNG_NANOS = 5_000_000_000L;
 
   /** A slow worker gets company, and never before half a second. */
   private static final long SLOW_NANOS_MIN = 500_000_000L;
@@ -59,6 +54,9 @@ final class Jobs {
   private boolean searching;
   private boolean searched;
   private boolean isSure;
+  private boolean asksEverybody;
+  private long searchBegan;
+  private OptionalLong fullSearchBegan = OptionalLong.empty();
   private boolean foundMore;
   private long searchedAt;
   private Reach reach = Reach.IF_NEEDED;
@@ -133,9 +131,13 @@ final class Jobs {
    * A request wants a worker.
    *
    * @param age how long ago the application has made it
-   * @param patience how long it still waits for an answer
+   * @param patience how long it still waits for an answer; with 0 it only learns why it has no worker
    */
   void choose(Consumer<Choice> taker, long age, long patience, long now) {
+    if (patience <= 0) {
+      taker.accept(expired());
+      return;
+    }
     askedAt = now;
     if (line.size() >= LINE_MAX) {
       taker.accept(Choice.none(Failure.BUSY, LINE_MAX + " requests wait for a worker already"));
@@ -189,15 +191,18 @@ final class Jobs {
   /**
    * The search is over.
    *
-   * @param isSure whether there were peers to ask, and no new one came meanwhile
+   * @param isSure whether it reached all that it was to ask, and no new peer came meanwhile
    */
   void searched(boolean isSure, long now) {
     searching = false;
     searched = true;
     searchedAt = now;
     this.isSure = isSure;
+    if (isSure && asksEverybody) {
+      fullSearchBegan = OptionalLong.of(searchBegan);
+    }
     if (reach != Reach.PEERS) {
-      long most = workers.mayHelp() ? LATER_NANOS : NOBODY_NANOS;
+      long most = workers.mayHelp() ? LATER_NANOS : SOON_NANOS;
       networkPause = foundMore || !isSure ? SOON_NANOS : Math.min(most, 2 * networkPause);
       networkAt = now;
     }
@@ -228,26 +233,48 @@ final class Jobs {
   /** The worker for the first in line that it can help; null if there is none. */
   private @Nullable Worker next(long now) {
     while (!line.isEmpty() && isTooLate(line.element(), now)) {
-      line.remove().taker.accept(Choice.none(Failure.BUSY, "no node has taken it in time"));
+      line.remove().taker.accept(expired());
     }
     return line.isEmpty() ? null : workers.choose(List.of(), now);
   }
 
-  /** Work for which nobody waits at its end would only keep others waiting. */
+  /**
+   * Work that ends after its timeout only delays other work. Earlier jobs may have been much longer
+   * than this one, so their duration counts only once it has spent half its time in line.
+   */
   private boolean isTooLate(Waiting waiting, long now) {
     long left = waiting.until - now;
-    return left <= 0 || (now - waiting.since > 0 && left < workers.usualWait());
+    return left <= 0 || (left < now - waiting.since && left < workers.usualWait());
   }
 
   private void refuse(long now) {
-    if (line.isEmpty()) {
-      return;
+    while (!line.isEmpty()) {
+      if (hasNoHandler(line.element())) {
+        line.remove().taker.accept(nobody());
+      } else if (isTired(line.element(), now)) {
+        line.remove().taker.accept(workers.areBusy() ? busy() : expired());
+      } else {
+        return;
+      }
     }
-    boolean mayHelp = workers.mayHelp();
-    boolean nobody = isSure && !searching && !mayHelp;
-    while (!line.isEmpty() && (nobody || isTired(line.element(), now))) {
-      line.remove().taker.accept(!mayHelp ? nobody() : workers.areBusy() ? busy() : away());
+  }
+
+  /** A search that is older than the request proves nothing: a worker may have started since. */
+  private boolean hasNoHandler(Waiting waiting) {
+    return !workers.mayHelp()
+        && fullSearchBegan.isPresent()
+        && fullSearchBegan.getAsLong() - waiting.asked >= 0;
+  }
+
+  /** Why a request got no worker in its time. */
+  private Choice expired() {
+    if (!workers.mayHelp()) {
+      return Choice.none(
+          Failure.NOT_CONNECTED,
+          "the search for a handler did not finish in time; this node has no peers, or they refused"
+              + " or were slow");
     }
+    return workers.areBusy() ? Choice.none(Failure.BUSY, "no node has taken it in time") : away();
   }
 
   private static Choice busy() {
@@ -263,8 +290,8 @@ final class Jobs {
   }
 
   private long tiredAt(Waiting waiting) {
-    if (!workers.mayHelp()) {
-      return waiting.since + YOUNG_NANOS;
+    if (!workers.mayHelp() || workers.mayHaveRoom()) {
+      return waiting.until;
     }
     return (waiting.since - heardAt > 0 ? waiting.since : heardAt) + PATIENCE_NANOS;
   }
@@ -275,10 +302,14 @@ final class Jobs {
     }
     searching = true;
     foundMore = false;
-    boolean isDue = !searched || now - networkAt >= networkPause || silent > 0;
+    boolean isDue =
+        !searched || now - networkAt >= networkPause || silent > 0 || !workers.mayHelp();
     reach = !isDue ? Reach.PEERS : workers.mayHelp() ? Reach.ALL : Reach.IF_NEEDED;
-    int some = workers.size() == 0 ? FindProviders.FEW : FindProviders.OTHERS;
-    port.search(reach, silent == 0 ? some : ODDS[Math.min(silent, ODDS.length) - 1]);
+    int more = silent == 0 ? FindProviders.OTHERS : ODDS[Math.min(silent, ODDS.length) - 1];
+    int odds = workers.haveProvider() ? more : FindProviders.FEW;
+    asksEverybody = reach != Reach.PEERS && odds == FindProviders.FEW;
+    searchBegan = now;
+    port.search(reach, odds);
   }
 
   private boolean isWanted(long now) {
@@ -290,7 +321,8 @@ final class Jobs {
       return askedAt;
     }
     boolean enough = workers.size() >= ENOUGH && workers.areThere();
-    return searchedAt + (enough ? LATER_NANOS : workers.mayHelp() ? SOON_NANOS : AGAIN_NANOS);
+    return searchedAt
+        + (enough ? LATER_NANOS : isSure || workers.mayHelp() ? SOON_NANOS : AGAIN_NANOS);
   }
 
   /** When it has to look again; nothing if it waits for no time. */

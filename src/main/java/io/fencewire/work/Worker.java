@@ -26,11 +26,15 @@ final class Worker {
   /** After each refusal it is tried half as often, up to this. */
   private static final double QUIET_MAX = 60 * SECOND;
 
+  /** One that is full with jobs of other callers is retried after this at the latest. */
+  private static final double RETRY_MAX = SECOND / 2;
+
   private final PeerId peer;
   private boolean isSure;
   private double spent;
   private double usual;
   private double withWay;
+  private double lastWithWay;
   private boolean hasAnswered;
 
   // What is open: how many, and the sum of the times at which they began.
@@ -42,6 +46,7 @@ final class Worker {
   private double refusedAt = -1;
   private double quiet = QUIET;
   private double moreAt;
+  private boolean hasRefused;
 
   // It gets nothing until then; and whether it was lost, or has only no room.
   private double restsUntil = -1;
@@ -64,6 +69,16 @@ final class Worker {
     return isSure;
   }
 
+  /** Whether it has said so, or shown it by answering. */
+  boolean isProvider() {
+    return isSure || (hasAnswered && failures == 0);
+  }
+
+  /** Whether it is known to take no further request now. */
+  boolean isFull() {
+    return hasRefused || open >= ROOM_MAX;
+  }
+
   void saysSo() {
     isSure = true;
   }
@@ -73,9 +88,9 @@ final class Worker {
     return usual;
   }
 
-  /** The same with the time that bytes are under way, as the caller sees it. */
+  /** The same with the round trip, but no more than the last answer took. */
   double withWay() {
-    return withWay;
+    return Math.min(withWay, lastWithWay);
   }
 
   boolean hasAnswered() {
@@ -129,6 +144,7 @@ final class Worker {
 
   /** It gets a request. */
   void begin(double time) {
+    hasRefused = false;
     open++;
     begun += time;
     room = Math.max(room, open);
@@ -145,10 +161,12 @@ final class Worker {
   void end(double began, @Nullable Failure failure, double took, double usualOfAll, double time) {
     open--;
     begun -= began;
+    hasRefused = failure == Failure.BUSY;
     if (failure == null) {
       spent += took;
       usual += (took - usual) / (usual == 0 ? 1 : 8);
-      withWay += (time - began - withWay) / (withWay == 0 ? 1 : 8);
+      lastWithWay = time - began;
+      withWay += (lastWithWay - withWay) / (withWay == 0 ? 1 : 8);
       room = Math.min(ROOM_MAX, room + (refusedAt >= 0 ? 1 / room : 1));
       failures = 0;
       hasAnswered = true;
@@ -167,7 +185,7 @@ final class Worker {
           moreAt = time + quiet;
         }
         if (open == 0) { // others have it
-          restsUntil = time + Math.max(SECOND / 100, usualOfAll);
+          restsUntil = time + Math.min(RETRY_MAX, Math.max(SECOND / 100, usualOfAll));
         }
       }
       case NO_HANDLER, UNSUPPORTED -> {

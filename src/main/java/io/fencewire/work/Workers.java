@@ -134,9 +134,9 @@ final class Workers {
     worker.end(time(begun), failure, took, usual, time(now));
   }
 
-  /** How long a caller waits for an answer, on the average of all of them; 0 if nobody knows. */
+  /** How long a caller waits for an answer, on the average of those not away; 0 if nobody knows. */
   double usualWait() {
-    return average(Worker::withWay);
+    return average(one -> one.isAway() ? 0 : one.withWay());
   }
 
   private double average(ToDoubleFunction<Worker> figure) {
@@ -155,6 +155,16 @@ final class Workers {
   /** Whether one of them provides the service, or may do so, also if it is away now. */
   boolean mayHelp() {
     return any(one -> one.isSure() || !one.isAway());
+  }
+
+  /** Whether one of them is known to provide the service. */
+  boolean haveProvider() {
+    return any(Worker::isProvider);
+  }
+
+  /** Whether one of them can be reached, and is not known to be full. */
+  boolean mayHaveRoom() {
+    return any(one -> !one.isAway() && !one.isFull());
   }
 
   /** Whether any of them can be reached, as far as is known. */

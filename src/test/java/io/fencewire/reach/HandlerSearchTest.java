@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The search for nodes that provide a service, on a clock of the test. */
 class HandlerSearchTest {
   private final List<String> events = new ArrayList<>();
+  private boolean wasSure;
   private long now = Long.MAX_VALUE - 1_000_000; // the clock of the JVM may overflow
 
   private static PeerId peer(int number) {
@@ -31,7 +32,8 @@ class HandlerSearchTest {
     }
 
     @Override
-    public void end() {
+    public void end(boolean isSure) {
+      wasSure = isSure;
       events.add("end");
     }
   };
@@ -65,6 +67,7 @@ class HandlerSearchTest {
     later(search);
 
     assertThat(events).endsWith("publish 0", "end");
+    assertThat(wasSure).as("the neighbour never confirmed").isFalse();
   }
 
   @Test
@@ -93,6 +96,7 @@ class HandlerSearchTest {
     search.refused(now);
 
     assertThat(events).endsWith("publish 1", "end");
+    assertThat(wasSure).isFalse();
   }
 
   @Test
@@ -100,5 +104,26 @@ class HandlerSearchTest {
     search(0, false);
 
     assertThat(events).containsExactly("end");
+  }
+
+  @Test
+  void onASlowLinkTheAnswersOfTheNetworkGetMoreTime() {
+    HandlerSearch search = search(1, false);
+    later(search);
+    long roundTrip = 1_000_000_000L;
+    now += roundTrip;
+    search.published(now);
+    assertThat(search.deadline()).hasValue(now + HandlerSearch.NETWORK_NANOS + 2 * roundTrip);
+    later(search);
+
+    assertThat(wasSure).isTrue();
+  }
+
+  @Test
+  void aNeighbourThatTimesOutHasNotSaidNo() {
+    new HandlerSearch(List.of(peer(0)), List.of(), false, port, now).failed(peer(0), now);
+
+    assertThat(events).endsWith("end");
+    assertThat(wasSure).isFalse();
   }
 }

@@ -76,6 +76,26 @@ class WorkTest {
   }
 
   @Test
+  void aRequestBeforeTheFirstConnectionFindsAWorkerTwoHopsAway() {
+    Node worker = working(beside(hub));
+    Node caller = await(Fencewire.start(vertx, new FencewireOptions().set("peers.dialled", 0)));
+    Future<Buffer> answer =
+        caller.network().request("resize", JOB, new Asking().setPatience(PATIENCE));
+    await(caller.network().connect(hub.address()));
+
+    assertThat(await(answer)).hasToString(worker.identity().toString());
+  }
+
+  @Test
+  void aNodeWithoutPeersSaysThatItIsNotConnected() {
+    Asking briefly = new Asking().setPatience(Duration.ofMillis(200));
+
+    assertThatThrownBy(() -> await(hub.network().request("resize", JOB, briefly)))
+        .rootCause()
+        .hasMessageStartingWith("NOT_CONNECTED: 'resize': the search");
+  }
+
+  @Test
   void theHandlerOfTheNodeItselfCounts() {
     assertThat(ask(working(hub))).isEqualTo(hub.identity());
   }
