@@ -1,9 +1,12 @@
 package io.fencewire.api;
 
+import io.fencewire.basics.QuantityParser;
 import io.fencewire.bus.JsonForm;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -97,13 +100,44 @@ final class JsonRequest {
   long number(String key, long min, long max) {
     asked.add(key);
     Object value = json.getValue(key);
-    boolean whole = value instanceof Integer || value instanceof Long;
-    long number = whole ? ((Number) value).longValue() : min - 1;
+    long number = whole(key, value).orElse(min - 1);
     if (number < min || number > max) {
       throw new Fault(
           key, key + " must be a whole number from " + min + " to " + max + ", not " + value);
     }
     return number;
+  }
+
+  /** Takes {@code 60}, {@code 60.0} and {@code "60"}; for "seconds" also {@code "1m"}. */
+  private static OptionalLong whole(String key, @Nullable Object value) {
+    if (value instanceof Number number) {
+      double whole = (double) number.longValue();
+      return whole == number.doubleValue()
+          ? OptionalLong.of(number.longValue())
+          : OptionalLong.empty();
+    }
+    if (!(value instanceof String text)) {
+      return OptionalLong.empty();
+    }
+    if (text.strip().matches("[0-9]{1,18}")) {
+      return OptionalLong.of(Long.parseLong(text.strip()));
+    }
+    return key.equals("seconds") ? seconds(key, text) : OptionalLong.empty();
+  }
+
+  private static OptionalLong seconds(String key, String text) {
+    try {
+      Duration duration = QuantityParser.duration(text);
+      QuantityParser.durationWarning(text).ifPresent(why -> {
+        throw new Fault(key, key + ": " + why);
+      });
+      return duration.toMillisPart() == 0
+          ? OptionalLong.of(duration.toSeconds())
+          : OptionalLong.empty();
+    } catch (QuantityParser.FormatException wrong) {
+      throw new Fault(
+          key, key + " must be a whole number, or a duration such as 10m; " + wrong.getMessage());
+    }
   }
 
   /** A whole number in a range, or the usual one if there is none. */

@@ -1,10 +1,12 @@
 package io.fencewire.cli;
 
+import io.fencewire.basics.QuantityParser;
 import io.fencewire.basics.Word;
 import io.fencewire.options.NetworkProfile;
-import io.fencewire.options.Quantity;
+import io.fencewire.options.PathParser;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Transport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -27,7 +29,15 @@ final class Converters {
         .registerConverter(
             double.class, or("is not a percentage such as 1% or 0.5%", Converters::share))
         .registerConverter(
-            Duration.class, or("is not a duration such as 500ms, 30s or 2m", Quantity::duration))
+            Duration.class, or("is not a duration such as 500ms, 30s or 2m", text -> {
+              Duration duration = QuantityParser.duration(text);
+              QuantityParser.durationWarning(text).ifPresent(why -> warn(line, text, why));
+              return duration;
+            }))
+        .registerConverter(Path.class, text -> {
+          PathParser.local().warning(text).ifPresent(why -> warn(line, text, why));
+          return PathParser.local().parse(text);
+        })
         .registerConverter(
             Transport.class,
             or("is neither tls nor plain", text -> constant(Transport.values(), text)))
@@ -39,11 +49,18 @@ final class Converters {
         .registerConverter(DialTarget.class, Converters::target);
   }
 
+  private static void warn(CommandLine line, String text, String why) {
+    line.getErr().println("warning: '" + text + "': " + why);
+  }
+
   /** Reads a word, or says what is wrong with it. */
   private static <T> ITypeConverter<T> or(String otherwise, ITypeConverter<T> reader) {
     return text -> {
       try {
         return reader.convert(text);
+      } catch (QuantityParser.FormatException wrong) {
+        throw new TypeConversionException(
+            "'" + text + "' " + otherwise + "; " + wrong.getMessage());
       } catch (IllegalArgumentException | ArithmeticException wrong) {
         throw new TypeConversionException("'" + text + "' " + otherwise);
       }

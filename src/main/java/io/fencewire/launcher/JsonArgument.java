@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.fencewire.options.PathParser;
 import io.fencewire.text.Letters;
 import io.fencewire.text.SavedText;
 import io.vertx.core.json.DecodeException;
@@ -81,7 +82,7 @@ public final class JsonArgument {
   /** Of a file, or of a pipe such as that of {@code -conf <(envsubst <node.json)}. */
   private static String content(String option, String text) {
     try {
-      Path file = Path.of(text);
+      Path file = PathParser.local().parse(text);
       if (Files.isDirectory(file)) {
         throw new BadStart(option, text, "there is no such file, but a directory; " + RIGHT);
       }

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a whole node is told at its start: one record per role.
@@ -100,8 +101,9 @@ public record NodeOptions(
     }
   }
 
-  /** The options that these settings make. */
+  /** The options that these settings make. Logs their warnings. */
   public static NodeOptions of(Settings all) {
+    all.warnings().forEach(line -> LoggerFactory.getLogger(NodeOptions.class).warn("{}", line));
     ServerOptions server = server(all);
     return new NodeOptions(
         all.get(OptionKeys.NODE),

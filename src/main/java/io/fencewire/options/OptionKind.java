@@ -1,11 +1,13 @@
 package io.fencewire.options;
 
+import io.fencewire.basics.QuantityParser;
 import io.fencewire.basics.Word;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.TrustedPeer;
 import io.fencewire.text.Letters;
 import io.vertx.core.json.JsonArray;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -27,17 +30,32 @@ import java.util.regex.Pattern;
  * @param read turns what JSON holds into the value; an {@link IllegalArgumentException} (or an
  *     {@link ArithmeticException}) if it is none
  * @param write turns the value into what JSON would hold, so that reading it gives the value again
+ * @param warning says if a valid text may not mean what its author thinks
  */
 record OptionKind<T>(
     String form,
     Function<String, Object> fromText,
     Function<Object, T> read,
-    Function<T, Object> write) {
+    Function<T, Object> write,
+    Function<String, Optional<String>> warning) {
   private static final Duration DURATION_MAX = Duration.ofDays(365);
   private static final double SHARE_MAX = 0.5;
   private static final String FILE = "the name of a file";
   private static final Pattern JSON_LIST =
       Pattern.compile("\\s*\\[\\s*(\".*)?]\\s*", Pattern.DOTALL);
+
+  /** A kind without warnings. */
+  OptionKind(
+      String form,
+      Function<String, Object> fromText,
+      Function<Object, T> read,
+      Function<T, Object> write) {
+    this(form, fromText, read, write, text -> Optional.empty());
+  }
+
+  private OptionKind<T> withWarning(Function<String, Optional<String>> check) {
+    return new OptionKind<>(form, fromText, read, write, check);
+  }
 
   /** A text that matches a pattern. */
   static OptionKind<String> text(String form, String pattern) {
@@ -47,17 +65,19 @@ record OptionKind<T>(
 
   /** The name of a file; the file system says whether it can be one. */
   static OptionKind<String> file() {
-    return asGiven(FILE, text -> named(require(!text.isBlank(), text)));
+    return asGiven(FILE, text -> named(require(!text.isBlank(), text)))
+        .withWarning(text -> PathParser.local().warning(text));
   }
 
   /** The name of a file, or an empty text for none. */
   static OptionKind<String> fileOrNone() {
-    return asGiven(FILE + ", or an empty text", text -> text.isEmpty() ? text : named(text));
+    return asGiven(FILE + ", or an empty text", text -> text.isEmpty() ? text : named(text))
+        .withWarning(text -> PathParser.local().warning(text));
   }
 
   /** A line end or quotes at the ends of a name are a mistake, unless there is such a file. */
   private static String named(String text) {
-    Path file = Path.of(text);
+    Path file = PathParser.local().parse(text);
     String ends = text.charAt(0) + text.substring(text.length() - 1);
     return require(Letters.unmeant(ends).isEmpty() || Files.exists(file), file.toString());
   }
@@ -135,13 +155,14 @@ record OptionKind<T>(
 
   /** A duration from a millisecond to a year, such as {@code 20s}. */
   static OptionKind<Duration> duration() {
-    return ofText(
-        "a duration from 1ms to 8760h, such as 500ms, 20s or 2m",
-        text -> {
-          Duration duration = Quantity.duration(text);
-          return require(!duration.isZero() && duration.compareTo(DURATION_MAX) <= 0, duration);
-        },
-        Quantity::text);
+    return OptionKind.<Duration>ofText(
+            "a duration from 1ms to 8760h, such as 500ms, 20s or 2m",
+            text -> {
+              Duration duration = QuantityParser.duration(text);
+              return require(!duration.isZero() && duration.compareTo(DURATION_MAX) <= 0, duration);
+            },
+            Quantity::text)
+        .withWarning(QuantityParser::durationWarning);
   }
 
   /** A size of at least a byte, such as {@code 256KiB}. */
@@ -155,8 +176,7 @@ record OptionKind<T>(
         "a size from " + Quantity.text(least) + " to below 2 GiB, such as 256KiB or 64MiB",
         String::strip,
         value -> {
-          String text = value instanceof Integer ? value.toString() : typed(value, String.class);
-          long bytes = Quantity.bytes(text);
+          long bytes = bytes(value);
           return (int)
               require(bytes >= least && bytes <= Integer.MAX_VALUE, bytes).longValue();
         },
@@ -169,23 +189,29 @@ record OptionKind<T>(
         "a size of at least " + Quantity.text(least) + ", such as 500MiB or 20GiB",
         String::strip,
         value -> {
-          boolean isNumber = value instanceof Integer || value instanceof Long;
-          String text = isNumber ? value.toString() : typed(value, String.class);
-          long bytes = Quantity.bytes(text);
+          long bytes = bytes(value);
           return require(bytes >= least, bytes);
         },
         Quantity::text);
   }
 
+  /** Templates write large numbers as {@code 1e9}. */
+  private static long bytes(Object value) {
+    return value instanceof Number
+        ? new BigDecimal(value.toString()).longValueExact()
+        : QuantityParser.bytes(typed(value, String.class));
+  }
+
   /** A duration such as {@code 30d}, or an empty text for no limit, which is zero. */
   static OptionKind<Duration> durationOrNone() {
-    return ofText(
-        "a duration of at least 1m, such as 12h or 30d, or an empty text for no limit",
-        text -> {
-          Duration duration = text.isEmpty() ? Duration.ZERO : Quantity.duration(text);
-          return require(text.isEmpty() || duration.toMinutes() > 0, duration);
-        },
-        duration -> duration.isZero() ? "" : Quantity.text(duration));
+    return OptionKind.<Duration>ofText(
+            "a duration of at least 1m, such as 12h or 30d, or an empty text for no limit",
+            text -> {
+              Duration duration = text.isEmpty() ? Duration.ZERO : QuantityParser.duration(text);
+              return require(text.isEmpty() || duration.toMinutes() > 0, duration);
+            },
+            duration -> duration.isZero() ? "" : Quantity.text(duration))
+        .withWarning(QuantityParser::durationWarning);
   }
 
   /** An IP address. */

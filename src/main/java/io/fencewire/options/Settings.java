@@ -1,11 +1,14 @@
 package io.fencewire.options;
 
+import io.fencewire.basics.QuantityParser;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.text.Letters;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +54,19 @@ public final class Settings {
     new TreeMap<>(environment).forEach(settings::takeVariable);
     OptionKeys.all().forEach(settings::get);
     return settings;
+  }
+
+  /** One line for each value that is valid, but may not mean what its author thinks. */
+  List<String> warnings() {
+    List<String> lines = new ArrayList<>();
+    for (OptionKey<?> key : OptionKeys.all()) {
+      if (given.get(key.name()) instanceof String text) {
+        String setting =
+            variables.getOrDefault(key.name(), key.name()) + " = " + Letters.shown(text);
+        key.kind().warning().apply(text).ifPresent(why -> lines.add(setting + ": " + why));
+      }
+    }
+    return lines;
   }
 
   /** Whether a cluster's event bus may leave loopback without TLS and client authentication. */
@@ -187,8 +203,8 @@ public final class Settings {
     try {
       Object value = raw instanceof String text ? kind.fromText().apply(text) : raw;
       return kind.read().apply(value);
-    } catch (OptionKind.WrongItem item) {
-      throw wrong(key, raw, kind.form() + "; " + item.getMessage());
+    } catch (OptionKind.WrongItem | QuantityParser.FormatException cause) {
+      throw wrong(key, raw, kind.form() + "; " + cause.getMessage());
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw wrong(key, raw, kind.form());
     }

@@ -148,7 +148,7 @@ class NodeOptionsTest {
         "{'network':{'name':'x\\r'}}       | network.name = 'x\\u000d' is wrong: a text of 1 to 255",
         "{'peers':{'bootstrap':['a:1','1.2.3:1']}} | ; '1.2.3' is not an IP address",
         "{'heartbeat':{'interval':'1,5s'}} | heartbeat.interval = 1,5s is wrong: a duration",
-        "{'server':{'queue':'64MB'}}      | server.queue = 64MB is wrong: a size from 1B to below 2 GiB, such",
+        "{'server':{'queue':'64M'}}       | server.queue = 64M is wrong: a size from 1B to below 2 GiB, such",
         "{'key':' '}                     | is wrong: the name of a file",
         "{'key':''}                      | is wrong: the name of a file",
         "{'peers':{'book':'\\ud800'}}     | peers.book = \ud800 is wrong: the name of a file",
