@@ -90,6 +90,7 @@ public final class Devnet {
   private Future<DevnetReport> run(Context loop) {
     vertx.exceptionHandler(problem ->
         loop.runOnContext(turn -> mishap("an exception that nobody handled: " + problem)));
+    options.rotationObstacle().ifPresent(why -> table.say("expect no rotation: " + why));
     listen();
     late.begin();
     long timer = vertx.setPeriodic(SWEEP_MILLIS, fired -> everySecond());

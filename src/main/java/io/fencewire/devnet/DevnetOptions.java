@@ -4,6 +4,7 @@ import io.fencewire.peer.Transport;
 import io.fencewire.server.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,18 @@ public record DevnetOptions(
   /** How many peers are enough for a node; hidden ones have none among themselves. */
   int peersMin() {
     return Math.min(isSmall() ? SMALL_DIALLED : 3, hidden == 0 ? nodes - 1 : nodes - hidden);
+  }
+
+  /** Why these options keep nodes from rotating peers, if they do. */
+  Optional<String> rotationObstacle() {
+    int fullMeshMax = 2 * SMALL_DIALLED + 1;
+    if (hidden == 0 && nodes <= fullMeshMax) {
+      return Optional.of(
+          nodes + " nodes all connect to each other, so no peer is spare; try --nodes 24");
+    }
+    return rotateEvery.compareTo(time) > 0
+        ? Optional.of("--rotate-every is longer than --for; try --rotate-every 1s")
+        : Optional.empty();
   }
 
   /** Whether nobody can dial the node with this number. The first ones are there for all. */

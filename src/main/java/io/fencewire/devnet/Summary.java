@@ -14,7 +14,7 @@ public record Summary(DevnetReport report) {
     lines.add("");
     lines.add(line("formed", formed()));
     lines.add(line("connections", connections()));
-    lines.add(line("rotations", String.valueOf(report.rotations())));
+    lines.add(line("rotations", rotations()));
     lines.add(line("gossip", gossip()));
     lines.add(line("requests", requests()));
     lines.add(line("sends", sends()));
@@ -31,6 +31,18 @@ public record Summary(DevnetReport report) {
 
   private static String line(String label, String text) {
     return format("  %-12s %s", label, text);
+  }
+
+  private String rotations() {
+    if (report.rotations() > 0) {
+      return String.valueOf(report.rotations());
+    }
+    return "0 ("
+        + report
+            .options()
+            .rotationObstacle()
+            .orElse("no node found a spare peer in time; try more --nodes or a longer --for")
+        + ")";
   }
 
   private String formed() {
@@ -88,7 +100,7 @@ public record Summary(DevnetReport report) {
   private String late() {
     DevnetReport.Late late = report.late();
     return late.total() + late.gossip() == 0
-        ? "none"
+        ? "none" + (report.options().late() == 0 ? " (--late 20% delays some)" : "")
         : format(
             "%d and %d turns of gossip held back: %d stale, %d expired, %d written, %d other; %d wrongly written",
             late.total(),

@@ -91,4 +91,16 @@ class DevnetOptionsTest {
         null,
         null);
   }
+
+  @Test
+  void aFullMeshCannotRotate() {
+    assertThat(rotating(5).rotationObstacle().orElseThrow()).contains("all connect to each other");
+    assertThat(rotating(24).rotationObstacle()).isEmpty();
+  }
+
+  private static DevnetOptions rotating(int nodes) {
+    Duration time = Duration.ofSeconds(30);
+    Duration every = Duration.ofSeconds(2);
+    return new DevnetOptions(nodes, 0, time, 20, every, 0, Transport.PLAIN, 1, 0, 7, null, null);
+  }
 }

@@ -27,7 +27,8 @@ class DevnetTest {
       assertThat(report.problems()).isEmpty();
       assertThat(report.formed().seconds()).isNotNull();
       assertThat(report.requests().asked()).isPositive();
-      assertThat(shown.toString(StandardCharsets.UTF_8)).contains("connections, ");
+      assertThat(shown.toString(StandardCharsets.UTF_8))
+          .contains("connections, ", "expect no rotation: --rotate-every");
       assertThat(Thread.getAllStackTraces().keySet())
           .as("the threads whose lateness excuses a handshake are those that handshakes wait for")
           .filteredOn(thread -> thread.getName().startsWith(Machine.HANDSHAKES))
