@@ -66,6 +66,14 @@ final class EventStreams {
       }
     }
 
+    /** Tells the client why its stream ends early, and ends it. */
+    void fail(Throwable problem) {
+      gone(this);
+      if (!response.closed() && !response.ended()) {
+        response.end(event("failed", new JsonObject().put("error", problem.getMessage())));
+      }
+    }
+
     /** Sends one event to this client alone; it is dropped if that finds no room. */
     void send(Buffer event) {
       if (response.closed() || response.ended()) {

@@ -123,6 +123,7 @@ final class Streams {
     MessageStream<Buffer> messages =
         from == null ? node.network().subscribe(topic) : node.network().replay(topic, from);
     EventStreams.Client client = streams.open(turn, kind -> false, messages::cancel);
+    messages.exceptionHandler(client::fail);
     messages.caughtUpHandler(all -> client.send(
         EventStreams.event("complete", new JsonObject().put("topic", topic)), messages));
     messages.handler(message -> client.send(message(message), messages));

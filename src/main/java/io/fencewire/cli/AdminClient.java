@@ -109,7 +109,7 @@ final class AdminClient {
           if (line.startsWith("event: ")) {
             kind = line.substring("event: ".length());
           } else if (line.startsWith("data: ")) {
-            isWanted = listener.test(kind, new JsonObject(line.substring("data: ".length())));
+            isWanted = listener.test(kind, event(kind, line.substring("data: ".length())));
           }
           line = isWanted ? lines.readLine() : null;
         }
@@ -123,6 +123,14 @@ final class AdminClient {
     } catch (ConnectException | HttpConnectTimeoutException e) {
       throw new IOException(broken(e, ""), e);
     }
+  }
+
+  private JsonObject event(String kind, String data) throws IOException {
+    JsonObject event = new JsonObject(data);
+    if (kind.equals("failed")) {
+      throw new IOException(target + ": " + event.getString("error"));
+    }
+    return event;
   }
 
   /** Has something done. */
