@@ -19,29 +19,35 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /**
- * One node, and an application that was compiled against the release, whichever jar it runs on. It
- * takes orders on standard input, and says a line on standard output when one is done.
+ * One node, and an application that was compiled against the first release, whichever jar it runs
+ * on. It takes orders on standard input, and says a line on standard output when one is done.
  */
-public final class Neighbour {
+public class Neighbour {
   private static final String NAME = "neighbour";
   private static final int PIECE = 16 * 1024;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Vertx vertx;
-  private final PeerNetwork network;
+  final PeerNetwork network;
   private final Map<PeerId, Integer> heard = new ConcurrentHashMap<>();
 
-  private Neighbour(Vertx vertx, PeerNetwork network) {
+  Neighbour(Vertx vertx, PeerNetwork network) {
     this.vertx = vertx;
     this.network = network;
   }
 
   /** Runs one whose key is in this folder, with further keys of the configuration. */
   public static void main(String[] args) throws Exception {
+    run(args, Neighbour::new);
+  }
+
+  static void run(String[] args, BiFunction<Vertx, PeerNetwork, Neighbour> application)
+      throws Exception {
     Vertx vertx = Vertx.vertx();
     FencewireOptions options = new FencewireOptions()
         .setName(NAME)
@@ -53,7 +59,7 @@ public final class Neighbour {
       options.set(args[i].split("=")[0], args[i].split("=")[1]);
     }
     Node node = await(Fencewire.start(vertx, options));
-    Neighbour neighbour = new Neighbour(vertx, node.network());
+    Neighbour neighbour = application.apply(vertx, node.network());
     neighbour.serve();
     System.out.println("up " + node.identity() + " " + node.address());
     Scanner orders = new Scanner(System.in);
@@ -68,7 +74,7 @@ public final class Neighbour {
     await(vertx.close());
   }
 
-  private Object carryOut(String[] order) throws Exception {
+  Object carryOut(String[] order) throws Exception {
     return switch (order[0]) {
       case "dial" -> await(network.connect(order[1])).peer();
       case "publish" -> publish(Integer.parseInt(order[1]));
@@ -149,7 +155,7 @@ public final class Neighbour {
     return count;
   }
 
-  /** How many prices a new node knows; the release has no table of them. */
+  /** How many prices a new node knows; the first release has no table of them. */
   private int latest() throws Exception {
     JsonObject question = new JsonObject()
         .put("do", "latest")
@@ -192,7 +198,7 @@ public final class Neighbour {
     return bytes;
   }
 
-  private static <T> T await(Future<T> future) throws Exception {
+  static <T> T await(Future<T> future) throws Exception {
     return future
         .toCompletionStage()
         .toCompletableFuture()

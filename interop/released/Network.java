@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Two released and two new nodes, each a process of its own: every two of them are connected, and
- * all say everything to all. Exit code 0 if nothing is lost, 1 with the reason otherwise.
+ * Nodes of both releases and of this build, each a process of its own. Exit code 0 if nothing is
+ * lost, 1 with the reason otherwise.
  */
 public final class Network {
   private static final int MESSAGES = 500;
@@ -28,7 +28,12 @@ public final class Network {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Who dials whom, so that nodes of either age dial those of the other. */
-  private static final int[][] DIALS = {{0, 1}, {0, 2}, {2, 1}, {3, 0}, {1, 3}, {2, 3}};
+  private static final int[][] DIALS = {
+    {0, 1}, {0, 2}, {2, 1}, {3, 0}, {1, 3}, {2, 3}, {4, 0}, {1, 4}, {4, 2}, {3, 4}
+  };
+
+  /** A jar, and the application that runs on it. */
+  private record Version(String name, String classPath, String main) {}
 
   private final List<Process> processes = new ArrayList<>();
   private final Path folder;
@@ -37,11 +42,21 @@ public final class Network {
     this.folder = folder;
   }
 
-  /** Takes the released jar, the new one, the compiled {@link Neighbour} and a folder of its own. */
+  /** Takes the two released jars, the new one, the compiled applications and a folder. */
   public static void main(String[] args) throws Exception {
-    Network network = new Network(Path.of(args[3]));
+    Network network = new Network(Path.of(args[4]));
+    Version first = new Version("first", args[0] + ":" + args[3], "released.Neighbour");
+    Version second = new Version("second", args[1] + ":" + args[3], "released.SecondNeighbour");
+    Version built = new Version("new", args[2] + ":" + args[3], "released.SecondNeighbour");
     try {
-      network.run(args[0] + ":" + args[2], args[1] + ":" + args[2]);
+      network.run(first, second, built);
+      network.history(first, built);
+      network.storage(built, second, built);
+      network.storage(second, built, built);
+      network.relay(second, built, second);
+      network.relay(second, built, built);
+      network.relay(built, second, second);
+      network.relay(built, second, built);
     } catch (IllegalStateException loss) {
       System.err.println("FAILED: " + loss.getMessage());
       System.exit(1);
@@ -50,11 +65,12 @@ public final class Network {
     }
   }
 
-  private void run(String released, String built) throws Exception {
+  private void run(Version released, Version second, Version built) throws Exception {
     List<Member> members = new ArrayList<>();
-    for (String name : List.of("released-1", "released-2", "new-1", "new-2")) {
+    for (String name : List.of("first-1", "first-2", "new-1", "new-2")) {
       members.add(start(name, name.startsWith("new") ? built : released));
     }
+    members.add(start("second", second));
     for (int[] dial : DIALS) {
       Member to = members.get(dial[1]);
       Member from = members.get(dial[0]);
@@ -70,18 +86,71 @@ public final class Network {
     members.set(0, upgraded);
     upgraded.must("dial " + members.get(1).address, members.get(1).identity);
     upgraded.must("ask " + members.get(1).identity + " " + REQUESTS, REQUESTS);
-    System.out.println("released-1 was upgraded, and is who it was");
+    System.out.println("first-1 was upgraded, and is who it was");
     for (Member member : members) {
       member.stop();
     }
-    history(released, built);
+  }
+
+  /**
+   * One version serves a replay, a table and a named reader of another. Then both restart on this
+   * build, each alone with its folder.
+   */
+  private void storage(Version serving, Version reading, Version built) throws Exception {
+    Member keeper = startWithFolder("keeper-" + serving.name, serving);
+    keeper.must("price " + PRICES, PRICES);
+    keeper.must("table", PRICES);
+    keeper.must("write " + OLD_MESSAGES, OLD_MESSAGES);
+    Member reader = startWithFolder("reader-" + reading.name, reading);
+    reader.must("dial " + keeper.address, keeper.identity);
+    reader.must("replay " + OLD_MESSAGES, OLD_MESSAGES);
+    reader.must("table", PRICES);
+    reader.must("read 0 100", 100);
+    reader.stop();
+    keeper.stop();
+
+    for (Member stopped : List.of(keeper, reader)) {
+      Member alone = startWithFolder(stopped.name, built);
+      same("the identity of " + alone.name, stopped.identity, alone.identity);
+      alone.must("table", PRICES);
+      int offset = stopped == reader ? 100 : 0;
+      alone.must("read " + offset + " " + (OLD_MESSAGES - 1), OLD_MESSAGES - 1);
+      alone.stop();
+    }
+    System.out.println(serving.name + " has served a replay, a table and a reader of "
+        + reading.name + "; this build continues on both folders");
+  }
+
+  /** Jobs, requests and a stream between two nodes that can't be dialled. */
+  private void relay(Version calling, Version relaying, Version working) throws Exception {
+    String row = calling.name + "-" + relaying.name + "-" + working.name;
+    Member relay = start("relay-" + row, relaying);
+    Member worker = start("worker-" + row, working, "peers.inbound=0");
+    worker.must("work", true);
+    worker.must("dial " + relay.address, relay.identity);
+    Member caller = start("caller-" + row, calling, "peers.inbound=0");
+    caller.must("dial " + relay.address, relay.identity);
+    caller.must("jobs " + REQUESTS, REQUESTS);
+    caller.must("ask " + worker.identity + " 5", 5);
+    caller.must("stream " + worker.identity + " " + PIECES, PIECES * 16 * 1024);
+    caller.must("relay " + worker.identity, List.of(relay.identity));
+    System.out.println(calling.name + " has sent jobs, requests and a stream through "
+        + relaying.name + " to " + working.name);
+    for (Member member : List.of(caller, worker, relay)) {
+      member.stop();
+    }
+  }
+
+  private Member startWithFolder(String name, Version version) throws IOException {
+    Path messages = folder.resolve(name).resolve("messages");
+    return start(name, version, "gossip.journal=1MiB", "gossip.folder=" + messages);
   }
 
   /**
    * A newcomer whose only peer is a released node replays what nobody has in memory any more, from a
    * new node further away that keeps it on disk.
    */
-  private void history(String released, String built) throws Exception {
+  private void history(Version released, Version built) throws Exception {
     String small = "gossip.journal=1MiB";
     Member keeper = start("keeper", built, small, "gossip.folder=" + folder.resolve("messages"));
     Member other = start("other", built, small);
@@ -141,15 +210,15 @@ public final class Network {
     }
   }
 
-  private Member start(String name, String classPath, String... keys) throws IOException {
+  private Member start(String name, Version version, String... keys) throws IOException {
     Path home = Files.createDirectories(folder.resolve(name));
     List<String> command = new ArrayList<>(List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1",
         "-Xmx256m",
         "-cp",
-        classPath,
-        "released.Neighbour",
+        version.classPath,
+        version.main,
         home.toString()));
     command.addAll(List.of(keys));
     Process process =
