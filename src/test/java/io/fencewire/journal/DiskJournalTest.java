@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.storm.Patience;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import java.io.IOException;
@@ -12,11 +13,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -24,6 +27,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages on disk, and what is left of them after everything that can happen to a disk. */
 class DiskJournalTest {
@@ -407,5 +412,87 @@ class DiskJournalTest {
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
       assertThat(read(journal, "prices")).containsExactly(1L);
     }
+  }
+
+  private static JournalOptions keepFor(Duration time) {
+    return new JournalOptions(null, 1 << 24, time, 1, 1, true);
+  }
+
+  private void runWithOneMessage(JournalOptions options) throws IOException {
+    try (DiskJournal journal = open(options)) {
+      journal.add(next("prices", 1, 100), Row.WANTED);
+    }
+  }
+
+  @Test
+  void anIdleJournalDeletesExpiredMessagesAndKeepsItsNotes() throws Exception {
+    try (DiskJournal journal = open(keepFor(Duration.ofSeconds(1)))) {
+      journal.note("note", Bytes.wrap(new byte[1]));
+      journal.add(next("prices", 1, 100), Row.WANTED);
+      settle(journal);
+      String segment = disk.names().get(0);
+      pass(Duration.ofSeconds(2));
+      Patience.until(() -> !disk.has(segment), () -> disk.names().toString());
+    }
+    try (DiskJournal journal = open(OPTIONS)) {
+      assertThat(read(journal, "prices")).isEmpty();
+      assertThat(journal.notes("")).containsOnlyKeys("note");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-20_000, -30, 30, 20_000})
+  void startsWithAWrongClockLoseNothing(int days) throws Exception {
+    JournalOptions aDay = keepFor(Duration.ofDays(1));
+    for (int jump : new int[] {0, 0, days, 0, 0, -days}) {
+      wall += Duration.ofDays(jump).toMillis();
+      runWithOneMessage(aDay);
+    }
+    try (DiskJournal journal = open(aDay)) {
+      assertThat(read(journal, "prices")).isEqualTo(upTo(6));
+      pass(Duration.ofHours(25));
+      assertThat(read(journal, "prices")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-30, 30})
+  void aClockJumpWhileItRunsExpiresNothing(int days) throws Exception {
+    try (DiskJournal journal = open(keepFor(Duration.ofDays(1)))) {
+      for (int jump : new int[] {0, days, -days}) {
+        wall += Duration.ofDays(jump).toMillis();
+        journal.add(next("prices", 1, 100), Row.WANTED);
+        settle(journal);
+        assertThat(read(journal, "prices")).isEqualTo(upTo(numbers.get("prices1")));
+      }
+    }
+  }
+
+  @Test
+  void segmentsWithOtherDigitsAndOrphanedDraftsAreRecoveredInOrder() throws Exception {
+    for (int run = 0; run < 3; run++) {
+      runWithOneMessage(OPTIONS);
+      pass(Duration.ofSeconds(1));
+    }
+    String first = new Volume(1, Row.WANTED).name();
+    disk.rename(first, String.format(Locale.forLanguageTag("ar-EG"), "%019d-wanted.log", 2));
+    disk.rename(
+        new Volume(2, Row.WANTED).name(),
+        String.format(Locale.forLanguageTag("fa"), "%019d-wanted.log", 1));
+    disk.rename(new Volume(3, Row.WANTED).name(), first + Volume.DRAFT);
+    try (DiskJournal journal = open(OPTIONS)) {
+      assertThat(read(journal, "prices")).isEqualTo(upTo(3));
+    }
+  }
+
+  @Test
+  void anExistingFolderKeepsItsModeAndItsFilesArePrivate(@TempDir Path path) throws Exception {
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwx---"));
+    try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
+      journal.add(next("prices", 1, 10), Row.WANTED);
+    }
+    assertThat(Files.getPosixFilePermissions(path)).hasSize(6);
+    assertThat(Files.getPosixFilePermissions(path.resolve(new Volume(1, Row.WANTED).name())))
+        .hasSize(2);
   }
 }
