@@ -1044,7 +1044,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne ${strict.checks} -Xep:NullAway:ERROR</arg>
+                    <arg>-Xplugin:ErrorProne ${strict.checks} -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR</arg>
                     <arg>-Xdoclint:all,-missing</arg>
                   </compilerArgs>
                 </configuration>

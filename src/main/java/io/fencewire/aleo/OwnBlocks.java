@@ -5,6 +5,7 @@ import io.fencewire.wire.BlockLocators;
 import io.fencewire.wire.Frame;
 import io.fencewire.wire.MessageType;
 import io.fencewire.wire.Ping;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +77,11 @@ final class OwnBlocks {
     Ping ping = new Ping(bare.version(), bare.nodeType(), blocks);
     int size = Frame.encode(ping).length - Integer.BYTES;
     if (size > sizeMax) {
-      return "a Ping with these blocks has %d bytes; at most %d, which server.queue allows, would be right"
-          .formatted(size, sizeMax);
+      return String.format(
+          Locale.ROOT,
+          "a Ping with these blocks has %d bytes; at most %d, which server.queue allows, would be right",
+          size,
+          sizeMax);
     }
     told = ping;
     toldAt = now;

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,11 @@ public final class ConnectionStreams {
       return late
           ? "stream data behind the last was found; none would be right"
           : bytes > room
-              ? "%d bytes of a stream were found; at most %d would be right".formatted(bytes, room)
+              ? String.format(
+                  Locale.ROOT,
+                  "%d bytes of a stream were found; at most %d would be right",
+                  bytes,
+                  room)
               : "";
     }
   }
@@ -119,8 +124,11 @@ public final class ConnectionStreams {
             + " was found before the stream was taken; a reset alone would be right");
       }
       if (message instanceof StreamCredit credit && credit.taken() > left) {
-        throw new WireException("%d bytes of a stream were taken; at most %d have left"
-            .formatted(credit.taken(), left));
+        throw new WireException(String.format(
+            Locale.ROOT,
+            "%d bytes of a stream were taken; at most %d have left",
+            credit.taken(),
+            left));
       }
     }
 

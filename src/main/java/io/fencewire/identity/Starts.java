@@ -47,7 +47,7 @@ public final class Starts {
       try {
         Files.writeString(draft, """
             # The number of this node's last start. It keeps its messages in order across restarts.
-            %d
+            %s
             """.formatted(next));
         Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING);
       } finally {

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
+import java.util.Locale;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
@@ -60,8 +61,10 @@ public final class FirstByte extends ChannelInboundHandlerAdapter {
       context.fireChannelRead(bytes);
     } else {
       bytes.release();
-      failed.accept(new NotSslRecordException(
-          "the first byte was %02x; 16, as of a TLS ClientHello, would be right".formatted(first)));
+      failed.accept(new NotSslRecordException(String.format(
+          Locale.ROOT,
+          "the first byte was %02x; 16, as of a TLS ClientHello, would be right",
+          first)));
     }
   }
 }

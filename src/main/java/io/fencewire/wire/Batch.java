@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +62,13 @@ public final class Batch implements Message {
     this.topic = TopicMessage.decode(in);
     int count = in.room(in.u16("number of messages"), Integer.BYTES, "messages");
     if (!isNumber(number) || !isNumber(first) || count < 1 || count > MESSAGES_MAX) {
-      throw new WireException("batch %d has %d messages from number %d on; 1 to %d, all numbers"
-              .formatted(number, count, first, MESSAGES_MAX)
+      throw new WireException(String.format(
+              Locale.ROOT,
+              "batch %d has %d messages from number %d on; 1 to %d, all numbers",
+              number,
+              count,
+              first,
+              MESSAGES_MAX)
           + " from 1 to " + LogRange.NUMBER_MAX + ", would be right");
     }
     this.begin = bytes.length - in.remaining();

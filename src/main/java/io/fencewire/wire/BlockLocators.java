@@ -3,6 +3,7 @@ package io.fencewire.wire;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -154,9 +155,10 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
     for (Locator checkpoint : checkpoints) {
       long index = checkpoint.height() - first;
       if (index >= 0 && index < recents.size() && !recents.get((int) index).equals(checkpoint)) {
-        throw new IllegalArgumentException(
-            "the recents and the checkpoints have different hashes at height %d; one would be right"
-                .formatted(checkpoint.height()));
+        throw new IllegalArgumentException(String.format(
+            Locale.ROOT,
+            "the recents and the checkpoints have different hashes at height %d; one would be right",
+            checkpoint.height()));
       }
     }
   }

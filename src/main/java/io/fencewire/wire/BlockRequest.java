@@ -1,5 +1,7 @@
 package io.fencewire.wire;
 
+import java.util.Locale;
+
 /** Asks for the blocks from start to before end (u32 heights). */
 public record BlockRequest(long start, long end) implements Message {
   /** The most blocks that one answer may have. */
@@ -23,8 +25,11 @@ public record BlockRequest(long start, long end) implements Message {
     Range.u32(start, "start");
     Range.u32(end, "end");
     if (start >= end) {
-      throw new IllegalArgumentException(
-          "start is %d and end is %d; a start before the end would be right".formatted(start, end));
+      throw new IllegalArgumentException(String.format(
+          Locale.ROOT,
+          "start is %d and end is %d; a start before the end would be right",
+          start,
+          end));
     }
   }
 }

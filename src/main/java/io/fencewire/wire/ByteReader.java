@@ -1,6 +1,7 @@
 package io.fencewire.wire;
 
 import io.fencewire.peer.ListenAddress;
+import java.util.Locale;
 
 /**
  * Reads the primitive encodings of the protocol, little-endian, out of one body. Every length is
@@ -123,21 +124,33 @@ public final class ByteReader {
   /** Refuses bytes behind the end of the body. */
   void end() throws WireException {
     if (remaining() > 0) {
-      throw new WireException(
-          "%d bytes are left over behind its end at byte %d of the body; none would be right"
-              .formatted(remaining(), at - from));
+      throw new WireException(String.format(
+          Locale.ROOT,
+          "%d bytes are left over behind its end at byte %d of the body; none would be right",
+          remaining(),
+          at - from));
     }
   }
 
   private WireException wrong(int back, String field, String found, String right) {
-    return new WireException("%s at byte %d of the body %s; %s would be right"
-        .formatted(field, at - from - back, found, right));
+    return new WireException(String.format(
+        Locale.ROOT,
+        "%s at byte %d of the body %s; %s would be right",
+        field,
+        at - from - back,
+        found,
+        right));
   }
 
   private void need(long count, String field) throws WireException {
     if (count > remaining()) {
-      throw new WireException("%s at byte %d of the body needs %d bytes, but only %d are left"
-          .formatted(field, at - from, count, remaining()));
+      throw new WireException(String.format(
+          Locale.ROOT,
+          "%s at byte %d of the body needs %d bytes, but only %d are left",
+          field,
+          at - from,
+          count,
+          remaining()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.fencewire.wire;
 
 import java.util.Arrays;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,8 +143,8 @@ public final class FrameDecoder {
       advance(to);
       return message;
     } catch (WireException e) {
-      throw new WireException(
-          "%s at byte %d of the stream: %s".formatted(type, position, e.getMessage()));
+      throw new WireException(String.format(
+          Locale.ROOT, "%s at byte %d of the stream: %s", type, position, e.getMessage()));
     }
   }
 
@@ -180,7 +181,8 @@ public final class FrameDecoder {
   }
 
   private String sentence(String found, String right) {
-    return "%s at byte %d of the stream; %s would be right".formatted(found, position, right);
+    return String.format(
+        Locale.ROOT, "%s at byte %d of the stream; %s would be right", found, position, right);
   }
 
   private long little(int index, int count) {

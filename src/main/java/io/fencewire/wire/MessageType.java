@@ -1,6 +1,7 @@
 package io.fencewire.wire;
 
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -66,8 +67,12 @@ public enum MessageType {
       Arrays.stream(VALUES).collect(Collectors.toMap(type -> type.messages, Function.identity()));
 
   /** All ids, as an error message names them. */
-  static final String IDS =
-      "0 to %d or %d to %d".formatted(OTHERS - 1, EXTENSIONS_FROM, VALUES[VALUES.length - 1].id);
+  static final String IDS = String.format(
+      Locale.ROOT,
+      "0 to %d or %d to %d",
+      OTHERS - 1,
+      EXTENSIONS_FROM,
+      VALUES[VALUES.length - 1].id);
 
   private final int id;
   private final Class<? extends Message> messages;

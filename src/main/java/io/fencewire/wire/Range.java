@@ -1,5 +1,7 @@
 package io.fencewire.wire;
 
+import java.util.Locale;
+
 /** What fits into a field of the wire; the records of messages check themselves with it. */
 final class Range {
   /** The greatest number of four bytes. */
@@ -32,8 +34,12 @@ final class Range {
   /** Refuses a value outside of {@code min} to {@code max}, both included. */
   static void check(long value, long min, long max, String field) {
     if (value < min || value > max) {
-      throw new IllegalArgumentException("%s is %d; %s would be right"
-          .formatted(field, value, min == max ? min : min + " to " + max));
+      throw new IllegalArgumentException(String.format(
+          Locale.ROOT,
+          "%s is %d; %s would be right",
+          field,
+          value,
+          min == max ? min : min + " to " + max));
     }
   }
 }
