@@ -232,7 +232,7 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 64Mi } }
+        resources: { requests: { storage: 64Mi } } # with gossip.folder: 2Gi, for the default gossip.keep
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
