@@ -79,6 +79,10 @@ class DiskJournalTest {
     }
   }
 
+  private synchronized void jumpDays(int days) {
+    wall += Duration.ofDays(days).toMillis();
+  }
+
   private synchronized void pass(Duration time) {
     wall += time.toMillis();
     nanos += time.toNanos();
@@ -445,7 +449,7 @@ class DiskJournalTest {
   void startsWithAWrongClockLoseNothing(int days) throws Exception {
     JournalOptions aDay = keepFor(Duration.ofDays(1));
     for (int jump : new int[] {0, 0, days, 0, 0, -days}) {
-      wall += Duration.ofDays(jump).toMillis();
+      jumpDays(jump);
       runWithOneMessage(aDay);
     }
     try (DiskJournal journal = open(aDay)) {
@@ -460,7 +464,7 @@ class DiskJournalTest {
   void aClockJumpWhileItRunsExpiresNothing(int days) throws Exception {
     try (DiskJournal journal = open(keepFor(Duration.ofDays(1)))) {
       for (int jump : new int[] {0, days, -days}) {
-        wall += Duration.ofDays(jump).toMillis();
+        jumpDays(jump);
         journal.add(next("prices", 1, 100), Row.WANTED);
         settle(journal);
         assertThat(read(journal, "prices")).isEqualTo(upTo(numbers.get("prices1")));

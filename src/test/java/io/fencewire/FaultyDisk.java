@@ -1,0 +1,43 @@
+package io.fencewire;
+
+import io.fencewire.journal.Disk;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.function.Predicate;
+
+/** Wraps a disk so that chosen operations fail. A proxy, so that no operation is left out. */
+final class FaultyDisk {
+  static final String ERROR = "injected I/O error";
+
+  private FaultyDisk() {}
+
+  /** The predicate gets each operation that can fail, with its file's suffix: "force log". */
+  static Disk wrap(Disk disk, Predicate<String> fails) {
+    return wrap(Disk.class, disk, "folder", fails);
+  }
+
+  private static <T> T wrap(Class<T> type, Object target, String file, Predicate<String> fails) {
+    return type.cast(Proxy.newProxyInstance(
+        type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+          String suffix = args != null && args[0] instanceof String name
+              ? name.substring(name.lastIndexOf('.') + 1)
+              : file;
+          try {
+            if (method.getExceptionTypes().length > 0
+                && fails.test(method.getName() + " " + suffix)) {
+              if (method.getName().equals("close")) { // a failed close still releases the file
+                method.invoke(target, args);
+              }
+              throw new IOException(ERROR);
+            }
+            Object result = method.invoke(target, args);
+            return result instanceof Disk.Input || result instanceof Disk.Output
+                ? wrap(method.getReturnType(), result, suffix, fails)
+                : result;
+          } catch (InvocationTargetException problem) {
+            throw problem.getCause();
+          }
+        }));
+  }
+}
