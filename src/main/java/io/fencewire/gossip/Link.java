@@ -35,7 +35,7 @@ final class Link {
   /** A batch longer than this is announced first, where it is not known yet whether it is wanted. */
   static final int TRIAL_MAX = 16 * 1024;
 
-  /** Batches that the other end may have asked for and not got; and may ask for in a turn. */
+  /** Requested batches that are queued, and that are looked up in a turn. The rest waits. */
   static final int WANTED_MAX = 1_024;
 
   /** How much more than {@link Window#BYTES_MAX} may be on its way for light logs. */
@@ -69,6 +69,9 @@ final class Link {
 
   private final TreeMap<Long, Entry> wanted = new TreeMap<>(); // by position: the oldest first
   private int looked;
+
+  // For each log, the rest of its latest request that had no room in `wanted`.
+  private final Map<Log, LogRange> deferred = new BoundedMap<>(TERMS_MAX);
 
   // What the other end has brought, in bytes.
   private long brought;
@@ -157,6 +160,7 @@ final class Link {
   void end() {
     live = false;
     wanted.clear(); // an entry remembers the links that have sent it, and must not keep all this
+    deferred.clear();
     terms.clear();
   }
 
@@ -216,16 +220,32 @@ final class Link {
   /** It asks for batches, and perhaps for all that follow. */
   void wants(LogRange range, @Nullable Log log, boolean follow, long now) {
     terms(range.log()).asks(range.from(), range.to(), follow);
-    Entry next = log == null ? null : log.heldFrom(range.from());
-    while (next != null
-        && next.number() <= range.to()
-        && wanted.size() < WANTED_MAX
-        && looked++ < WANTED_MAX) {
+    if (log != null) {
+      enqueue(log, range, now);
+    }
+  }
+
+  private void enqueue(Log log, LogRange range, long now) {
+    Entry next = log.heldFrom(range.from());
+    while (next != null && next.number() <= range.to()) {
+      if (wanted.size() >= WANTED_MAX || looked++ >= WANTED_MAX) {
+        deferred.put(log, new LogRange(range.log(), next.number(), range.to()));
+        return;
+      }
       if (!window.isFlying(next.position(), now)) {
         wanted.put(next.position(), next);
       }
-      next = Objects.requireNonNull(log).heldFrom(next.number() + 1);
+      next = log.heldFrom(next.number() + 1);
     }
+  }
+
+  /** Takes the next requested batch from the queue; null if there is none in this turn. */
+  private Map.@Nullable Entry<Long, Entry> nextWanted(long now) {
+    while (wanted.isEmpty() && !deferred.isEmpty() && looked < WANTED_MAX) {
+      Log log = deferred.keySet().iterator().next();
+      enqueue(log, Objects.requireNonNull(deferred.remove(log)), now);
+    }
+    return wanted.pollFirstEntry();
   }
 
   /** It is to be asked to stop; answers whether it was not asked yet. */
@@ -355,8 +375,9 @@ final class Link {
     if (!live || !window.isOpen(now)) {
       return;
     }
-    if (cursor < journal.end() || !wanted.isEmpty()) {
+    if (cursor < journal.end() || !wanted.isEmpty() || !deferred.isEmpty()) {
       send(now);
+      looked = 0;
     }
     words.turn(this::isKnownThere, this::hand, now);
   }
@@ -372,7 +393,7 @@ final class Link {
     boolean more = true;
     while (more && !window.isFull(0)) {
       boolean news = readOn(now);
-      Map.Entry<Long, Entry> asked = wanted.pollFirstEntry();
+      Map.Entry<Long, Entry> asked = nextWanted(now);
       if (asked != null && journal.at(asked.getKey()) != null) {
         send(asked.getValue(), now);
       }

@@ -15,7 +15,7 @@ final class Window {
   /** A batch sent less than this ago is still on its way, and not sent again when asked for. */
   static final long FLIGHT_NANOS = 500_000_000L;
 
-  /** When nothing was sent for this long, the server's count is taken for right. */
+  /** When the window was idle or full for this long, the server's count replaces ours. */
   private static final long SETTLED_NANOS = 1_000_000_000L;
 
   /** How long nothing is sent after a refusal. It doubles as long as nothing leaves. */
@@ -56,8 +56,10 @@ final class Window {
 
   /** A batch has been given to the server, or is on the bus. */
   void sent(long position, int bytes, long now) {
+    if (!isFull(0)) { // light logs overtake a full window, and must not postpone align()
+      sentAt = now;
+    }
     sent += bytes;
-    sentAt = now;
     flying.put(position, new Flight(sent, now));
   }
 
@@ -78,7 +80,7 @@ final class Window {
     return arrived;
   }
 
-  /** What the server has counted. It knows better when nothing was sent for a while. */
+  /** Takes the server's count. Bytes that the bus has lost would otherwise fill the window forever. */
   void align(long queued, long written, long now) {
     if (now - sentAt > SETTLED_NANOS) {
       flying.clear();

@@ -84,6 +84,9 @@ final class GossipWorld {
   /** The share of what gossip says that gets lost on its way to the socket. */
   double lossy;
 
+  /** A server reports written bytes in steps of at least this size. */
+  long reportBytes;
+
   final Random random;
   final List<Node> nodes = new ArrayList<>();
   private final PriorityQueue<Event> events =
@@ -116,13 +119,13 @@ final class GossipWorld {
             .map(end -> new Holding(
                 end.connection,
                 ConnectionState.LIVE,
-                new Lease(1),
+                new Lease(node.lease),
                 false,
                 null,
                 new Holding.Traffic(end.brought, end.written, end.written),
                 List.of()))
             .toList();
-        node.turn(() -> node.gossip.reconciled(new ServerId(1, 1), holdings, now));
+        node.fromServer(() -> node.gossip.reconciled(new ServerId(1, 1), holdings, now));
       }
       listConnections();
     });
@@ -201,7 +204,7 @@ final class GossipWorld {
       for (End end : ends) {
         end.node.ends.put(end.connection.token(), end);
         end.node.turn(() -> {
-          end.node.gossip.prepared(end.connection, new Lease(1));
+          end.node.gossip.prepared(end.connection, new Lease(end.node.lease));
           end.node.gossip.promoted(end.connection.token(), now);
         });
       }
@@ -228,6 +231,7 @@ final class GossipWorld {
     private final long delay = MILLI + random.nextLong(delayMaxNanos);
     private long freeAt = now;
     private long written;
+    private long reported;
     private long brought;
 
     private End(Wire wire, Node node, Node other, boolean plain) {
@@ -250,7 +254,7 @@ final class GossipWorld {
       if (size > sizeMax || Math.max(0, freeAt - now) / nanosPerByte + size > queueBytes) {
         after(
             MILLI,
-            () -> node.turn(() -> node.gossip.refused(
+            () -> node.fromServer(() -> node.gossip.refused(
                 new Refused(connection.token(), size, position, size > sizeMax), now)));
         return;
       }
@@ -258,7 +262,10 @@ final class GossipWorld {
       freeAt = Math.max(freeAt, now) + size * nanosPerByte;
       after(freeAt - now, () -> {
         written += batch;
-        node.turn(() -> node.gossip.arrived(connection.token(), written));
+        if (written - reported >= reportBytes) {
+          reported = written;
+          node.fromServer(() -> node.gossip.arrived(connection.token(), written));
+        }
       });
       if (random.nextDouble() < lossy || (message instanceof Batch && misers.contains(node))) {
         return;
@@ -270,7 +277,7 @@ final class GossipWorld {
           if (there.node.plain) {
             there.node.received.add(message);
           }
-          there.node.turn(() ->
+          there.node.fromServer(() ->
               there.node.gossip.received(there.connection.token(), message, there.brought, now));
         }
       });
@@ -292,9 +299,16 @@ final class GossipWorld {
     /** What it is told without a peer when it has asked for old messages, and after how long. */
     Others others = Others.ASKED;
 
+    /** Whether the bus loses what this instance sends to its server and its siblings. */
+    boolean losesOutput;
+
+    /** Whether the bus loses what they send to it. */
+    boolean losesInput;
+
+    private long lease = 1;
     long recallNanos = MILLI;
     final List<Recall> recalls = new ArrayList<>();
-    private long starts;
+    long starts;
     private boolean plain;
     private ItemForm form = ItemForm.PRIVATE;
     private final int journalBytes;
@@ -361,6 +375,28 @@ final class GossipWorld {
         } catch (IOException problem) {
           throw new UncheckedIOException(problem);
         }
+      }
+    }
+
+    /** The server gives new leases; with {@code newLinks} this instance has dropped the old ones. */
+    void renewLeases(boolean newLinks) {
+      lease++;
+      for (End end : ends.values()) {
+        end.written = 0;
+        end.reported = 0;
+        turn(() -> {
+          if (newLinks) {
+            gossip.ended(end.connection.token(), now);
+          }
+          gossip.prepared(end.connection, new Lease(lease));
+          gossip.promoted(end.connection.token(), now);
+        });
+      }
+    }
+
+    private void fromServer(Runnable event) {
+      if (!losesInput) {
+        turn(event);
       }
     }
 
@@ -436,7 +472,10 @@ final class GossipWorld {
 
     private void tell(RoleInstance sibling, Consumer<Gossip> what) {
       for (Node other : nodes) {
-        if (other.instance.equals(sibling) && random.nextDouble() >= lossy) {
+        if (other.instance.equals(sibling)
+            && !losesOutput
+            && !other.losesInput
+            && random.nextDouble() >= lossy) {
           after(MILLI, () -> other.turn(() -> what.accept(other.gossip)));
         }
       }
@@ -483,7 +522,7 @@ final class GossipWorld {
         tell(link.instance(), other -> other.received(instance, message, now));
       }
       End end = ends.get(link.token());
-      if (end != null && !isTurnLost) {
+      if (end != null && !isTurnLost && !losesOutput) {
         batches += message instanceof Batch ? 1 : 0;
         bytes += Frame.length(message);
         if (keepsSent) {

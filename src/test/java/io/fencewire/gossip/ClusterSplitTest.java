@@ -1,0 +1,132 @@
+package io.fencewire.gossip;
+
+import static io.fencewire.gossip.GossipWorld.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The bus between the JVMs of a node loses messages for 12 s, while its peers stay connected. */
+class ClusterSplitTest {
+  private static final int SEEDS = 13 * Integer.getInteger("sim.times", 1);
+  private static final int LOGS = 13;
+
+  /** The limit of the fault matrix. */
+  private static final int RECOVERY_SECONDS = 15;
+
+  /** What the server does when the split ends. */
+  enum Heal {
+    SAME_LEASE,
+    NEW_LEASE,
+    NEW_LINK
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPeerGetsEveryMessageSoonAfterTheSplit(Heal heal) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Scenario scenario = new Scenario(seed, 600 + seed * 50 % 650);
+      scenario.join(0);
+      scenario.publish(3);
+      scenario.split(heal);
+      scenario.assertRecovery();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void soDoesAPeerThatWasStillCatchingUp(Heal heal) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Scenario scenario = new Scenario(seed, 0);
+      scenario.join(100 + scenario.world.random.nextInt(1_500));
+      scenario.world.run(scenario.world.random.nextInt(150));
+      scenario.split(heal);
+      scenario.assertRecovery();
+    }
+  }
+
+  @Test
+  void requestsForMoreThanTheQueueHoldsAreServedWithoutARetry() {
+    Scenario scenario = new Scenario(1, 0);
+    scenario.join(400);
+    scenario.publish(2);
+
+    assertThat(scenario.peer.gauge("journal")).isGreaterThanOrEqualTo(400 * LOGS);
+  }
+
+  /** One instance of a node publishes; the peer depends on another, which is cut off. */
+  private static final class Scenario {
+    private final int seed;
+    private final String padding;
+    private final GossipWorld world;
+    private final Node author;
+    private final Node hub;
+    private final Node peer;
+    private final List<String> published = new ArrayList<>();
+    private final List<Reader> readers = new ArrayList<>();
+
+    Scenario(int seed, int messageBytes) {
+      this.seed = seed;
+      padding = " ".repeat(messageBytes);
+      world = new GossipWorld(seed);
+      world.reportBytes = 32 * 1024;
+      world.listConnections();
+      author = world.node();
+      hub = world.sibling(author);
+      peer = world.node();
+    }
+
+    void join(int history) {
+      for (int i = 0; i < history; i++) {
+        IntStream.range(0, LOGS).forEach(log -> author.publish(TOPIC + log, "old"));
+        world.run(10);
+      }
+      world.run(1_000 + world.random.nextInt(5_000));
+      IntStream.range(0, LOGS).forEach(log -> readers.add(peer.subscribe(TOPIC + log)));
+      world.connect(peer, hub);
+    }
+
+    void publish(int seconds) {
+      for (int i = 0; i < seconds * LOGS; i++) {
+        String text = "m" + published.size();
+        published.add(text);
+        author.publish(TOPIC + i % LOGS, text + padding);
+        world.run(1_000 / LOGS);
+      }
+    }
+
+    /** Each direction is a TCP connection of its own, so one may work before the other. */
+    void split(Heal heal) {
+      hub.losesOutput = true;
+      hub.losesInput = true;
+      int bothWays = world.random.nextInt(13);
+      publish(bothWays);
+      hub.losesInput = false;
+      if (heal != Heal.SAME_LEASE) {
+        hub.renewLeases(heal == Heal.NEW_LINK);
+      }
+      publish(12 - bothWays);
+      hub.losesOutput = false;
+    }
+
+    void assertRecovery() {
+      publish(RECOVERY_SECONDS - 1);
+      Set<String> missing = new HashSet<>(published);
+      publish(1); // traffic goes on: an idle link would recover by another path
+      readers.forEach(reader -> reader.texts.forEach(text -> missing.remove(text.strip())));
+
+      assertThat(missing.size()).as("messages missing with seed %d", seed).isZero();
+      assertThat(peer.count(Count.LOST))
+          .as("batches given up with seed %d", seed)
+          .isZero();
+    }
+  }
+}
