@@ -293,6 +293,11 @@ public final class TlsLayer {
     ((NetSocketInternal) socket).channelHandlerContext().channel().config().setAutoRead(on);
   }
 
+  /** By default Netty closes a channel when a write fails, which discards its unread input. */
+  public static void keepInputAfterWriteError(NetSocket socket) {
+    ((NetSocketInternal) socket).channelHandlerContext().channel().config().setAutoClose(false);
+  }
+
   private @Nullable Throwable learnPeer() {
     try {
       peer = TlsIdentity.peerOf(handler.engine().getSession());

@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * without a socket when it is dialled. All of it runs on the server's event loop.
  */
 final class PeerSocket implements SocketPort {
+  /** How long input is read after a write error. Backpressure may pause reading for part of it. */
+  private static final long DRAIN_MILLIS = 3_000;
+
+  /** How much input is read after a write error. */
+  private static final long DRAIN_BYTES = 8 * 1024 * 1024;
+
   private final SocketEvents events;
   private final TimerSet<PeerSocket> timers;
   private final Context context;
@@ -38,6 +44,9 @@ final class PeerSocket implements SocketPort {
   private @Nullable Connection connection;
   private @Nullable Throwable failure;
   private boolean ended;
+  private @Nullable Throwable writeError;
+  private long drainTimer;
+  private long drainedBytes;
 
   /** A socket to be; over TLS if there is a ground for that. Once open, it says when it is gone. */
   PeerSocket(
@@ -79,6 +88,7 @@ final class PeerSocket implements SocketPort {
 
   private void carry(NetSocket open, @Nullable SSLEngine engine) {
     socket = open;
+    TlsLayer.keepInputAfterWriteError(open);
     open.exceptionHandler(this::failed);
     open.closeHandler(end -> closed());
     open.handler(this::received);
@@ -117,9 +127,22 @@ final class PeerSocket implements SocketPort {
       if (done.succeeded()) {
         context.runOnContext(later -> events.written(owner()));
       } else {
-        TlsLayer.cut(open);
+        drain(done.cause());
       }
     });
+  }
+
+  /** The peer may have sent messages before it closed. The end of its input closes the socket. */
+  private void drain(Throwable problem) {
+    if (!ended && writeError == null) {
+      writeError = problem;
+      drainTimer = context.owner().setTimer(DRAIN_MILLIS, fired -> abort(problem));
+    }
+  }
+
+  private void abort(Throwable problem) {
+    failed(problem);
+    close();
   }
 
   @Override
@@ -193,9 +216,14 @@ final class PeerSocket implements SocketPort {
       try {
         events.received(connection, bytes.getBytes());
       } catch (Throwable problem) {
-        failed(problem);
-        close();
+        abort(problem);
         throw problem;
+      }
+    }
+    if (writeError != null && !ended) {
+      drainedBytes += bytes.length();
+      if (drainedBytes > DRAIN_BYTES) {
+        abort(writeError);
       }
     }
   }
@@ -209,6 +237,9 @@ final class PeerSocket implements SocketPort {
 
   private void closed() {
     ended = true;
+    if (writeError != null) {
+      context.owner().cancelTimer(drainTimer);
+    }
     gone.accept(this);
     if (connection == null) {
       return;
