@@ -15,6 +15,7 @@ x-environment: &environment
   FENCEWIRE_KEY: /etc/fencewire/node.key
   FENCEWIRE_LISTEN_HOST: 0.0.0.0
 
+# The address book and the start number are in /var/lib/fencewire, a volume that the image declares.
 x-files: &files
   - ./cluster.xml:/etc/fencewire/cluster.xml:ro
   - ../bus.json:/etc/fencewire/bus.json:ro
@@ -42,7 +43,7 @@ services:
     ports: ["4130:4130"]
     volumes: *files
     read_only: true
-    tmpfs: ["/tmp", "/var/lib/fencewire:uid=10001,gid=10001,mode=700"]
+    tmpfs: ["/tmp"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: on-failure
@@ -71,7 +72,7 @@ services:
     ports: ["4131:4130"]
     volumes: *files
     read_only: true
-    tmpfs: ["/tmp", "/var/lib/fencewire:uid=10001,gid=10001,mode=700"]
+    tmpfs: ["/tmp"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: on-failure
@@ -100,7 +101,7 @@ services:
     ports: ["4132:4130"]
     volumes: *files
     read_only: true
-    tmpfs: ["/tmp", "/var/lib/fencewire:uid=10001,gid=10001,mode=700"]
+    tmpfs: ["/tmp"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: on-failure

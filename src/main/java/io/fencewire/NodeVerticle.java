@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,7 @@ public final class NodeVerticle extends VerticleBase {
   private final boolean mayRename;
   private @Nullable Identity identity;
   private long startNumber;
+  private LongConsumer startSaver = number -> {};
   private @Nullable Reservations reservations;
   private @Nullable Closeable keyLock;
   private @Nullable DiskJournal journal;
@@ -203,7 +205,9 @@ public final class NodeVerticle extends VerticleBase {
         keyLock = KeyFile.lock(chosen.key(), chosen.node());
       }
       if (chosen.gossip().signs()) {
-        startNumber = Starts.next(chosen.key(), isNew, System.currentTimeMillis());
+        Starts starts = new Starts(chosen.key(), chosen.refresh().book());
+        startNumber = starts.next(isNew, System.currentTimeMillis());
+        startSaver = starts::raise;
       }
       return kept;
     });
@@ -269,7 +273,8 @@ public final class NodeVerticle extends VerticleBase {
       GossipOptions gossip = chosen.gossip();
       parts.add(new HistoryVerticle(
           node, known, gossip.network(), gossip.signs(), chosen.journal(), journal));
-      parts.add(new GossipVerticle(node, gossip, known, startNumber, journal));
+      parts.add(
+          new GossipVerticle(node, gossip, known, startNumber, journal).savingStarts(startSaver));
     }
     if (roles.contains(Role.SERVER)) {
       servers.add(new PeerServerVerticle(node, chosen.server().share(0), known));

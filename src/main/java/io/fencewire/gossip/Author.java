@@ -30,7 +30,7 @@ final class Author {
   private final PeerId self;
   private final Batch.Signer signer;
   private final boolean signs;
-  private final long start;
+  private long start;
   private final long firstTopic;
   private final Map<String, Pen> pens = new HashMap<>();
   private long waitingBytes;
@@ -59,7 +59,7 @@ final class Author {
 
   /** Where one log has got to, and what waits for it. */
   private static final class Pen {
-    private final LogId log;
+    private LogId log;
     private final ArrayDeque<Draft> drafts = new ArrayDeque<>();
     private long batches;
     private long messages;
@@ -109,6 +109,27 @@ final class Author {
   /** Whether what it writes is for peers, who hold us to a budget. */
   boolean signs() {
     return signs;
+  }
+
+  /** The start number of the logs that it writes now. */
+  long start() {
+    return start;
+  }
+
+  /**
+   * A verified batch of this log exists. If another JVM or an earlier run of this node wrote it with
+   * a higher start number, all topics continue in new logs with that number. Otherwise every later
+   * write would be ordered before that batch.
+   */
+  void observe(LogId log) {
+    if (signs && Run.start(log) > start && log.author().equals(self)) {
+      start = Run.start(log);
+      for (Pen pen : pens.values()) {
+        pen.log = new LogId(self, Run.of(start, pen.log.run())); // keeps the bits of the topic
+        pen.batches = 0;
+        pen.messages = 0;
+      }
+    }
   }
 
   private Pen pen(String topic) {

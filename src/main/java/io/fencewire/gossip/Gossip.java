@@ -66,6 +66,7 @@ final class Gossip {
   private static final int SERVERS_MAX = 64;
 
   private final GossipPort port;
+  private final Author author;
   private final Tally tally = new Tally();
   private final Logs logs = new Logs();
   private final Joining joining = new Joining();
@@ -92,6 +93,7 @@ final class Gossip {
   Gossip(GossipOptions options, Author author, GossipPort port, long wall, long now) {
     ItemForm form = options.form();
     this.port = port;
+    this.author = author;
     this.interest = new Interest(this::comesIntoUse);
     this.journal = new Journal(options.journalBytes(), form, logs, joining, interest, port, tally);
     this.items = new Items(form);
@@ -120,6 +122,7 @@ final class Gossip {
         new ArrayList<>(before.known().logs().entrySet());
     Collections.reverse(known); // so that the newest are forgotten last
     known.forEach(log -> logs.restore(log.getKey(), log.getValue(), now));
+    known.forEach(log -> author.observe(log.getKey()));
     long last = Long.MIN_VALUE;
     for (Stored stored : before.newest()) {
       Log log = logs.get(stored.batch().log());
@@ -329,6 +332,7 @@ final class Gossip {
     @Override
     public void isNew(Link link, Batch batch, Log log, long now) {
       link.brought(batch.log(), batch.number());
+      author.observe(batch.log());
       boolean begins = log.seen() == 0;
       boolean asked = repair.came(link, batch.log(), batch.number(), now);
       if (!asked || begins) { // an answer does not show which link is first
@@ -535,6 +539,11 @@ final class Gossip {
         .sorted(Comparator.comparingLong(Entry::position))
         .map(entry -> entry.passedOn(now))
         .toList();
+  }
+
+  /** The start number of the logs that this instance writes. */
+  long startNumber() {
+    return author.start();
   }
 
   /** How much of ours was given to no peer yet. */

@@ -56,6 +56,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,6 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private final String node;
   private final GossipOptions options;
   private final Identity identity;
-  private final long start;
   private final @Nullable DiskJournal journal;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
@@ -116,6 +116,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private TimerSet<Role> timer;
 
   private @Nullable MessageConsumer<BusRecord> others;
+  private long start;
+  private LongConsumer startSaver = number -> {};
   private boolean ended;
   private OptionalLong armedFor = OptionalLong.empty();
 
@@ -163,6 +165,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     this.random = random;
     this.nanoTime = nanoTime;
     this.wallMillis = wallMillis;
+  }
+
+  /** Sets what stores a start number that was raised. It is called on a worker thread. */
+  public GossipVerticle savingStarts(LongConsumer saver) {
+    startSaver = saver;
+    return this;
   }
 
   /** What one turn has for one server. */
@@ -266,6 +274,21 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     outgoing.clear();
     siblings.tell();
     arm();
+    if (gossip.startNumber() > start) {
+      saveStart(gossip.startNumber());
+    }
+  }
+
+  private void saveStart(long number) {
+    LOG.info(
+        "{}: start number {} becomes {}, which this node has used elsewhere", node, start, number);
+    start = number;
+    vertx
+        .executeBlocking(() -> {
+          startSaver.accept(number);
+          return number;
+        })
+        .onFailure(problem -> LOG.warn("{}: the start number was not saved", node, problem));
   }
 
   // What is heard.

@@ -41,7 +41,8 @@ public final class Run {
     return log.run() >>> MARK_SHIFT == MARK;
   }
 
-  private static long start(LogId log) {
+  /** The start number in the name of a log; -1 if it has none. */
+  public static long start(LogId log) {
     return isMarked(log) ? log.run() >>> TOPIC_BITS & START_MAX : -1;
   }
 

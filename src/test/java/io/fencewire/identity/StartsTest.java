@@ -17,7 +17,33 @@ class StartsTest {
   private Path folder;
 
   private long next(boolean isNew, long wallMillis) {
-    return Starts.next(folder.resolve("node.key"), isNew, wallMillis);
+    return new Starts(folder.resolve("node.key"), null).next(isNew, wallMillis);
+  }
+
+  @Test
+  void aFileWithArabicDigitsIsReadAndRewrittenInAscii() throws IOException {
+    Path file = Files.writeString(folder.resolve("node.key.starts"), "# last start\n٩٠٠٠٠٠\n");
+
+    assertThat(next(false, NOW)).isEqualTo(900_001);
+    assertThat(Files.readString(file)).endsWith("900001\n");
+  }
+
+  @Test
+  void ifTheKeysFolderCannotBeWrittenTheNumberIsBesideTheAddressBook() {
+    Starts starts = new Starts(folder.resolve("absent/node.key"), folder.resolve("book.json"));
+    long first = starts.next(false, NOW);
+
+    assertThat(starts.next(false, NOW)).isEqualTo(first + 1);
+    assertThat(folder.resolve("book.json.starts")).exists();
+  }
+
+  @Test
+  void theNextStartFollowsTheHighestRaisedNumber() {
+    Starts starts = new Starts(folder.resolve("node.key"), null);
+    starts.raise(900_000);
+    starts.raise(800_000);
+
+    assertThat(next(false, NOW)).isEqualTo(900_001);
   }
 
   @Test

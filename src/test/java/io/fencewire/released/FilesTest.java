@@ -66,14 +66,14 @@ class FilesTest {
   void theNextStartHasAHigherNumber() throws IOException {
     Files.copy(FOLDER.resolve("node.key.starts"), folder.resolve("node.key.starts"));
 
-    assertThat(Starts.next(folder.resolve("node.key"), false, 0)).isEqualTo(511_680);
+    assertThat(new Starts(folder.resolve("node.key"), null).next(false, 0)).isEqualTo(511_680);
   }
 
   @Test
   void theStartNumberOfTheSecondReleaseIsContinued() throws IOException {
     Files.copy(FOLDER.resolve("second/node.key.starts"), folder.resolve("node.key.starts"));
 
-    assertThat(Starts.next(folder.resolve("node.key"), false, 0)).isEqualTo(515_968);
+    assertThat(new Starts(folder.resolve("node.key"), null).next(false, 0)).isEqualTo(515_968);
   }
 
   @Test
