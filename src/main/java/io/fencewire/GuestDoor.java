@@ -74,7 +74,7 @@ final class GuestDoor implements ReachVerticle.Guests {
   private static Passage passage(PeerStream stream) {
     return new Passage(stream, stream, () -> {
       stream.resume(); // what still comes is for nobody
-      var unused = stream.end();
+      var unused = stream.end(); // fails only if the stream is over already
     });
   }
 }

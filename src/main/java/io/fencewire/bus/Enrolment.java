@@ -151,6 +151,7 @@ final class Enrolment implements Shareable {
     }
     String address = addresses.next();
     return look(address, listening.contains(address), reminds)
+        .onFailure(problem -> LOG.debug("the check of {} failed, and is retried", address, problem))
         .transform(looked -> look(addresses, listening, reminds));
   }
 

@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does the costly steps of handshakes, those of TLS and our own signatures, on a few threads that
@@ -31,6 +33,8 @@ public final class HandshakeWorkers implements Executor {
 
   /** Few, so that handshakes never take all processors away from connected peers. */
   public static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(HandshakeWorkers.class);
 
   private final Context context;
   private final WorkerExecutor threads;
@@ -71,10 +75,11 @@ public final class HandshakeWorkers implements Executor {
     for (Runnable step = next(); step != null; step = next()) {
       begun++;
       Runnable each = step;
-      var unused = begin(() -> {
-        each.run();
-        return each;
-      });
+      begin(() -> {
+            each.run();
+            return each;
+          })
+          .onFailure(problem -> LOG.debug("a TLS step failed; its handshake times out", problem));
     }
     if (first && begun > 0) {
       context.runOnContext(turn -> context.owner().setTimer(1, fired -> nextTurn()));

@@ -228,12 +228,14 @@ public final class TlsLayer {
           return new Ground(workers, tls, flush);
         })
         .onSuccess(ready -> {
-          var unused = context.executeBlocking(
-              () -> {
-                WarmUp.ofRecords();
-                return ready;
-              },
-              false); // nothing waits for it
+          context
+              .executeBlocking(
+                  () -> {
+                    WarmUp.ofRecords();
+                    return ready;
+                  },
+                  false)
+              .onFailure(problem -> LOG.debug("the TLS warm-up failed", problem));
         });
   }
 

@@ -47,8 +47,8 @@ final class Failover {
 
   /** The refresher of this JVM. */
   interface Refresher {
-    /** It is the leader from now on. */
-    void lead();
+    /** It is the leader from now on. If that fails, the next beat retries. */
+    Future<?> lead();
 
     /** Another one is the leader from now on. */
     void standBy();
@@ -83,7 +83,12 @@ final class Failover {
     boolean led = leads;
     leads = election.leads(nanoTime.getAsLong());
     if (leads && !led) {
-      refresher.lead();
+      refresher.lead().onFailure(problem -> {
+        if (leads) {
+          leads = false;
+          refresher.standBy();
+        }
+      });
     } else if (led && !leads) {
       refresher.standBy();
     }

@@ -323,16 +323,21 @@ public final class RefreshVerticle extends VerticleBase {
   /** This refresher, beside those in other JVMs. */
   private final class ThisRefresher implements Failover.Refresher {
     @Override
-    public void lead() {
+    public Future<?> lead() {
       LOG.info("{}: this JVM refreshes the peers from now on", node);
-      var unused = begin();
+      return begin()
+          .onFailure(problem -> LOG.warn(
+              "{}: the refresher could not register, and retries: {}", node, problem.toString()));
     }
 
     @Override
     public void standBy() {
       LOG.info("{}: another JVM refreshes the peers from now on", node);
       stopTicks();
-      var unused = presence.end();
+      presence
+          .end()
+          .onFailure(problem ->
+              LOG.warn("{}: the refresher could not unregister: {}", node, problem.toString()));
     }
 
     @Override

@@ -121,6 +121,11 @@ final class NodeMembership {
   private Future<?> call(Role role) {
     return bus.askHere(bus.addresses().role(role), new AskInstance(), CALL_MILLIS, Here.class)
         .onSuccess(here -> server.present(here.instance(), nanoTime.getAsLong()))
+        .onFailure(problem -> {
+          if (!NodeBus.isAbsence(problem)) {
+            LOG.warn("{} does not answer; it is used once it does: {}", role, problem.toString());
+          }
+        })
         .otherwiseEmpty();
   }
 

@@ -88,7 +88,14 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
 
   @Override
   public void sealed(Buffer bytes, Runnable left) {
-    passage.to().write(bytes).onSuccess(written -> inTurn(left)); // if it fails, the passage ends
+    passage
+        .to()
+        .write(bytes)
+        .onSuccess(written -> inTurn(left))
+        .onFailure(problem -> inTurn(() -> {
+          // Input is read on. Its end, or the stall timeout, closes the connection.
+          failure = failure == null ? problem : failure;
+        }));
   }
 
   @Override

@@ -46,12 +46,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries what the server decides to the other roles, over the event bus, and what its handshakes
  * have to prove to their threads.
  */
 final class ServerBus implements ServerPort {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerBus.class);
+
   /** How long an application may think about a stream that a peer opens. */
   private static final long ACCEPT_MILLIS = 5_000;
 
@@ -408,6 +412,11 @@ final class ServerBus implements ServerPort {
             new RoleQuestion.AskHeard(),
             PARTING_MILLIS,
             RoleAnswer.Taken.class)
+        .onFailure(problem -> {
+          if (!NodeBus.isAbsence(problem)) {
+            LOG.warn("closing, though peers may lack the last messages: {}", problem.toString());
+          }
+        })
         .otherwiseEmpty();
   }
 

@@ -47,6 +47,7 @@ final class TcpNetwork implements Network {
   private @Nullable NetServer bound;
   private WorkerExecutor worker;
   private long lookTimer;
+  private boolean lookFailed;
 
   private final Set<PeerSocket> open = new HashSet<>();
 
@@ -125,7 +126,14 @@ final class TcpNetwork implements Network {
 
   private Future<?> look() {
     lookTimer = context.owner().setTimer(LOOK_MILLIS, fired -> look());
-    return worker.executeBlocking(TcpNetwork::present).onSuccess(this::found);
+    return worker.executeBlocking(TcpNetwork::present).onComplete(done -> {
+      if (done.succeeded()) {
+        found(done.result());
+      } else if (!lookFailed) {
+        LOG.warn("the addresses of this machine can't be read: {}", done.cause().toString());
+      }
+      lookFailed = done.failed();
+    });
   }
 
   /** To read them takes a millisecond, and a JVM may have many nodes: a second later will do. */

@@ -11,6 +11,7 @@ import io.fencewire.message.KnownAddress;
 import io.fencewire.message.RefreshMessage.Beat;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ class FailoverTest {
   private final HandMovedTimers timers = new HandMovedTimers();
   private final List<String> said = new ArrayList<>();
   private long now;
+  private int failures;
   private final Failover first = succession(1);
   private final Failover second = succession(2);
 
@@ -70,6 +72,15 @@ class FailoverTest {
     assertThat(said).contains("1 leads");
   }
 
+  @Test
+  void aLeaderThatCouldNotRegisterRetries() {
+    failures = 1;
+    loop.call(first::begin);
+    pass(10);
+
+    assertThat(said).containsExactly("1 leads", "1 stands by", "1 leads");
+  }
+
   private void pass(int seconds) {
     for (int second = 0; second < seconds; second++) {
       now += SECOND;
@@ -91,8 +102,11 @@ class FailoverTest {
     }
 
     @Override
-    public void lead() {
+    public Future<?> lead() {
       said.add(id + " leads");
+      return failures-- > 0
+          ? Future.failedFuture("the cluster is split")
+          : Future.succeededFuture();
     }
 
     @Override
