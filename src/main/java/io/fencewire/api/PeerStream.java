@@ -80,6 +80,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private boolean lastArrived;
   private boolean lastTaken;
   private boolean draining;
+  private boolean isDrainScheduled;
 
   // To the peer.
   private final ArrayDeque<Writing> writing = new ArrayDeque<>();
@@ -510,7 +511,8 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private PeerStream inTurn(Runnable change) {
     if (context.inThread()) {
       change.run();
-      drain();
+      push();
+      scheduleDrain();
     } else {
       bus.run(context, () -> {
         change.run();
@@ -518,5 +520,16 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       });
     }
     return this;
+  }
+
+  /** Never delivers inside the caller's call: a parser that resumes us would drop the bytes. */
+  private void scheduleDrain() {
+    if (!isDrainScheduled && (!arrived.isEmpty() || lastArrived)) {
+      isDrainScheduled = true;
+      bus.run(context, () -> {
+        isDrainScheduled = false;
+        drain();
+      });
+    }
   }
 }
