@@ -56,7 +56,7 @@ final class Feed {
   private boolean begun;
   private boolean asking;
   private boolean isToAttach;
-  private boolean over;
+  private volatile boolean over;
 
   /**
    * Hears nothing before {@link #begin}.
@@ -85,6 +85,7 @@ final class Feed {
   void begin() {
     bus.run(context, () -> begun = true); // an instance that says hello may be the first to hear us
     Future.all(deliveries.completion(), instances.completion())
+        .onFailure(context::reportException)
         .onSuccess(listening -> context.runOnContext(turn -> attach()));
   }
 
@@ -142,7 +143,7 @@ final class Feed {
   }
 
   private void take(Delivery delivery) {
-    if (delivery.attempt() != attempt) {
+    if (delivery.attempt() != attempt || isToAttach) {
       return;
     }
     if (delivery.sequence() != sequence + 1) {
@@ -182,6 +183,12 @@ final class Feed {
   /** The stream wants no more. */
   void end() {
     over = true;
+  }
+
+  /** Its verticle is undeployed; Vert.x unregisters the consumers. */
+  void abandon() {
+    end();
+    leave(source);
   }
 
   /** Done when nothing more can come: what is under way still has to find us. */

@@ -101,6 +101,7 @@ public final class JsonCommands {
     long[] bytes = {0};
     MessageStream<Buffer> stream = network.replay(topic, from);
     stream
+        .exceptionHandler(answer::tryFail)
         .caughtUpHandler(all ->
             answer.tryComplete(new JsonObject().put("messages", messages).put("isAll", true)))
         .handler(message -> {
@@ -240,6 +241,9 @@ public final class JsonCommands {
     String key = problem instanceof JsonRequest.Fault fault ? fault.key() : "";
     JsonObject error =
         new JsonObject().put("error", String.valueOf(problem.getMessage())).put("key", key);
+    if (problem instanceof NotStoredException unstored) {
+      error.put("id", unstored.id().toString());
+    }
     if (problem instanceof DialException dial) {
       error.put("reason", Word.of(dial.reason()));
     }

@@ -18,6 +18,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -58,6 +59,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final long begun;
   private final LongSupplier nanoTime;
   private final Feed feed;
+  private final UndeployHook hook;
   private final Map<LogId, Position> positions = new BoundedMap<>(REMEMBERED_MAX, true);
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();
 
@@ -67,6 +69,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable Handler<Message<T>> handler;
   private @Nullable Handler<Gap> gapHandler;
   private @Nullable Handler<Void> endHandler;
+  private @Nullable Handler<Throwable> exceptionHandler;
+  private BiConsumer<MessageId, Throwable> decodeErrors = (message, problem) -> {};
   private @Nullable Handler<Void> caughtUpHandler;
   private @Nullable Consumer<Batch> batchHandler;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
@@ -74,7 +78,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private long batch;
   private int size;
   private boolean draining;
-  private boolean over;
+  private boolean isDrainScheduled;
+  private volatile boolean over;
   private boolean hasCaughtUp;
 
   // Only the last messages are wanted: until it is known which these are, they are collected.
@@ -111,11 +116,20 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         ? Collections.newSetFromMap(new BoundedMap<>(REMEMBERED_MAX, true))
         : null;
     this.feed = new Feed(bus, context, id, this::wish, this::take, nanoTime);
+    this.hook = new UndeployHook(context, () -> {
+      over = true;
+      feed.abandon();
+      return Future.succeededFuture();
+    });
+    hook.add();
     feed.begin();
   }
 
   /** A message for the application. The last one of a batch has the bytes of the whole batch. */
   private record Waiting(MessageId name, long batch, Instant time, Buffer body, int bytes) {}
+
+  /** A gap for the application, and the first batch that had not been read before it. */
+  private record WaitingGap(Gap gap, long batch) {}
 
   // From the node.
 
@@ -134,18 +148,29 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   private void take(List<Delivery.Part> parts) {
     parts.forEach(part -> {
+      if (over) {
+        return;
+      }
       if (part.gap() != null) {
         Gap gap = part.gap();
-        positions.computeIfPresent(
+        Position after = positions.computeIfPresent(
             gap.log(), (log, before) -> new Position(log, before.batch(), gap.to() + 1));
         if (!isCollecting) {
-          waiting.add(gap);
+          waiting.add(new WaitingGap(gap, after == null ? 1 : after.batch()));
         }
       }
       if (part.batch() != null) {
         take(part.batch());
       }
-      if (part.gap() == null && part.batch() == null) {
+      if (part.error() != null) {
+        // Without a handler, the node's own log line and counter report it.
+        if (exceptionHandler != null) {
+          context.dispatch(
+              new IOException(
+                  "stored messages of '" + topic + "' could not be read: " + part.error()),
+              exceptionHandler);
+        }
+      } else if (part.gap() == null && part.batch() == null) {
         isCollecting = false;
         waiting.add(ALL);
       }
@@ -221,7 +246,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       Object next = all.next();
       LogId log = next instanceof Waiting message
           ? message.name.log()
-          : next instanceof Gap gap ? gap.log() : null;
+          : next instanceof WaitingGap lost ? lost.gap.log() : null;
       if (log != null && from.containsKey(log)) {
         feed.took(next instanceof Waiting message ? message.bytes : 0);
         all.remove();
@@ -238,6 +263,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       if (next instanceof Waiting message) {
         MessageId name = message.name;
         first.putIfAbsent(name.log(), new Position(name.log(), message.batch, name.number()));
+      } else if (next instanceof WaitingGap lost) {
+        first.putIfAbsent(
+            lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
       }
     }
     return first;
@@ -265,10 +293,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
           catchUp();
         } else if (next instanceof Waiting message) {
           give(message, handler);
-        } else if (gapHandler != null) {
-          Position place = positions.get(((Gap) next).log());
-          batch = place == null ? 1 : place.batch();
-          context.dispatch((Gap) next, gapHandler);
+        } else if (next instanceof WaitingGap lost && gapHandler != null) {
+          batch = lost.batch;
+          context.dispatch(lost.gap, gapHandler);
         }
       }
     } finally {
@@ -304,12 +331,18 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   private void giveUp(MessageId name, Throwable problem) {
+    decodeErrors.accept(name, problem);
     if (gapHandler != null) {
       long number = name.number();
       context.dispatch(new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
     } else {
       unreadable.accept(name.log().author(), problem);
     }
+  }
+
+  /** Is called for each message that the codec can't read, before its gap. */
+  MessageStream<T> onDecodeError(BiConsumer<MessageId, Throwable> listener) {
+    return inTurn(() -> decodeErrors = listener);
   }
 
   /** Sets the listener for what the codec can't read, where there is no {@link #gapHandler}. */
@@ -340,10 +373,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     });
   }
 
-  /** Does nothing: whatever goes wrong ends as a gap, or heals. */
+  /** Is called when stored messages can't be read. The stream stays open, and the node retries. */
   @Override
   public MessageStream<T> exceptionHandler(@Nullable Handler<Throwable> taker) {
-    return this;
+    return inTurn(() -> exceptionHandler = taker);
   }
 
   @Override
@@ -371,6 +404,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   /** Wants no more; done when nothing more can come. */
   public Future<Void> cancel() {
+    hook.remove();
     inTurn(() -> {
       over = true;
       waiting.clear();
@@ -382,6 +416,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       gapHandler = null;
       caughtUpHandler = null;
       endHandler = null;
+      exceptionHandler = null;
     });
     return feed.stop();
   }
@@ -393,7 +428,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private MessageStream<T> inTurn(Runnable change) {
     if (context.inThread()) {
       change.run();
-      drain();
+      scheduleDrain();
     } else {
       bus.run(context, () -> {
         change.run();
@@ -401,5 +436,16 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       });
     }
     return this;
+  }
+
+  /** Never delivers inside the caller's call, which may not be ready for a message yet. */
+  private void scheduleDrain() {
+    if (!isDrainScheduled && !waiting.isEmpty()) {
+      isDrainScheduled = true;
+      bus.run(context, () -> {
+        isDrainScheduled = false;
+        drain();
+      });
+    }
   }
 }

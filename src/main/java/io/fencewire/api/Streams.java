@@ -42,15 +42,21 @@ record Streams(
     Offered offered = message.body();
     PeerStream stream =
         new PeerStream(vertx, bus, offered.peer(), offered.topic(), nanoTime, spare);
-    stream.listen().onSuccess(listening -> {
-      NodeBus.answer(message, new Accepted(stream.number(), Window.SIZE));
-      stream.accept(offered.token(), offered.stream());
-      try {
-        taker.handle(stream);
-      } catch (Throwable problem) {
-        stream.reset(0); // else the peer would wait for a reader
-        throw problem;
-      }
-    });
+    stream
+        .listen()
+        .onFailure(problem -> {
+          stream.giveUp();
+          message.fail(500, String.valueOf(problem.getMessage()));
+        })
+        .onSuccess(listening -> {
+          NodeBus.answer(message, new Accepted(stream.number(), Window.SIZE));
+          stream.accept(offered.token(), offered.stream());
+          try {
+            taker.handle(stream);
+          } catch (Throwable problem) {
+            stream.reset(0); // else the peer would wait for a reader
+            throw problem;
+          }
+        });
   }
 }

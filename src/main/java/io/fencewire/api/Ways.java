@@ -7,9 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** How long bytes are under way to each peer and back, as it was measured lately. */
 final class Ways {
+  private static final Logger LOG = LoggerFactory.getLogger(Ways.class);
   private static final long GOOD_NANOS = 5_000_000_000L;
 
   private final Supplier<Future<List<PeerStatus>>> peers;
@@ -27,15 +30,19 @@ final class Ways {
   long to(PeerId peer) {
     if (nanoTime.getAsLong() - askedAt >= GOOD_NANOS) {
       askedAt = nanoTime.getAsLong();
-      peers.get().onSuccess(all -> {
-        Map<PeerId, Long> measured = new HashMap<>();
-        for (PeerStatus one : all) {
-          if (one.rtt() != null) {
-            measured.put(one.connection().peer(), one.rtt().smoothedNanos());
-          }
-        }
-        known = measured;
-      });
+      peers
+          .get()
+          .onFailure(
+              problem -> LOG.debug("RTTs were not refreshed; the next request retries", problem))
+          .onSuccess(all -> {
+            Map<PeerId, Long> measured = new HashMap<>();
+            for (PeerStatus one : all) {
+              if (one.rtt() != null) {
+                measured.put(one.connection().peer(), one.rtt().smoothedNanos());
+              }
+            }
+            known = measured;
+          });
     }
     return known.getOrDefault(peer, 0L);
   }

@@ -212,4 +212,20 @@ class MessageStreamTest {
 
     assertThat(gossip.next(Unsubscribe.class).id()).isEqualTo(asked.id());
   }
+
+  @Test
+  void theOffsetOfAGapDoesNotPassTheMessagesAfterIt() {
+    Subscribe asked = answered();
+    MessageStream<Buffer> stream = streams.get(0);
+    List<Long> offsets = new ArrayList<>();
+    loop.turn(() -> stream.gapHandler(gap -> offsets.add(stream.batch())).handler(any -> {}));
+    deliver(asked, 1, 1, 1);
+    List<Delivery.Part> parts = List.of(
+        new Delivery.Part(null, new Gap(Batches.LOG, 2, 2, Gap.Reason.LOST)),
+        new Delivery.Part(Batches.of(3, Bytes.EMPTY), null));
+    loop.turn(() -> bus.tell(
+        bus.addresses().subscriber(asked.id()),
+        new Delivery(asked.id(), asked.attempt(), 2, parts)));
+    loop.turn(() -> assertThat(offsets).containsExactly(2L));
+  }
 }
