@@ -1,10 +1,12 @@
 package io.fencewire;
 
 import static io.fencewire.Ear.await;
+import static io.fencewire.storm.Patience.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.api.Codec;
+import io.fencewire.api.JsonCommands;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.MessageStream;
@@ -17,9 +19,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +107,121 @@ class StorageTest {
     }
   }
 
+  /** One life of a node, in which one operation of one step fails once. */
+  private final class FaultRun {
+    private final String fault;
+    private final Path path;
+    private final List<String> operations = new CopyOnWriteArrayList<>();
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
+    private volatile String step = "";
+
+    private FaultRun(String fault) {
+      this.fault = fault;
+      this.path = folder.resolve(fault + " run");
+    }
+
+    private boolean fails(String operation) {
+      String name = step + " " + operation;
+      operations.add(name);
+      return name.equals(fault) && !hasFailed.getAndSet(true);
+    }
+
+    private <T> T withRetry(String name, Supplier<Future<T>> call) {
+      step = name;
+      return await(call.get().recover(problem -> {
+        errors.add(problem);
+        return call.get();
+      }));
+    }
+
+    private boolean run() throws IOException {
+      copy(folder.resolve("seed"), path);
+      Node node = withRetry("start", () -> start(in(path), this::fails));
+      List<String> acknowledged = new ArrayList<>(List.of("old"));
+      for (String text : List.of("first", "second")) {
+        step = "publish " + text;
+        if (await(
+            publish(node, "orders", text).onFailure(errors::add).map(true).otherwise(false))) {
+          acknowledged.add(text);
+        }
+      }
+      Path crashed = folder.resolve(fault + " crash");
+      if (fault.startsWith("publish")) { // before a retry can store what was acknowledged too early
+        copy(path, crashed);
+      }
+      step = "replay";
+      assertThat(replay(node, "orders")).containsAll(acknowledged).doesNotHaveDuplicates();
+      List<String> read = new CopyOnWriteArrayList<>();
+      var reader = withRetry(
+          "read",
+          () -> node.network().read("orders", "new", one -> {
+            read.add(one.body().toString());
+            return Future.succeededFuture();
+          }));
+      until(() -> read.containsAll(acknowledged), read::toString);
+      await(reader.cancel());
+      Latest<String> table = withRetry("latest", () -> table(node, "orders"));
+      assertThat(table.keys()).containsAll(acknowledged);
+      withRetry("latest", table::close);
+      withRetry("forget", () -> node.network().forget("people"));
+      step = "close";
+      await(node.close().onFailure(errors::add).otherwiseEmpty());
+
+      assertNoFileHas(path, "private");
+      Node again = start(in(Files.exists(crashed) ? crashed : path));
+      assertThat(replay(again, "orders")).containsAll(acknowledged).doesNotHaveDuplicates();
+      await(again.close());
+      if (hasFailed.get()) {
+        assertThat(Stream.concat(
+                errors.stream().map(Throwable::toString),
+                log.lines().stream().filter(line -> line.contains(path.toString()))))
+            .anyMatch(line -> line.contains(FaultyDisk.ERROR));
+      }
+      return hasFailed.get();
+    }
+  }
+
+  @Test
+  void eachFailedOperationIsReportedAndLosesNoAcknowledgedMessage() throws Exception {
+    Node seed = start(in(folder.resolve("seed")));
+    await(publish(seed, "orders", "old"));
+    await(publish(seed, "people", "private"));
+    await(seed.network().read("orders", "old", one -> Future.succeededFuture()));
+    await(Future.all(table(seed, "orders"), table(seed, "people")));
+    await(seed.close());
+    FaultRun healthy = new FaultRun("none");
+    healthy.run();
+    assertThat(healthy.errors).isEmpty();
+    Set<String> faults = new TreeSet<>(healthy.operations);
+    List<String> injected = new CopyOnWriteArrayList<>();
+    List<String> wrong = new CopyOnWriteArrayList<>();
+    ExecutorService threads = Executors.newFixedThreadPool(16);
+    try {
+      threads.invokeAll(faults.stream()
+          .<Callable<Boolean>>map(fault -> () -> {
+            try {
+              return new FaultRun(fault).run() && injected.add(fault);
+            } catch (AssertionError | IOException | RuntimeException problem) {
+              return wrong.add(fault + ": " + problem);
+            }
+          })
+          .toList());
+    } finally {
+      threads.shutdown();
+    }
+    System.out.println(injected.size() + " of " + faults.size() + " faults were injected");
+    assertThat(wrong).isEmpty();
+    assertThat(injected)
+        .contains(
+            "publish second force log",
+            "replay read log",
+            "read replace reader",
+            "latest readAll table",
+            "latest replace table",
+            "forget rename draft");
+  }
+
   @Test
   void aFailedFsyncFailsThePublishWithCauseAndId() {
     Node node = await(start(in(folder), "force log"::equals));
@@ -106,6 +231,8 @@ class StorageTest {
           assertThat(problem)
               .hasMessageContainingAll(
                   FaultyDisk.ERROR, problem.id().toString(), "peers may still get it");
+          assertThat(JsonCommands.error(problem).getString("id"))
+              .isEqualTo(problem.id().toString());
         });
   }
 
@@ -117,12 +244,33 @@ class StorageTest {
   }
 
   @Test
-  void forgetPurgesMemoryAndTableFiles() throws IOException {
+  void aReplayReportsAReadErrorAndCatchesUpOnlyAfterIt() {
+    AtomicBoolean isBroken = new AtomicBoolean();
+    Node node = await(start(in(folder), call -> isBroken.get() && call.equals("read log")));
+    await(publish(node, "orders", "one"));
+    isBroken.set(true);
+    List<String> events = new CopyOnWriteArrayList<>();
+    node.network()
+        .replay("orders")
+        .exceptionHandler(problem -> {
+          events.add(problem.getMessage());
+          isBroken.set(false);
+        })
+        .caughtUpHandler(all -> events.add("caught up"))
+        .handler(one -> events.add(one.body().toString()));
+    until(() -> events.contains("caught up"), events::toString);
+    assertThat(events.get(0)).contains(FaultyDisk.ERROR);
+    assertThat(events).endsWith("one", "caught up");
+  }
+
+  @Test
+  void forgetPurgesMemoryAndOpenTables() throws IOException {
     Node node = start(in(folder));
     await(publish(node, "orders", "one"));
     await(publish(node, "people", "private"));
-    await(await(table(node, "people")).close());
+    Latest<String> table = await(table(node, "people"));
     await(node.network().forget("people"));
+    assertThat(table.keys()).isEmpty();
     await(publish(node, "people", "later"));
     assertThat(replay(node, "people")).containsExactly("later");
     assertThat(replay(node, "orders")).containsExactly("one");

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The latest message of each key, in JSON: messages are JSON objects too, and one of their fields is
@@ -51,8 +52,14 @@ final class JsonTables {
       return table
           .readable()
           .timeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-          .transform(done -> Future.succeededFuture(
-              of == null ? values(table, after, most) : values(table, Set.of(of), 1)));
+          .transform(done -> {
+            if (done.failed() && !(done.cause() instanceof TimeoutException)) {
+              tables.remove(name, table); // the next command opens it again
+              return Future.failedFuture(done.cause());
+            }
+            return Future.succeededFuture(
+                of == null ? values(table, after, most) : values(table, Set.of(of), 1));
+          });
     } catch (RuntimeException problem) {
       return Future.failedFuture(problem);
     }

@@ -7,7 +7,6 @@ import io.fencewire.bus.Tables.Kept;
 import io.fencewire.bus.Tables.Mark;
 import io.fencewire.bus.Tables.Saved;
 import io.fencewire.message.Delivery.Position;
-import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.wire.Batch;
 import io.vertx.core.Future;
@@ -27,7 +26,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The latest message of each key, kept up to date. It can be read at once, from any thread; {@link
@@ -35,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  * Between authors the later time wins.
  */
 public final class Latest<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Latest.class);
+
+  /** The limit in a JVM that does not run the node: the default of {@code gossip.tables}. */
+  private static final long REMOTE_BYTES_MAX = 64L << 20;
+
   /** It is saved when so many bytes have come since the last time, or as many as it has. */
   private static final long SAVED_BYTES = 16L * 1024 * 1024;
 
@@ -50,20 +57,25 @@ public final class Latest<T> {
   private final String name;
   private final Codec<T> codec;
   private final Function<T, Key> reader;
-  private final @Nullable Tables node;
+  private final Supplier<@Nullable Tables> localNode;
+  private final UndeployHook hook;
   private final LongSupplier wallMillis;
   private final Table table;
-  private final Map<LogId, Position> places = new HashMap<>();
+  private final TableProgress progress = new TableProgress();
   private final Map<String, T> decoded = new HashMap<>();
   private final Tables.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
   private final Promise<Void> readable = Promise.promise();
-  private final List<Consumer<Change<T>>> listeners = new ArrayList<>();
+  private final ChangeListeners<Change<T>> listeners;
   private final List<MessageStream<?>> streams = new ArrayList<>();
-  private boolean hasRead; // all that is before the places
+  private volatile @Nullable Tables node;
+  private volatile boolean hasRead; // all that is before the offsets
+  private volatile boolean hasFailed;
+  private boolean isLoaded;
+  private boolean hasLoggedFull;
   private long sinceSaved;
   private long timer = -1;
-  private boolean over;
+  private volatile boolean over;
 
   /**
    * The value of a key has changed.
@@ -81,7 +93,7 @@ public final class Latest<T> {
       Codec<T> codec,
       Function<T, Key> reader,
       @Nullable Comparator<Message<T>> rule,
-      @Nullable Tables node,
+      Supplier<@Nullable Tables> localNode,
       LongSupplier wallMillis) {
     this.bus = bus;
     this.context = context;
@@ -90,11 +102,14 @@ public final class Latest<T> {
     this.name = name;
     this.codec = codec;
     this.reader = reader;
-    this.node = node;
+    this.localNode = localNode;
+    this.hook = new UndeployHook(context, this::end);
+    this.listeners = new ChangeListeners<>(bus, context);
     this.wallMillis = wallMillis;
     this.table = new Table(
-        node == null ? Long.MAX_VALUE : node.bytesMax(),
-        rule == null ? Table.LATER : ofMessages(rule).thenComparing(Table.LATER));
+        REMOTE_BYTES_MAX,
+        rule == null ? Table.LATER : ofMessages(rule).thenComparing(Table.LATER),
+        progress);
   }
 
   private Comparator<Version> ofMessages(Comparator<Message<T>> rule) {
@@ -117,50 +132,87 @@ public final class Latest<T> {
 
   /** What was saved is there at once; what has come since then is read from its places on. */
   void begin() {
-    if (node == null) {
-      inTurn(() -> replay(List.of()).onSuccess(all -> hasAll()));
-      return;
+    hook.add();
+    if (!bind()) {
+      inTurn(() -> then(replay(List.of()), all -> {
+        if (!bind()) {
+          hasAll();
+        }
+      }));
     }
-    Tables tables = node;
-    tables
-        .open(topic, name, holder)
-        .otherwise((Saved) null)
-        .onSuccess(saved -> inTurn(() -> {
-          if (saved != null && isSame(saved)) {
-            restore(saved);
-            readable.tryComplete();
-            tell(keys());
-            Future<Void> read = replay(saved.places());
-            fetch(tables).compose(fetched -> read).onSuccess(all -> hasAll());
-            return;
-          }
-          MessageStream<Buffer> news = stream(null);
-          fetch(tables).onSuccess(isAll -> {
-            if (isAll) {
-              hasAll();
-            } else { // nobody has a table: all has to be read
-              replay(List.of()).onSuccess(all -> {
-                news.cancel();
-                hasAll();
-              });
-            }
-          });
-        }));
   }
 
-  private void hasAll() {
-    inTurn(() -> {
-      hasRead = true;
-      complete.tryComplete();
-      readable.tryComplete();
-      if (node != null) {
-        node.offer(topic);
+  /** If the node has started in this JVM since the last call, starts over with its file and limit. */
+  private boolean bind() {
+    Tables tables = node == null && !over ? localNode.get() : null;
+    if (tables == null) {
+      return false;
+    }
+    node = tables;
+    cancelStreams();
+    then(tables.open(topic, name, holder), saved -> opened(tables, saved));
+    return true;
+  }
+
+  private void opened(Tables tables, @Nullable Saved saved) {
+    boolean isRestored = saved != null && isSame(saved);
+    List<Position> offsets = restore(isRestored ? saved : null, tables.bytesMax());
+    if (isRestored || hasRead) {
+      if (readable.tryComplete()) {
+        tell(keys());
+      }
+      then(Future.all(replay(offsets), fetch(tables)), all -> hasAll());
+      return;
+    }
+    MessageStream<Buffer> news = stream(null);
+    then(fetch(tables), isAll -> {
+      if (isAll) {
+        hasAll();
+      } else { // nobody has a table: all has to be read
+        then(replay(List.of()), all -> {
+          news.cancel().onFailure(context::reportException);
+          hasAll();
+        });
       }
     });
   }
 
+  /** Continues on the table's context. A failure is the failure of {@link #complete}. */
+  private <R extends @Nullable Object> void then(Future<R> step, Consumer<R> next) {
+    step.onComplete(result -> inTurn(() -> {
+      if (result.succeeded()) {
+        next.accept(result.result());
+      } else {
+        hasFailed = true;
+        readable.tryFail(result.cause());
+        if (!complete.tryFail(result.cause())) {
+          context.reportException(result.cause());
+        }
+      }
+    }));
+  }
+
+  private void hasAll() {
+    hasRead = true;
+    complete.tryComplete();
+    readable.tryComplete();
+    Tables tables = node;
+    if (tables != null) {
+      tables.offer(topic);
+    }
+  }
+
   private void inTurn(Runnable task) {
-    bus.run(context, task);
+    bus.run(context, () -> {
+      if (!over) {
+        task.run();
+      }
+    });
+  }
+
+  private void cancelStreams() {
+    streams.forEach(stream -> stream.cancel().onFailure(context::reportException));
+    streams.clear();
   }
 
   private MessageStream<Buffer> stream(@Nullable From from) {
@@ -180,8 +232,11 @@ public final class Latest<T> {
   private Future<Boolean> fetch(Tables tables) {
     return tables.fetch(topic, batches -> {
       Promise<Void> taken = Promise.promise();
-      inTurn(() -> {
-        batches.forEach(this::apply);
+      if (over) {
+        return Future.succeededFuture();
+      }
+      bus.run(context, () -> {
+        batches.stream().filter(batch -> !over && !isStale(batch)).forEach(this::apply);
         taken.complete();
       });
       return taken.future();
@@ -204,16 +259,28 @@ public final class Latest<T> {
     return true;
   }
 
-  private synchronized void restore(Saved saved) {
-    long now = wallMillis.getAsLong();
-    for (Kept kept : saved.batches()) {
-      for (Mark mark : kept.marks()) {
-        table.apply(new Version(mark.key(), mark.isRemoved(), kept.batch(), mark.index()), now);
+  /** Loads all that was saved, also beyond the limit; returns where the replay continues. */
+  private synchronized List<Position> restore(@Nullable Saved saved, long bytesMax) {
+    if (saved != null) {
+      long now = wallMillis.getAsLong();
+      table.limit(Long.MAX_VALUE);
+      for (Kept kept : saved.batches()) {
+        for (Mark mark : kept.marks()) {
+          table.apply(new Version(mark.key(), mark.isRemoved(), kept.batch(), mark.index()), now);
+        }
       }
+      decoded.clear();
+      progress.restore(saved.places());
+      hasRead = true;
+      arm();
     }
-    saved.places().forEach(this::goTo);
-    hasRead = true;
-    arm();
+    table.limit(bytesMax);
+    isLoaded = true;
+    return progress.offsets();
+  }
+
+  private synchronized boolean isStale(Batch batch) {
+    return hasRead && progress.isStale(batch);
   }
 
   private @Nullable Key key(Batch batch, int index) {
@@ -224,14 +291,16 @@ public final class Latest<T> {
     }
   }
 
-  private synchronized void goTo(Position place) {
-    places.merge(place.log(), place, (one, other) -> one.message() > other.message() ? one : other);
-  }
-
   /** A batch has come in its place; what other nodes have in their tables comes in any order. */
   private void take(Batch batch) {
+    if (over || bind()) {
+      return; // after a bind it is read again
+    }
     apply(batch);
-    goTo(new Position(batch.log(), batch.number() + 1, batch.first() + batch.count()));
+    synchronized (this) {
+      progress.advance(
+          new Position(batch.log(), batch.number() + 1, batch.first() + batch.count()));
+    }
   }
 
   private void apply(Batch batch) {
@@ -248,12 +317,25 @@ public final class Latest<T> {
         }
       }
     }
+    applied(batch);
     sinceSaved += batch.size();
     arm();
     tell(changed);
-    if (node != null && sinceSaved >= Math.max(SAVED_BYTES, table.bytes())) {
+    Tables tables = node;
+    if (tables != null && sinceSaved >= Math.max(SAVED_BYTES, table.bytes())) {
       sinceSaved = 0;
-      node.save(topic, name, holder);
+      tables.save(topic, name, holder); // the node logs and counts a failure
+    }
+  }
+
+  private synchronized void applied(Batch batch) {
+    progress.applied(batch);
+    if (progress.isFull() && !hasLoggedFull) {
+      hasLoggedFull = true;
+      LOG.warn(
+          "table '{}' of '{}' is full and incomplete; raise gossip.tables and restart",
+          name,
+          topic);
     }
   }
 
@@ -286,16 +368,11 @@ public final class Latest<T> {
   }
 
   private void tell(Collection<String> changed) {
-    tell(changed, List.copyOf(listeners));
+    listeners.send(() -> changes(changed));
   }
 
-  private void tell(Collection<String> changed, List<Consumer<Change<T>>> all) {
-    if (!all.isEmpty()) {
-      for (String key : changed) {
-        Change<T> change = new Change<>(key, get(key));
-        all.forEach(listener -> context.dispatch(change, listener::accept));
-      }
-    }
+  private List<Change<T>> changes(Collection<String> keys) {
+    return keys.stream().map(key -> new Change<T>(key, get(key))).toList();
   }
 
   // What an application reads.
@@ -326,7 +403,7 @@ public final class Latest<T> {
 
   /**
    * Done when the table has all that this node and the nodes that it has asked had. It fails if the
-   * table is closed before that, or the node.
+   * table is closed before that, or the node, or if the table's file can't be read.
    */
   public Future<Void> complete() {
     return complete.future();
@@ -339,28 +416,31 @@ public final class Latest<T> {
 
   /** Whether it has all there is: it does not yet, or has found no room for all. */
   public synchronized boolean isComplete() {
-    return complete.future().succeeded() && !table.isFull();
+    return complete.future().succeeded() && !hasFailed && !progress.hasRefused();
   }
 
-  /** Is told of each value that the table has, and then of each change. */
+  /** Is told of each value that the table has, and then of each change, on the caller's context. */
   public Latest<T> onChange(Consumer<Change<T>> listener) {
-    PeerNetwork.given(listener, "listener");
-    inTurn(() -> {
-      tell(keys(), List.of(listener));
-      listeners.add(listener);
-    });
+    listeners.add(PeerNetwork.given(listener, "listener"), () -> changes(keys()));
     return this;
   }
 
   /** Is kept up to date no more; what it has can still be read. */
   public Future<Void> close() {
-    giveUp("the table was closed before it had all there is");
-    inTurn(() -> {
-      over = true;
+    hook.remove();
+    bus.run(context, () -> {
       context.owner().cancelTimer(timer);
-      streams.forEach(MessageStream::cancel);
+      cancelStreams();
     });
-    return node == null ? Future.succeededFuture() : node.close(topic, name, holder);
+    return end();
+  }
+
+  /** On undeploy, streams and timers end by themselves. */
+  private Future<Void> end() {
+    over = true;
+    giveUp("the table was closed before it had all there is");
+    Tables tables = node;
+    return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
   }
 
   private void giveUp(String why) {
@@ -387,12 +467,38 @@ public final class Latest<T> {
         }
         List<Kept> kept = new ArrayList<>(marks.size());
         marks.forEach((batch, some) -> kept.add(new Kept(batch, some)));
-        return new Saved(kept, hasRead ? List.copyOf(places.values()) : List.of());
+        return new Saved(kept, progress.save(hasRead));
+      }
+    }
+
+    @Override
+    public boolean isLoaded() {
+      synchronized (Latest.this) {
+        return isLoaded;
+      }
+    }
+
+    @Override
+    public boolean hasDroppedTombstones() {
+      synchronized (Latest.this) {
+        return progress.hasDroppedTombstones();
+      }
+    }
+
+    @Override
+    public void forget() {
+      synchronized (Latest.this) {
+        Collection<String> removed = table.keys();
+        table.clear();
+        decoded.clear();
+        progress.forget();
+        inTurn(() -> tell(removed));
       }
     }
 
     @Override
     public void nodeHasEnded() {
+      node = null;
       giveUp("the node has ended before the table had all there is");
     }
   }

@@ -1,6 +1,5 @@
 package io.fencewire.api;
 
-import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.Bookmarks.Bookmark;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.peer.Gap;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and holds up only what its own author said after it: when that becomes too much, it is dropped
  * from memory, and read again later.
  */
-final class NamedReader<T> implements Subscription {
+final class NamedReader<T> {
   /** Bytes that wait here for the application. */
   private static final long HELD_MAX = 1024 * 1024;
 
@@ -42,13 +42,14 @@ final class NamedReader<T> implements Subscription {
   private final ContextInternal context;
   private final MessageStream<T> stream;
   private final Function<Message<T>, Future<Void>> handler;
-  private final Handler<Gap> gaps;
+  private final @Nullable Handler<Gap> gaps;
   private final Bookmark bookmark;
   private final LongSupplier nanoTime;
   private final Map<PeerId, Author<T>> authors = new HashMap<>();
   private long held;
   private boolean isPaused;
   private boolean isComingAgain;
+  private volatile boolean isStopped;
   private boolean over;
 
   /** A message or a gap, in its place. */
@@ -77,7 +78,7 @@ final class NamedReader<T> implements Subscription {
       MessageStream<T> stream,
       Bookmark bookmark,
       Function<Message<T>, Future<Void>> handler,
-      Handler<Gap> gaps,
+      @Nullable Handler<Gap> gaps,
       LongSupplier nanoTime) {
     this.context = context;
     this.nanoTime = nanoTime;
@@ -120,14 +121,15 @@ final class NamedReader<T> implements Subscription {
 
   /** Gives the application what is next, unless it works on that or has failed lately. */
   private void handle(PeerId peer, Author<T> author) {
-    while (!over && !author.isBusy && !author.isResting && !author.waiting.isEmpty()) {
+    while (!isStopped && !author.isBusy && !author.isResting && !author.waiting.isEmpty()) {
       Item<T> item = author.waiting.element();
+      author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
+      author.busySince = nanoTime.getAsLong();
       Future<Void> done = call(item);
       if (done.succeeded()) {
+        author.isBusy = false;
         finished(author, item);
       } else {
-        author.isBusy = true;
-        author.busySince = nanoTime.getAsLong();
         done.onComplete(end -> context.runOnContext(turn -> {
           author.isBusy = false;
           if (over) {
@@ -137,6 +139,7 @@ final class NamedReader<T> implements Subscription {
             finished(author, item);
           } else {
             rest(peer, author);
+            context.reportException(end.cause());
           }
           handle(peer, author);
         }));
@@ -156,12 +159,21 @@ final class NamedReader<T> implements Subscription {
   private Future<Void> call(Item<T> item) {
     try {
       if (item.message == null) {
-        gaps.handle(item.gap);
+        report(Objects.requireNonNull(item.gap));
         return Future.succeededFuture();
       }
       return PeerNetwork.given(handler.apply(item.message), "future");
     } catch (Throwable problem) { // in Kotlin it may be any
       return Future.failedFuture(problem);
+    }
+  }
+
+  private void report(Gap gap) {
+    if (gaps != null) {
+      gaps.handle(gap);
+    } else if (gap.reason() != Gap.Reason.UNREADABLE) { // that was reported with its cause
+      bookmark.skipped(
+          "messages " + gap.from() + " to " + gap.to() + " of " + gap.log() + ": " + gap.reason());
     }
   }
 
@@ -263,12 +275,18 @@ final class NamedReader<T> implements Subscription {
     }
   }
 
-  @Override
-  public Future<Void> cancel() {
+  /** Calls the handler no more. May be called on any thread. */
+  void stop() {
+    isStopped = true;
+  }
+
+  /** Ends the stream. Acknowledgements that are already queued on the context still count. */
+  Future<Void> cancel() {
+    stop();
     context.runOnContext(turn -> {
       over = true;
       authors.clear();
     });
-    return stream.cancel().onComplete(ended -> bookmark.close());
+    return stream.cancel();
   }
 }

@@ -9,6 +9,7 @@ import io.fencewire.message.RoleMessage.Snapshot;
 import io.fencewire.message.ServerAnswer.Answer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Outcome;
@@ -83,8 +84,9 @@ public final class PeerNetwork {
   }
 
   /**
-   * Tells everybody in the network that listens to this topic. Done when the node has the message:
-   * from then on nothing that happens to this application or to one peer can lose it. While peers
+   * Tells everybody in the network that listens to this topic. Done when the node has the message,
+   * with {@code gossip.folder} after its fsync. A disk error is a {@link NotStoredException}.
+   * While peers
    * can't take as much as is published, this waits, and fails after 5 s.
    *
    * @param topic 1 to 255 bytes of UTF-8
@@ -134,7 +136,8 @@ public final class PeerNetwork {
    * <p>If several applications of the node read with one name, one gets the messages, and the next
    * one goes on when that ends. A new name begins with all there is.
    *
-   * @return fails with an {@link IllegalStateException} if the node does not run in this JVM
+   * @return fails with an {@link IllegalStateException} if the node does not run in this JVM, and
+   *     with the cause if the reader's offset file can't be created
    */
   public Future<Subscription> read(
       String topic, String name, Function<Message<Buffer>, Future<Void>> handler) {
@@ -159,22 +162,34 @@ public final class PeerNetwork {
       checkName(name);
       given(how, "way to read");
       given(handler, "handler");
-      Bookmarks here = Bookmarks.all(vertx).get(bus.addresses().node());
-      if (here == null) {
-        throw new IllegalStateException(
-            "node '" + bus.addresses().node() + "' does not run in this JVM, and keeps the place");
-      }
-      return Future.succeededFuture(new Turn<>(
-          vertx,
-          here.open(topic, name, how.isFromNow()),
-          (context, bookmark) -> new NamedReader<>(
-              context,
-              stream(topic, From.beginning(), codec).whenUnreadable(unreadable),
-              bookmark,
-              handler,
-              how.gaps(),
-              System::nanoTime)));
+      boolean isFromNow = how.isFromNow();
+      Handler<Gap> gaps = how.gaps();
+      return new ReaderRegistration(
+              vertx,
+              timeoutMillis ->
+                  bus.call(() -> bookmarks().open(topic, name, isFromNow, timeoutMillis)),
+              (context, bookmark) -> {
+                MessageStream<T> stream = stream(topic, From.beginning(), codec);
+                if (gaps == null) {
+                  stream.onDecodeError((id, problem) -> {
+                    unreadable.accept(id.log().author(), problem);
+                    bookmark.skipped("message " + id + ", which its codec can't read");
+                  });
+                }
+                return new NamedReader<>(
+                    context, stream, bookmark, handler, gaps, System::nanoTime);
+              })
+          .start();
     });
+  }
+
+  private Bookmarks bookmarks() {
+    Bookmarks here = Bookmarks.all(vertx).get(bus.addresses().node());
+    if (here == null) {
+      throw new IllegalStateException("node '" + bus.addresses().node()
+          + "' does not run in this JVM; it stores the readers' offsets");
+    }
+    return here;
   }
 
   <T> Latest<T> latest(
@@ -192,7 +207,7 @@ public final class PeerNetwork {
         codec,
         given(read, "function"),
         rule,
-        Tables.all(vertx).get(bus.addresses().node()),
+        () -> Tables.all(vertx).get(bus.addresses().node()),
         System::currentTimeMillis);
     table.begin();
     return table;
@@ -209,35 +224,30 @@ public final class PeerNetwork {
 
   /** The readers with a name that this node knows, whether they read now or not. */
   public Future<List<ReaderStatus>> readers() {
-    return bus.call(() -> {
-      Bookmarks here = Bookmarks.all(vertx).get(bus.addresses().node());
-      return here == null
-          ? Future.failedFuture(new IllegalStateException(
-              "node '" + bus.addresses().node() + "' does not run in this JVM"))
-          : here.list()
-              .map(all -> all.stream()
-                  .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
-                  .toList());
-    });
+    return bus.call(() -> bookmarks()
+        .list()
+        .map(all -> all.stream()
+            .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
+            .toList()));
   }
 
   /**
    * Forgets a reader with a name: the next one of that name is a new one.
    *
-   * @return fails with an {@link IllegalStateException} while it reads
+   * @return fails with an {@link IllegalStateException} while it reads, or if the node does not run
+   *     in this JVM
    */
   public Future<Void> deleteReader(String topic, String name) {
     return bus.call(() -> {
       TopicMessage.check(topic);
       checkName(name);
-      Bookmarks here = Bookmarks.all(vertx).get(bus.addresses().node());
-      return here == null ? Future.succeededFuture() : here.delete(topic, name);
+      return bookmarks().delete(topic, name);
     });
   }
 
   /**
-   * Deletes the messages of a topic from {@code gossip.folder}, in all JVMs of this node. Memory has
-   * the last ones until the node ends, and other nodes keep theirs.
+   * Deletes the messages of a topic from {@code gossip.folder}, memory and tables, in all JVMs of this
+   * node. Other nodes keep theirs.
    */
   public Future<Void> forget(String topic) {
     return bus.call(() -> {

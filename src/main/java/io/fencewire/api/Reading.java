@@ -2,11 +2,12 @@ package io.fencewire.api;
 
 import io.fencewire.peer.Gap;
 import io.vertx.core.Handler;
+import org.jspecify.annotations.Nullable;
 
 /** How a reader with a name reads; without anything, it begins with all there is. */
 public final class Reading {
   private boolean isFromNow;
-  private Handler<Gap> gaps = gap -> {};
+  private @Nullable Handler<Gap> gaps;
 
   /** With the first start of its name, a reader begins with what is published from then on. */
   public Reading setFromNow(boolean fromNow) {
@@ -24,6 +25,7 @@ public final class Reading {
     return isFromNow;
   }
 
+  @Nullable
   Handler<Gap> gaps() {
     return gaps;
   }

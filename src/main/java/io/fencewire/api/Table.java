@@ -9,10 +9,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * identity. A message whose time is well ahead counts only once that has come. Removals are kept
  * like values. What time it is, the own clock does not say alone: where it stands in the past, every
  * message would be ahead.
+ *
+ * <p>When space runs out, tombstones go, oldest first. Then new keys are refused. A value pins its
+ * whole signed batch, so an update may free nothing: updates may use twice the space.
  */
 final class Table {
   /** Clocks differ; what is further ahead has to wait. */
@@ -35,14 +42,21 @@ final class Table {
   /** So many authors are asked for the time. */
   private static final int CLOCKS_MAX = 31;
 
-  private final long bytesMax;
+  /** What a tombstone takes on the heap besides its batch, roughly. */
+  private static final int TOMBSTONE_BYTES = 256;
+
+  private final TableProgress progress;
+  // Removals that win their key.
+  private final TreeSet<Version> tombstones =
+      new TreeSet<>(LATER.thenComparingLong(Version::number).thenComparing(Version::key));
   private final Comparator<Version> rule;
   private final Map<String, Map<PeerId, Authored>> keys = new LinkedHashMap<>();
   private final Map<Place, Held> batches = new LinkedHashMap<>();
-  private final TreeMap<Long, Map<String, Boolean>> due = new TreeMap<>();
+  private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
   private long bytes;
-  private boolean isFull;
+  private long valueBytes;
+  private long bytesMax;
   private int size;
 
   /** One message for one key. */
@@ -94,13 +108,20 @@ final class Table {
       Comparator.comparingLong((Version one) -> one.batch.time()).thenComparing(Version::author);
 
   /**
-   * Nothing is there.
+   * Creates an empty table.
    *
-   * @param bytesMax how many bytes of batches it may hold; beyond that it takes no more
+   * @param bytesMax how many bytes of batches it may hold
+   * @param progress records what it refuses and drops
    */
-  Table(long bytesMax, Comparator<Version> rule) {
+  Table(long bytesMax, Comparator<Version> rule, TableProgress progress) {
     this.bytesMax = bytesMax;
     this.rule = rule;
+    this.progress = progress;
+  }
+
+  /** Sets the limit for what is applied from now on. */
+  void limit(long max) {
+    bytesMax = max;
   }
 
   /** What time it is: the later of the own clock and what half of the authors have at least. */
@@ -122,57 +143,133 @@ final class Table {
   boolean apply(Version version, long wall) {
     long time = version.batch.time();
     clocks.put(version.author(), time);
-    Authored his = keys.computeIfAbsent(version.key, none -> new HashMap<>(2))
-        .computeIfAbsent(version.author(), none -> new Authored());
     boolean isAhead = time - wall > AHEAD_MILLIS && time - now(wall) > AHEAD_MILLIS;
-    boolean isNews = version.isAfter(his.now) && (!isAhead || version.isAfter(his.ahead));
-    if (!isNews || !hold(version)) {
-      return false;
-    }
-    if (isAhead) {
-      release(his.ahead);
-      his.ahead = version;
-      due.computeIfAbsent(time - AHEAD_MILLIS, none -> new HashMap<>()).put(version.key, true);
+    Authored known = keys.getOrDefault(version.key, Map.of()).get(version.author());
+    if (known != null
+        && (!version.isAfter(known.now) || (isAhead && !version.isAfter(known.ahead)))) {
       return false;
     }
     Version before = winner(version.key);
-    release(his.now);
-    his.now = version;
-    if (his.ahead != null && !his.ahead.isAfter(version)) {
-      release(his.ahead);
-      his.ahead = null;
+    Version replaced = known == null ? null : isAhead ? known.ahead : known.now;
+    if ((isAhead || !version.isRemoved) && !makeSpace(version, replaced, isAhead ? null : before)) {
+      progress.refused(version.batch);
+      return false;
     }
-    return hasChanged(before, winner(version.key));
+    hold(version);
+    Map<PeerId, Authored> authors = keys.computeIfAbsent(version.key, none -> new HashMap<>(2));
+    Authored authored = authors.computeIfAbsent(version.author(), none -> new Authored());
+    if (isAhead) {
+      release(takeAhead(authored));
+      authored.ahead = version;
+      due.computeIfAbsent(time - AHEAD_MILLIS, none -> new LinkedHashSet<>()).add(version);
+      return false;
+    }
+    release(authored.now);
+    authored.now = version;
+    if (authored.ahead != null && !authored.ahead.isAfter(version)) {
+      release(takeAhead(authored));
+    }
+    Version after = winner(version.key);
+    boolean hasChanged = changeWinner(before, after);
+    while (bytes + (long) TOMBSTONE_BYTES * tombstones.size() > bytesMax && !tombstones.isEmpty()) {
+      dropTombstone(tombstones.first());
+    }
+    if (version.isRemoved && isThere(after) && bytes > bytesMax) {
+      drop(version.key, List.of(authored)); // it beat only its own author's value
+    }
+    return hasChanged;
   }
 
-  private boolean hasChanged(@Nullable Version before, @Nullable Version after) {
+  /** Drops tombstones of other keys until the version fits; false if it does not. */
+  private boolean makeSpace(Version version, @Nullable Version replaced, @Nullable Version winner) {
+    while (bytesWith(version, replaced) > bytesMax) {
+      Version oldest = tombstones.stream()
+          .filter(one -> !one.key.equals(version.key))
+          .findFirst()
+          .orElse(null);
+      if (oldest == null) {
+        long growth = length(version) - length(winner);
+        return isThere(winner)
+            && (growth <= 0 || valueBytes + growth <= bytesMax)
+            && bytesWith(version, replaced) <= Math.max(bytes, 2 * bytesMax);
+      }
+      dropTombstone(oldest);
+    }
+    return true;
+  }
+
+  private long bytesWith(Version version, @Nullable Version replaced) {
+    Held added = batches.get(place(version));
+    Held freed = replaced == null ? null : batches.get(place(replaced));
+    return bytes
+        + (added == null ? version.batch.size() : 0)
+        - (freed != null && freed != added && freed.uses == 1 ? freed.batch.size() : 0);
+  }
+
+  /** Drops a tombstone with every version that it beats. */
+  private void dropTombstone(Version tombstone) {
+    tombstones.remove(tombstone);
+    drop(tombstone.key, keys.getOrDefault(tombstone.key, Map.of()).values());
+  }
+
+  private void drop(String key, Collection<Authored> some) {
+    for (Authored one : some) {
+      release(one.now);
+      one.now = null;
+    }
+    keys.computeIfPresent(key, (same, authors) -> {
+      authors.values().removeIf(one -> one.now == null && one.ahead == null);
+      return authors.isEmpty() ? null : authors;
+    });
+    progress.droppedTombstones();
+  }
+
+  private @Nullable Version takeAhead(Authored authored) {
+    Version ahead = authored.ahead;
+    authored.ahead = null;
+    if (ahead != null) {
+      due.computeIfPresent(
+          ahead.batch.time() - AHEAD_MILLIS,
+          (time, some) -> some.remove(ahead) && some.isEmpty() ? null : some);
+    }
+    return ahead;
+  }
+
+  /** Updates the totals; returns whether the key's value has changed. */
+  private boolean changeWinner(@Nullable Version before, @Nullable Version after) {
+    if (before != null && before.isRemoved) {
+      tombstones.remove(before);
+    }
+    if (after != null && after.isRemoved) {
+      tombstones.add(after);
+    }
+    valueBytes += length(after) - length(before);
     size += (isThere(after) ? 1 : 0) - (isThere(before) ? 1 : 0);
     return !Objects.equals(before, after) && (isThere(before) || isThere(after));
+  }
+
+  private static int length(@Nullable Version version) {
+    return version == null || version.isRemoved ? 0 : version.body().length;
+  }
+
+  private static Place place(Version version) {
+    return new Place(version.batch.log(), version.batch.number());
   }
 
   private static boolean isThere(@Nullable Version version) {
     return version != null && !version.isRemoved;
   }
 
-  private boolean hold(Version version) {
-    Place place = new Place(version.batch.log(), version.batch.number());
-    Held held = batches.get(place);
-    if (held == null) {
-      if (bytes + version.batch.size() > bytesMax) {
-        isFull = true;
-        return false;
-      }
-      held = new Held(version.batch);
-      batches.put(place, held);
-      bytes += version.batch.size();
+  private void hold(Version version) {
+    Held held = batches.computeIfAbsent(place(version), none -> new Held(version.batch));
+    if (held.uses++ == 0) {
+      bytes += held.batch.size();
     }
-    held.uses++;
-    return true;
   }
 
   private void release(@Nullable Version version) {
     if (version != null) {
-      Place place = new Place(version.batch.log(), version.batch.number());
+      Place place = place(version);
       Held held = batches.get(place);
       if (held != null && --held.uses == 0) {
         batches.remove(place);
@@ -218,26 +315,21 @@ final class Table {
     long now = now(wall);
     Map<String, Boolean> changed = new LinkedHashMap<>();
     while (!due.isEmpty() && due.firstKey() <= now) {
-      for (String key : due.pollFirstEntry().getValue().keySet()) {
+      for (Version ahead : due.pollFirstEntry().getValue()) {
+        String key = ahead.key;
         Version before = winner(key);
         for (Authored one : keys.getOrDefault(key, Map.of()).values()) {
           if (one.ahead != null && one.ahead.batch.time() - now <= AHEAD_MILLIS) {
             release(one.now);
-            one.now = one.ahead;
-            one.ahead = null;
+            one.now = takeAhead(one);
           }
         }
-        if (hasChanged(before, winner(key))) {
+        if (changeWinner(before, winner(key))) {
           changed.put(key, true);
         }
       }
     }
     return changed.keySet();
-  }
-
-  /** The batches with what counts: who has them has the table. */
-  Collection<Batch> batches() {
-    return batches.values().stream().map(held -> held.batch).toList();
   }
 
   /** The keys of the messages in these batches that count, for the next start. */
@@ -254,8 +346,19 @@ final class Table {
     return bytes;
   }
 
-  /** Whether something found no room. */
-  boolean isFull() {
-    return isFull;
+  /** How many keys it holds anything of, removed ones included. */
+  int entries() {
+    return keys.size();
+  }
+
+  /** Drops everything. */
+  void clear() {
+    keys.clear();
+    batches.clear();
+    tombstones.clear();
+    due.clear();
+    bytes = 0;
+    valueBytes = 0;
+    size = 0;
   }
 }

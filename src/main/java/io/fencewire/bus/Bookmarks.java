@@ -7,6 +7,7 @@ import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far readers with a name have come. The node keeps that; applications in its JVM call it from
@@ -24,16 +25,19 @@ public interface Bookmarks extends Shareable {
     /** It is there now. Once this returns, that survives the end of the process. */
     void put(Position place);
 
+    /** Logs and counts messages that were skipped, for a reader without a gap handler. */
+    void skipped(String messages);
+
     /** Another reader may have the name. */
     void close();
   }
 
   /**
-   * Takes a name; done when no other reader of the node has it.
+   * Takes a name. Gives null if another reader of the node still has it after the timeout.
    *
    * @param isFromNow whether a new one begins behind all that there is
    */
-  Future<Bookmark> open(String topic, String name, boolean isFromNow);
+  Future<@Nullable Bookmark> open(String topic, String name, boolean isFromNow, long timeoutMillis);
 
   /**
    * A reader with a name.

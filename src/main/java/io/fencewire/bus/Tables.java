@@ -20,11 +20,17 @@ public interface Tables extends Shareable {
     /** Whether it has all there is. */
     boolean isComplete();
 
+    /** Whether it has taken in its file. Saving it before that would lose the file's values. */
+    boolean isLoaded();
+
     /** What it has now. */
     Saved save();
 
     /** Its topic is deleted: it is empty when this returns. Called on any thread. */
-    default void forget() {}
+    void forget();
+
+    /** Whether it has dropped tombstones: its batches may then contain values of removed keys. */
+    boolean hasDroppedTombstones();
 
     /** Nothing more comes. */
     void nodeHasEnded();

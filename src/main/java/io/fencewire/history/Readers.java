@@ -35,9 +35,6 @@ import org.slf4j.LoggerFactory;
 final class Readers implements Bookmarks {
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
 
-  /** Somebody else has the name; it is asked for again after so long. */
-  private static final long PATIENCE_MILLIS = 60_000;
-
   /** What is not done is counted so often. */
   private static final int LAG_SECONDS = 15;
 
@@ -154,18 +151,23 @@ final class Readers implements Bookmarks {
   }
 
   @Override
-  public Future<Bookmark> open(String topic, String name, boolean isFromNow) {
+  public Future<@Nullable Bookmark> open(
+      String topic, String name, boolean isFromNow, long timeoutMillis) {
     String lock = "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name;
     return vertx
         .sharedData()
-        .getLockWithTimeout(lock, PATIENCE_MILLIS)
+        .getLockWithTimeout(lock, timeoutMillis)
         .compose(
             mine ->
                 begin(new Key(topic, name), isFromNow, mine).onFailure(problem -> mine.release()),
-            busy -> open(topic, name, isFromNow));
+            busy -> Future.succeededFuture());
   }
 
-  private Future<Bookmark> begin(Key key, boolean isFromNow, Lock lock) {
+  private Future<@Nullable Bookmark> begin(Key key, boolean isFromNow, Lock lock) {
+    if (isClosed) { // the node has stopped meanwhile; its next start has the offsets
+      lock.release();
+      return Future.succeededFuture();
+    }
     Kept known = known(key);
     if (known != null) {
       return Future.succeededFuture(new Held(key, known, lock, false));
@@ -238,6 +240,13 @@ final class Readers implements Bookmarks {
         }
       }
       kept.put(place, true);
+    }
+
+    @Override
+    public void skipped(String messages) {
+      failures.report(
+          "deliver to a reader",
+          new IOException("reader '" + key.name + "' of '" + key.topic + "' skips " + messages));
     }
 
     @Override

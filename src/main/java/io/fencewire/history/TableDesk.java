@@ -50,9 +50,6 @@ final class TableDesk implements Tables {
   private final Map<Holder, String> topics = new HashMap<>(); // also those that share a name
   private final Map<String, Future<Subscription>> services = new HashMap<>();
 
-  // Tables whose file is not read yet. Saving one would overwrite that file.
-  private final Set<Holder> loading = new HashSet<>();
-
   private record Key(String topic, String name) {}
 
   /** All that other nodes say or hear, they do on this context. */
@@ -87,11 +84,9 @@ final class TableDesk implements Tables {
       if (holders.putIfAbsent(key, holder) != null || files == null) {
         return Future.succeededFuture(null);
       }
-      loading.add(holder);
     }
     return shell.<@Nullable Saved>work(() -> files.load(topic, name)).andThen(loaded -> {
       synchronized (this) {
-        loading.remove(holder);
         if (loaded.failed()) {
           holders.remove(key, holder);
           topics.remove(holder);
@@ -133,8 +128,9 @@ final class TableDesk implements Tables {
   public Future<Void> save(String topic, String name, Holder holder) {
     Key key = new Key(topic, name);
     TableStore files = store;
+    boolean isLoaded = holder.isLoaded();
     synchronized (this) {
-      if (files == null || holders.get(key) != holder || loading.contains(holder)) {
+      if (files == null || holders.get(key) != holder || !isLoaded) {
         return Future.succeededFuture();
       }
     }
@@ -164,16 +160,14 @@ final class TableDesk implements Tables {
 
   /** The node ends: each table is kept for the next start. */
   void end() {
-    Set<Holder> unread;
     Map<Key, Holder> all;
     synchronized (this) {
       all = Map.copyOf(holders);
-      unread = Set.copyOf(loading);
     }
     all.values().forEach(Holder::nodeHasEnded);
     for (Map.Entry<Key, Holder> one : all.entrySet()) {
       try {
-        if (store != null && !unread.contains(one.getValue())) {
+        if (store != null && one.getValue().isLoaded()) {
           store.save(one.getKey().topic, one.getKey().name, one.getValue()::save);
         }
       } catch (IOException problem) {
@@ -210,9 +204,17 @@ final class TableDesk implements Tables {
           .onComplete(end -> door.leave(stream))
           .onSuccess(given -> stream.end())
           .onFailure(problem -> stream.reset(0));
-      write(stream, Frames.table(holder.isComplete()))
+      boolean isComplete = holder.isComplete();
+      List<Kept> held = holder.save().batches();
+      // Without its tombstone, an old value in a batch would bring a removed key back.
+      List<Kept> safe = holder.hasDroppedTombstones()
+          ? held.stream()
+              .filter(one -> one.marks().size() == one.batch().count())
+              .toList()
+          : held;
+      write(stream, Frames.table(isComplete && safe.size() == held.size()))
           .onFailure(all::fail)
-          .onSuccess(begun -> give(stream, holder.save().batches().iterator(), all));
+          .onSuccess(begun -> give(stream, safe.iterator(), all));
     }
   }
 

@@ -3,6 +3,7 @@ package io.fencewire.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Table.Version;
+import io.fencewire.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
@@ -38,7 +39,7 @@ class TableTest {
   }
 
   private static Table table() {
-    return new Table(1 << 24, Table.LATER);
+    return new Table(1 << 24, Table.LATER, new TableProgress());
   }
 
   @Test
@@ -115,13 +116,71 @@ class TableTest {
     assertThat(table.size()).isZero();
   }
 
-  @Test
-  void beyondItsLimitItSaysSo() {
-    Table table = new Table(1_000, Table.LATER);
-    for (int i = 0; i < 20; i++) {
+  private final TableProgress progress = new TableProgress();
+
+  private Table full() {
+    Table table = new Table(1_000, Table.LATER, progress);
+    for (int i = 0; i < 1_000; i++) {
       table.apply(version("k" + i, false, 1, 0, i + 1, NOW), NOW);
     }
-    assertThat(table.isFull()).isTrue();
+    return table;
+  }
+
+  @Test
+  void beyondItsLimitItSaysSoAndKeepsNothingOfRefusedKeys() {
+    Table table = full();
+    assertThat(progress.hasRefused()).isTrue();
     assertThat(table.bytes()).isLessThanOrEqualTo(1_000);
+    assertThat(table.entries()).isEqualTo(table.size());
+  }
+
+  @Test
+  void aFullTableTakesUpdatesAndRemovalsOfAnyAuthor() {
+    Table table = full();
+    assertThat(table.apply(version("k0", false, 1, 0, 2_000, NOW + 1), NOW)).isTrue();
+    assertThat(table.apply(version("k1", false, 2, 0, 1, NOW + 1), NOW)).isTrue();
+    assertThat(table.apply(version("k1", true, 3, 0, 1, NOW + 2), NOW)).isTrue();
+    assertThat(table.apply(version("k2", true, 1, 0, 2_001, NOW + 2), NOW)).isTrue();
+    assertThat(table.keys()).contains("k0").doesNotContain("k1", "k2");
+    assertThat(table.bytes()).isLessThanOrEqualTo(1_000);
+  }
+
+  @Test
+  void aRefusalOutlivesARestartUntilItsBatchIsApplied() {
+    int firstRefused = full().size() + 1;
+    Batch refused = version("k", false, 1, 0, firstRefused, NOW).batch();
+    progress.advance(new Position(refused.log(), 1_001, 1_001));
+    TableProgress restarted = new TableProgress();
+    restarted.restore(progress.save(true));
+    assertThat(restarted.offsets()).isEmpty();
+    assertThat(restarted.hasRefused()).isTrue();
+    restarted.applied(refused);
+    assertThat(restarted.hasRefused()).isFalse();
+  }
+
+  @Test
+  void theOldestTombstoneGoesFirstWithWhatItBeats() {
+    Table table = new Table(1_000, Table.LATER, progress);
+    table.apply(version("new", true, 1, 0, 1, NOW + 5), NOW);
+    table.apply(version("old", false, 2, 0, 1, NOW), NOW);
+    table.apply(version("old", true, 3, 0, 1, NOW + 1), NOW);
+    assertThat(progress.hasDroppedTombstones()).isFalse();
+    table.apply(version("live", false, 1, 0, 2, NOW + 6), NOW);
+    assertThat(table.versions()).extracting(Version::key).containsExactly("new", "live");
+  }
+
+  @Test
+  void aHundredLiveKeysSurviveAMillionPutsAndRemovals() {
+    Table table = new Table(1 << 20, Table.LATER, progress);
+    long number = 0;
+    for (int i = 0; i < 1_000_100; i++) {
+      table.apply(version("k" + i, false, 1, 0, ++number, NOW), NOW);
+      if (i >= 100) {
+        table.apply(version("k" + i, true, 1, 0, ++number, NOW), NOW);
+      }
+    }
+    assertThat(progress.hasRefused()).isFalse();
+    assertThat(table.keys()).hasSize(100).contains("k0", "k99");
+    assertThat(table.entries()).isLessThan(4_096);
   }
 }

@@ -11,9 +11,11 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Latest.Change;
 import io.fencewire.api.Topic;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -147,12 +149,20 @@ class LatestTest {
   }
 
   @Test
-  void aNewcomerGetsWhatNobodyHasInItsJournalAnyMore() {
+  void aNewcomerGetsWhatNobodyHasInItsJournalAnyMore() throws Exception {
     Node shop = keeping("shop");
     Latest<JsonObject> table = table(shop);
     say(shop, "tea", 300);
-    await(shop.network().forget("prices")); // as if the journal had been full
-    assertThat(cents(table, "tea")).isEqualTo(300);
+    Patience.until(() -> table.size() == 1, () -> "no price");
+    await(table.close());
+    await(shop.close());
+    try (var segments = Files.newDirectoryStream(folder.resolve("shop"), "*.{log,sum}")) {
+      for (Path segment : segments) {
+        Files.delete(segment);
+      }
+    }
+    shop = keeping("shop");
+    assertThat(cents(table(shop), "tea")).isEqualTo(300);
 
     Node newcomer = await(Fencewire.start(vertx, new FencewireOptions()));
     await(newcomer.network().connect(shop.address()));

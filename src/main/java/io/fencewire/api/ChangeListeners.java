@@ -1,0 +1,75 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.vertx.core.Future;
+import io.vertx.core.internal.ContextInternal;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The listeners of a table. Each runs on the context that added it, and ends with its verticle. */
+final class ChangeListeners<C> {
+  private final NodeBus bus;
+  private final ContextInternal tableContext;
+  private final List<Listener> all = new CopyOnWriteArrayList<>();
+
+  ChangeListeners(NodeBus bus, ContextInternal tableContext) {
+    this.bus = bus;
+    this.tableContext = tableContext;
+  }
+
+  /** Adds a listener, which first gets the present values. */
+  void add(Consumer<C> consumer, Supplier<List<C>> present) {
+    ContextInternal caller = ContextInternal.current();
+    Listener listener = new Listener(caller == null ? tableContext : caller, consumer);
+    listener.hook.add();
+    bus.run(tableContext, () -> {
+      all.add(listener);
+      listener.send(present.get());
+    });
+  }
+
+  /** Sends changes to all. To be called on the table's context. */
+  void send(Supplier<List<C>> changes) {
+    if (!all.isEmpty()) {
+      List<C> some = changes.get();
+      all.forEach(listener -> listener.send(some));
+    }
+  }
+
+  private final class Listener {
+    private final ContextInternal context;
+    private final Consumer<C> consumer;
+    private final UndeployHook hook;
+    private volatile boolean over;
+
+    private Listener(ContextInternal context, Consumer<C> consumer) {
+      this.context = context;
+      this.consumer = consumer;
+      this.hook = new UndeployHook(context, () -> {
+        over = true;
+        all.remove(this);
+        return Future.succeededFuture();
+      });
+    }
+
+    private void send(List<C> changes) {
+      if (over) {
+        all.remove(this);
+      } else if (context.inThread()) {
+        dispatch(changes);
+      } else {
+        bus.run(context, () -> dispatch(changes));
+      }
+    }
+
+    private void dispatch(List<C> changes) {
+      for (C change : changes) {
+        if (!over) {
+          context.dispatch(change, consumer::accept);
+        }
+      }
+    }
+  }
+}

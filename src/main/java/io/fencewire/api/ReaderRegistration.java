@@ -1,0 +1,128 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.Bookmarks.Bookmark;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a reader's name, runs the reader, and releases the name on cancel or undeploy. */
+final class ReaderRegistration implements Subscription {
+  /** If the name is taken for this long, the reader is a standby. */
+  private static final long FIRST_TIMEOUT_MILLIS = 200;
+
+  private static final long STANDBY_TIMEOUT_MILLIS = 60_000;
+  private static final long RETRY_MILLIS = 100;
+  private static final long ERROR_RETRY_MILLIS = 5_000;
+
+  private final Vertx vertx;
+  private final ContextInternal context;
+  private final LongFunction<Future<@Nullable Bookmark>> open;
+  private final BiFunction<ContextInternal, Bookmark, NamedReader<?>> factory;
+  private final UndeployHook hook;
+  private final Promise<Subscription> registered = Promise.promise();
+  private @Nullable Bookmark bookmark;
+  private @Nullable NamedReader<?> reader;
+  private boolean over;
+
+  /**
+   * A registration on the caller's context.
+   *
+   * @param open takes the name within a timeout in milliseconds; gives null if it stays taken
+   */
+  ReaderRegistration(
+      Vertx vertx,
+      LongFunction<Future<@Nullable Bookmark>> open,
+      BiFunction<ContextInternal, Bookmark, NamedReader<?>> factory) {
+    this.vertx = vertx;
+    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.open = open;
+    this.factory = factory;
+    this.hook = new UndeployHook(context, () -> {
+      release();
+      return Future.succeededFuture(); // the reader's stream has its own hook
+    });
+  }
+
+  /** Succeeds when the reader runs or is a standby. Fails if its offsets can't be opened. */
+  Future<Subscription> start() {
+    hook.add();
+    // Not on the verticle's context: a lock granted to an undeployed one would never be released.
+    ((VertxInternal) vertx)
+        .createEventLoopContext()
+        .runOnContext(turn -> acquire(FIRST_TIMEOUT_MILLIS));
+    return registered.future();
+  }
+
+  private void acquire(long timeoutMillis) {
+    open.apply(timeoutMillis).onComplete(opened -> {
+      if (opened.succeeded()) {
+        Bookmark taken = opened.result();
+        if (taken == null) {
+          retry(RETRY_MILLIS);
+        } else {
+          acquired(taken);
+        }
+        registered.tryComplete(this);
+      } else if (registered.tryFail(opened.cause())) {
+        hook.remove();
+      } else if (retry(ERROR_RETRY_MILLIS)) {
+        context.reportException(opened.cause());
+      }
+    });
+  }
+
+  private synchronized boolean retry(long millis) {
+    if (!over) {
+      vertx.setTimer(millis, due -> acquire(STANDBY_TIMEOUT_MILLIS));
+    }
+    return !over;
+  }
+
+  private synchronized void acquired(Bookmark taken) {
+    if (over) {
+      taken.close();
+    } else {
+      bookmark = taken;
+      context.runOnContext(turn -> read(taken));
+    }
+  }
+
+  private synchronized void read(Bookmark taken) {
+    if (!over) {
+      reader = factory.apply(context, taken);
+    }
+  }
+
+  private synchronized @Nullable NamedReader<?> stop() {
+    over = true;
+    if (reader != null) {
+      reader.stop();
+    }
+    return reader;
+  }
+
+  private synchronized void release() {
+    stop();
+    reader = null;
+    if (bookmark != null) {
+      bookmark.close();
+      bookmark = null;
+    }
+  }
+
+  @Override
+  public Future<Void> cancel() {
+    NamedReader<?> running = stop();
+    Future<Void> ended = running == null ? Future.succeededFuture() : running.cancel();
+    return ended.andThen(end -> {
+      release();
+      hook.remove();
+    });
+  }
+}
