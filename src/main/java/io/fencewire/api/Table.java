@@ -188,7 +188,7 @@ final class Table {
           .findFirst()
           .orElse(null);
       if (oldest == null) {
-        long growth = length(version) - length(winner);
+        int growth = length(version) - length(winner);
         return isThere(winner)
             && (growth <= 0 || valueBytes + growth <= bytesMax)
             && bytesWith(version, replaced) <= Math.max(bytes, 2 * bytesMax);
