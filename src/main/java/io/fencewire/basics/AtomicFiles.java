@@ -16,6 +16,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Replaces files so that a crash leaves the old content or the new one. The methods block. */
@@ -32,6 +33,16 @@ public final class AtomicFiles {
   public static void replace(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
     Files.deleteIfExists(temporary);
+    replaceThrough(temporary, file, content);
+  }
+
+  /** The same for concurrent writers; the last one wins. A crash may leave a temporary file. */
+  public static void replaceShared(Path file, byte[] content) throws IOException {
+    String name = file.getFileName() + "." + UUID.randomUUID() + TEMPORARY;
+    replaceThrough(file.resolveSibling(name), file, content);
+  }
+
+  private static void replaceThrough(Path temporary, Path file, byte[] content) throws IOException {
     try {
       try (FileChannel channel =
           FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), mode(file, "rw-------"))) {

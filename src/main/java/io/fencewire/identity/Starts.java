@@ -73,7 +73,7 @@ public final class Starts {
     List<String> problems = new ArrayList<>();
     for (Path file : files) {
       try {
-        AtomicFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replaceShared(file, text.getBytes(StandardCharsets.UTF_8));
         return;
       } catch (IOException | UnsupportedOperationException problem) {
         problems.add(problem.toString());

@@ -2,10 +2,12 @@ package io.fencewire.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.LoggedWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,5 +85,21 @@ class StartsTest {
   void aClockFarInTheFutureLeavesNumbersForLaterStarts() {
     assertThat(Starts.byClock(Long.MAX_VALUE)).isEqualTo(1);
     assertThat(Starts.byClock(0)).isEqualTo(1);
+  }
+
+  @Test
+  void writersThatShareTheFolderAllSaveTheirNumbers() {
+    Runnable starts = () -> {
+      for (int i = 0; i < 100; i++) {
+        next(false, NOW);
+      }
+    };
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      CompletableFuture<Void> other = CompletableFuture.runAsync(starts);
+      starts.run();
+      other.join();
+      assertThat(log.lines()).noneMatch(line -> line.contains("start number"));
+    }
+    assertThat(folder.toFile().list()).containsExactly("node.key.starts");
   }
 }
