@@ -11,6 +11,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.NotStoredException;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -28,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -294,5 +296,32 @@ class StorageTest {
         .hasSize(2);
     assertThat(replay(start(in(folder).setNetwork("released")), "orders"))
         .containsExactly("one", "two", "three");
+  }
+
+  @Test
+  void aRetryDoesNotWriteAgainWhatTheLastOneHasStored() throws IOException {
+    AtomicInteger segments = new AtomicInteger();
+    Node node = await(start(
+        in(folder).set("gossip.keep", "1MiB"),
+        call -> call.equals("create log") && segments.getAndDecrement() <= 0));
+    for (String text : List.of("first-order", "second-order")) { // each fills a segment
+      Ear.failure(publish(node, "orders", text + " ".repeat(70_000)));
+    }
+    segments.set(1);
+    Patience.until(
+        () -> {
+          Ear.failure(publish(node, "orders", "retry"));
+          return segments.get() < 0;
+        },
+        () -> "no retry");
+    segments.set(Integer.MAX_VALUE);
+    await(node.close());
+    StringBuilder all = new StringBuilder();
+    for (Path file : files(folder)) {
+      all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+    }
+    assertThat(all.toString().replaceAll("[^a-z-]", ""))
+        .containsOnlyOnce("first-order")
+        .containsOnlyOnce("second-order");
   }
 }

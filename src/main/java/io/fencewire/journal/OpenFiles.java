@@ -3,8 +3,10 @@ package io.fencewire.journal;
 import io.fencewire.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +28,9 @@ final class OpenFiles {
   // Open segments without a stored item. A failure deletes them, or each retry would leave one.
   private final Set<Volume> empty = new HashSet<>();
 
+  // The items that were fsynced during the current put.
+  private final List<Item> stored = new ArrayList<>();
+
   OpenFiles(Disk disk, Shelf shelf, JournalOptions options, LongSupplier wallMillis) {
     this.disk = disk;
     this.shelf = shelf;
@@ -41,8 +46,21 @@ final class OpenFiles {
     }
   }
 
-  /** Writes these; when it returns, they are on disk. */
+  /** Writes and fsyncs these. After a failure, the list holds only those that need a retry. */
   void put(List<Item> group) throws IOException {
+    try {
+      write(group);
+    } catch (IOException | RuntimeException problem) {
+      Set<Item> done = Collections.newSetFromMap(new IdentityHashMap<>());
+      done.addAll(stored);
+      group.removeIf(done::contains);
+      throw problem;
+    } finally {
+      stored.clear();
+    }
+  }
+
+  private void write(List<Item> group) throws IOException {
     for (Open file : open.values()) {
       if (!disk.has(file.volume.name())) {
         throw new IOException("its files were deleted");
@@ -113,6 +131,7 @@ final class OpenFiles {
         empty.remove(file.volume);
       }
       shelf.has(file.volume, file.unforced, file.segment.size());
+      stored.addAll(file.unforced);
       file.unforced.clear();
     }
   }
