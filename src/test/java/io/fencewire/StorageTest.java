@@ -324,4 +324,15 @@ class StorageTest {
         .containsOnlyOnce("first-order")
         .containsOnlyOnce("second-order");
   }
+
+  @Test
+  void aSearchDoesNotDependOnTheDisk() {
+    Node full = await(start(in(folder), "force log"::equals));
+    Node asker = start(new FencewireOptions());
+    await(asker.network().connect(full.address()));
+    Ear.failure(publish(full, "orders", "one"));
+    assertThat(Ear.failure(asker.network().request("nobody", Buffer.buffer("job"))))
+        .hasMessageContaining("NO_HANDLER");
+    assertThat(log.lines()).noneMatch(line -> line.contains("a search or its answer was lost"));
+  }
 }

@@ -300,11 +300,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       return holds ? heard(said, now) : null;
     }
     if (record instanceof Publish command) {
+      boolean isStored = journal != null && !command.topic().startsWith(TopicMessage.OF_NODES);
       gossip.publish(
           command,
           wallMillis.getAsLong(),
           published -> NodeBus.answer(
-              message, journal == null ? published : published.keptBy(presence.instance())));
+              message, isStored ? published.keptBy(presence.instance()) : published));
       return null;
     }
     if (record instanceof HistoryMessage.AskKept asked) {
