@@ -335,4 +335,30 @@ class StorageTest {
         .hasMessageContaining("NO_HANDLER");
     assertThat(log.lines()).noneMatch(line -> line.contains("a search or its answer was lost"));
   }
+
+  @Test
+  void aTableThatReplacesAnOpenOneHasItsValuesAndIsSaved() throws IOException {
+    Node node = start(in(folder));
+    await(publish(node, "prices", "old"));
+    await(table(node, "prices"));
+    node = restartWithoutSegments(node);
+    Latest<String> first = await(table(node, "prices"));
+    Latest<String> second = await(table(node, "prices"));
+    assertThat(second.keys()).containsExactly("old");
+    await(first.close());
+    await(publish(node, "prices", "new"));
+    Patience.until(() -> second.size() == 2, () -> "keys: " + second.keys());
+    assertThat(await(table(restartWithoutSegments(node), "prices")).keys())
+        .containsExactly("new", "old");
+  }
+
+  private Node restartWithoutSegments(Node node) throws IOException {
+    await(node.close());
+    for (Path file : files(folder)) {
+      if (!file.toString().endsWith(".table")) {
+        Files.delete(file);
+      }
+    }
+    return start(in(folder));
+  }
 }

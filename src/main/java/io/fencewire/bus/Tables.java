@@ -48,11 +48,11 @@ public interface Tables extends Shareable {
   /**
    * An application has a table from now on.
    *
-   * @return what was kept of it; null if there is nothing, or another application has it, too
+   * @return what its file or an open table of that name has; null if there is nothing
    */
   Future<@Nullable Saved> open(String topic, String name, Holder holder);
 
-  /** Keeps a table for the next start, if it has its name for itself. */
+  /** Keeps a table for the next start, if it is the oldest open one of its name. */
   Future<Void> save(String topic, String name, Holder holder);
 
   /** A table has all that could be found: other nodes may ask for it from now on. */

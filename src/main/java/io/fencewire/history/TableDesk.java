@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +48,7 @@ final class TableDesk implements Tables {
   private final long bytesMax;
   private final Line line = new Line();
   private final Map<Key, Holder> holders = new HashMap<>();
-  private final Map<Holder, String> topics = new HashMap<>(); // also those that share a name
+  private final Map<Holder, Key> keys = new LinkedHashMap<>(); // also those that share a name
   private final Map<String, Future<Subscription>> services = new HashMap<>();
 
   private record Key(String topic, String name) {}
@@ -78,30 +79,53 @@ final class TableDesk implements Tables {
   @Override
   public Future<@Nullable Saved> open(String topic, String name, Holder holder) {
     Key key = new Key(topic, name);
-    TableStore files = store;
+    Holder owner;
     synchronized (this) {
-      topics.put(holder, topic);
-      if (holders.putIfAbsent(key, holder) != null || files == null) {
+      keys.put(holder, key);
+      owner = holders.putIfAbsent(key, holder);
+      if (owner == null && store == null) {
         return Future.succeededFuture(null);
       }
     }
-    return shell.<@Nullable Saved>work(() -> files.load(topic, name)).andThen(loaded -> {
+    return shell.<@Nullable Saved>work(() -> load(key, owner)).andThen(loaded -> {
       synchronized (this) {
         if (loaded.failed()) {
-          holders.remove(key, holder);
-          topics.remove(holder);
+          remove(key, holder);
           failures.report("read a table", loaded.cause());
         }
       }
     });
   }
 
+  /**
+   * An open table of that name is newer than the file, as during a redeploy. Its offsets are left
+   * out: its key function may have skipped messages.
+   */
+  private @Nullable Saved load(Key key, @Nullable Holder owner) throws IOException {
+    List<Kept> current = owner == null ? List.of() : owner.save().batches();
+    if (!current.isEmpty()) {
+      return new Saved(current, List.of());
+    }
+    Saved file = store == null ? null : store.load(key.topic, key.name);
+    return file == null || owner == null ? file : new Saved(file.batches(), List.of());
+  }
+
+  /** The oldest other table of that name takes over the file. */
+  private synchronized void remove(Key key, Holder holder) {
+    keys.remove(holder);
+    if (holders.remove(key, holder)) {
+      keys.forEach((other, itsKey) -> holders.putIfAbsent(itsKey, other));
+    }
+  }
+
   /** Empties the open tables of a topic, and deletes its table files. Blocks. */
   void forget(String topic) throws IOException {
     List<Holder> open;
     synchronized (this) {
-      open =
-          topics.keySet().stream().filter(one -> topic.equals(topics.get(one))).toList();
+      open = keys.entrySet().stream()
+          .filter(one -> one.getValue().topic.equals(topic))
+          .map(Map.Entry::getKey)
+          .toList();
     }
     open.forEach(Holder::forget);
     if (store != null) {
@@ -146,8 +170,7 @@ final class TableDesk implements Tables {
   public Future<Void> close(String topic, String name, Holder holder) {
     return save(topic, name, holder).onComplete(saved -> {
       synchronized (this) {
-        topics.remove(holder);
-        holders.remove(new Key(topic, name), holder);
+        remove(new Key(topic, name), holder);
         if (holders.keySet().stream().noneMatch(key -> key.topic.equals(topic))) {
           Future<Subscription> service = services.remove(topic);
           if (service != null) {
