@@ -11,6 +11,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.NotStoredException;
+import io.fencewire.peer.Judgement;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -360,5 +361,36 @@ class StorageTest {
       }
     }
     return start(in(folder));
+  }
+
+  @Test
+  void aReadErrorOfAPeerIsReportedToTheReplay() {
+    AtomicBoolean isBroken = new AtomicBoolean();
+    Node keeper = await(start(in(folder), call -> isBroken.get() && call.equals("read log")));
+    await(publish(keeper, "orders", "one"));
+    isBroken.set(true);
+    assertThat(replayError(start(new FencewireOptions()), keeper))
+        .hasMessageContainingAll("may be missing", "could not read its disk");
+  }
+
+  @Test
+  void aValidatorTimeoutOnAFetchedBatchIsReportedToTheReplay() {
+    Node keeper = start(in(folder));
+    await(publish(keeper, "orders", "one"));
+    Node asker = start(new FencewireOptions());
+    await(asker.network().validate("orders", one -> Promise.<Judgement>promise().future()));
+    assertThat(replayError(asker, keeper)).hasMessageContainingAll("may be missing", "validator");
+  }
+
+  private static Throwable replayError(Node asker, Node keeper) {
+    await(asker.network().connect(keeper.address()));
+    Promise<Void> end = Promise.promise();
+    asker
+        .network()
+        .replay("orders")
+        .exceptionHandler(end::tryFail)
+        .caughtUpHandler(end::tryComplete)
+        .handler(one -> {});
+    return Ear.failure(end.future());
   }
 }

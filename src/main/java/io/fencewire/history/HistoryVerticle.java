@@ -385,7 +385,8 @@ public final class HistoryVerticle extends VerticleBase {
     }
 
     @Override
-    public Future<List<Batch>> judged(List<Batch> batches, PeerId from) {
+    public Future<List<Batch>> judged(
+        List<Batch> batches, PeerId from, Consumer<Throwable> skipped) {
       List<Batch> good = new ArrayList<>();
       Future<Void> last = Future.succeededFuture();
       for (Batch batch : batches) {
@@ -396,6 +397,7 @@ public final class HistoryVerticle extends VerticleBase {
             .otherwise(problem -> {
               if (!NodeBus.isAbsence(problem)) {
                 failures.report("validate a fetched batch, which is skipped", problem);
+                skipped.accept(problem);
               }
               return NodeBus.isAbsence(problem);
             })

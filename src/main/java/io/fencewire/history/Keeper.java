@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives old messages from the journal on disk to nodes that ask for them. */
 final class Keeper {
+  /** The reset code of a stream whose messages could not be read from disk. */
+  static final int READ_ERROR = 2;
+
   /** So much is read and written at a time. */
   private static final int PIECE = 64 * 1024;
 
@@ -139,7 +142,7 @@ final class Keeper {
           if (end.cause() instanceof IOException) {
             journal.failures().report("read messages for a peer", end.cause());
           }
-          stream.reset(0);
+          stream.reset(end.cause() instanceof IOException ? READ_ERROR : 0);
         } else if (!over) {
           questions -= question;
           question = 0;

@@ -53,6 +53,7 @@ final class Recollection implements Visit.Host {
   private Others others = Others.ASKED;
   private Line.@Nullable Turn turn;
   private @Nullable Throwable failure;
+  private @Nullable String fetchError;
   private int opening;
   private long timer = -1;
   private boolean isEnough;
@@ -85,8 +86,8 @@ final class Recollection implements Visit.Host {
     /** Which of these their authors have signed. */
     List<Batch> genuine(List<Batch> batches);
 
-    /** Which of these the validator of the topic accepts. */
-    Future<List<Batch>> judged(List<Batch> batches, PeerId from);
+    /** Which of these the validator of the topic accepts. One without a verdict is skipped. */
+    Future<List<Batch>> judged(List<Batch> batches, PeerId from, Consumer<Throwable> skipped);
 
     /** Logs and counts a failure. */
     void report(String action, Throwable cause);
@@ -354,6 +355,12 @@ final class Recollection implements Visit.Host {
     }
   }
 
+  /** The subscriber gets the error with the next answer, and the replay continues. */
+  @Override
+  public void failed(Visit visit, String cause) {
+    fetchError = "old messages may be missing: " + cause;
+  }
+
   /** It has given all that it was asked for, or is gone; and there may be room for more. */
   @Override
   public void ended(Visit visit, boolean isOver, boolean isGone) {
@@ -420,7 +427,9 @@ final class Recollection implements Visit.Host {
       if (!batches.isEmpty() || merge.isOver()) {
         answer = null;
         boolean isLast = merge.isOver();
-        taker.accept(new Recalled(List.copyOf(skipped.values()), batches, isLast, others));
+        String error = fetchError;
+        fetchError = null;
+        taker.accept(new Recalled(List.copyOf(skipped.values()), batches, isLast, others, error));
         if (isLast) {
           close();
         }

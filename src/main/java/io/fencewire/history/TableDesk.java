@@ -337,6 +337,11 @@ final class TableDesk implements Tables {
     }
 
     @Override
+    public void failed(Visit visit, String cause) {
+      visits.replace(visit, false);
+    }
+
+    @Override
     public void ended(Visit visit, boolean isOver, boolean isGone) {
       visit.readOn(false);
       taker

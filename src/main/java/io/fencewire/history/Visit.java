@@ -1,5 +1,6 @@
 package io.fencewire.history;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerStream;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
@@ -53,6 +54,9 @@ final class Visit implements Words.Reader {
   interface Host {
     /** A batch that is genuine, and when it was published. */
     void came(Visit visit, Batch batch, long at);
+
+    /** Something that the node has is left out. */
+    void failed(Visit visit, String cause);
 
     /** All that was asked for has come, or the node has gone; or there is only news. */
     void ended(Visit visit, boolean isOver, boolean isGone);
@@ -125,6 +129,13 @@ final class Visit implements Words.Reader {
 
   private void lost(Throwable why) {
     gone = why;
+    if (!over && why instanceof PeerException reset && reset.code() == Keeper.READ_ERROR) {
+      String cause = "peer " + Objects.requireNonNull(stream).peer() + " could not read its disk";
+      shell.report("fetch old messages", new IllegalStateException(cause, why));
+      host.failed(this, cause);
+    } else if (!over && open > 0) {
+      shell.report("fetch old messages", why);
+    }
     if (first.tryFail(why)) {
       shell.cancelTimer(timer);
       reset();
@@ -198,12 +209,16 @@ final class Visit implements Words.Reader {
     PeerId from = Objects.requireNonNull(stream).peer();
     shell
         .work(() -> shell.genuine(batches))
-        .compose(genuine -> shell.judged(genuine, from))
+        .compose(genuine -> shell.judged(
+            genuine, from, why -> host.failed(this, "the validator did not answer: " + why)))
         .onComplete(good -> {
           isChecking = false;
           if (good.succeeded()) {
             good.result()
                 .forEach(batch -> host.came(this, batch, Objects.requireNonNull(times.get(batch))));
+          } else {
+            shell.report("verify fetched batches", good.cause());
+            host.failed(this, good.cause().toString());
           }
           long ends = some.stream().filter(word -> word.batch == null).count();
           open -= (int) ends;
