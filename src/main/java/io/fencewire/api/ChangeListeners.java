@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.bus.NodeBus;
 import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -42,6 +43,8 @@ final class ChangeListeners<C> {
     private final ContextInternal context;
     private final Consumer<C> consumer;
     private final UndeployHook hook;
+    private final ArrayDeque<C> pending = new ArrayDeque<>();
+    private boolean isDispatching;
     private volatile boolean over;
 
     private Listener(ContextInternal context, Consumer<C> consumer) {
@@ -64,11 +67,15 @@ final class ChangeListeners<C> {
       }
     }
 
+    /** One call at a time: on a virtual thread the consumer may wait while more changes arrive. */
     private void dispatch(List<C> changes) {
-      for (C change : changes) {
-        if (!over) {
-          context.dispatch(change, consumer::accept);
+      pending.addAll(changes);
+      if (!isDispatching) {
+        isDispatching = true;
+        while (!over && !pending.isEmpty()) {
+          context.dispatch(pending.remove(), consumer::accept);
         }
+        isDispatching = false;
       }
     }
   }
