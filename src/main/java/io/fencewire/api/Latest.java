@@ -68,9 +68,12 @@ public final class Latest<T> {
   private final Promise<Void> readable = Promise.promise();
   private final ChangeListeners<Change<T>> listeners;
   private final List<MessageStream<?>> streams = new ArrayList<>();
+  // Not the table's lock: the node takes that while it holds its own.
+  private final Object bindLock = new Object();
   private volatile @Nullable Tables node;
   private volatile boolean hasRead; // all that is before the offsets
   private volatile boolean hasFailed;
+  private volatile boolean isRereading; // what it had refused
   private boolean isLoaded;
   private boolean hasLoggedFull;
   private long sinceSaved;
@@ -133,25 +136,25 @@ public final class Latest<T> {
   /** What was saved is there at once; what has come since then is read from its places on. */
   void begin() {
     hook.add();
-    if (!bind()) {
-      inTurn(() -> then(replay(List.of()), all -> {
-        if (!bind()) {
-          hasAll();
-        }
-      }));
-    }
+    Tables.holders(context.owner(), bus.addresses().node()).put(holder, true);
+    bind();
+    inTurn(() -> {
+      if (node == null) {
+        then(replay(List.of()), all -> hasAll());
+      }
+    });
   }
 
   /** If the node has started in this JVM since the last call, starts over with its file and limit. */
-  private boolean bind() {
-    Tables tables = node == null && !over ? localNode.get() : null;
-    if (tables == null) {
-      return false;
+  private void bind() {
+    synchronized (bindLock) {
+      Tables tables = node == null && !over ? localNode.get() : null;
+      if (tables != null) {
+        node = tables;
+        inTurn(this::cancelStreams);
+        then(tables.open(topic, name, holder), saved -> opened(tables, saved));
+      }
     }
-    node = tables;
-    cancelStreams();
-    then(tables.open(topic, name, holder), saved -> opened(tables, saved));
-    return true;
   }
 
   private void opened(Tables tables, @Nullable Saved saved) {
@@ -179,7 +182,11 @@ public final class Latest<T> {
 
   /** Continues on the table's context. A failure is the failure of {@link #complete}. */
   private <R extends @Nullable Object> void then(Future<R> step, Consumer<R> next) {
+    Tables bound = node;
     step.onComplete(result -> inTurn(() -> {
+      if (node != bound) {
+        return; // each start of the node begins anew
+      }
       if (result.succeeded()) {
         next.accept(result.result());
       } else {
@@ -194,6 +201,8 @@ public final class Latest<T> {
 
   private void hasAll() {
     hasRead = true;
+    hasFailed = false;
+    isRereading = false;
     complete.tryComplete();
     readable.tryComplete();
     Tables tables = node;
@@ -275,6 +284,8 @@ public final class Latest<T> {
       arm();
     }
     table.limit(bytesMax);
+    progress.reopen();
+    isRereading |= progress.hasRefused();
     isLoaded = true;
     return progress.offsets();
   }
@@ -293,8 +304,8 @@ public final class Latest<T> {
 
   /** A batch has come in its place; what other nodes have in their tables comes in any order. */
   private void take(Batch batch) {
-    if (over || bind()) {
-      return; // after a bind it is read again
+    if (over) {
+      return;
     }
     apply(batch);
     synchronized (this) {
@@ -416,7 +427,7 @@ public final class Latest<T> {
 
   /** Whether it has all there is: it does not yet, or has found no room for all. */
   public synchronized boolean isComplete() {
-    return complete.future().succeeded() && !hasFailed && !progress.hasRefused();
+    return complete.future().succeeded() && !hasFailed && !isRereading && !progress.hasRefused();
   }
 
   /** Is told of each value that the table has, and then of each change, on the caller's context. */
@@ -437,7 +448,10 @@ public final class Latest<T> {
 
   /** On undeploy, streams and timers end by themselves. */
   private Future<Void> end() {
-    over = true;
+    synchronized (bindLock) {
+      over = true;
+    }
+    Tables.holders(context.owner(), bus.addresses().node()).remove(holder);
     giveUp("the table was closed before it had all there is");
     Tables tables = node;
     return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
@@ -494,6 +508,11 @@ public final class Latest<T> {
         progress.forget();
         inTurn(() -> tell(removed));
       }
+    }
+
+    @Override
+    public void nodeHasStarted() {
+      bind();
     }
 
     @Override

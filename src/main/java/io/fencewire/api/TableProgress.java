@@ -38,6 +38,15 @@ final class TableProgress {
     }
   }
 
+  /** The table is opened again, perhaps with more space. After a refusal it reads all logs anew. */
+  void reopen() {
+    refused.forEach((log, batch) -> refusedEarlier.merge(log, batch, Math::min));
+    refused.clear();
+    if (hasRefused()) {
+      offsets.clear();
+    }
+  }
+
   void advance(Position offset) {
     offsets.merge(
         offset.log(), offset, (one, other) -> one.message() > other.message() ? one : other);

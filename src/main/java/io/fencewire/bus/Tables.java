@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Tables extends Shareable {
   /** A table as long as an application has it. */
-  interface Holder {
+  interface Holder extends Shareable {
     /** Whether it has all there is. */
     boolean isComplete();
 
@@ -31,6 +31,9 @@ public interface Tables extends Shareable {
 
     /** Whether it has dropped tombstones: its batches may then contain values of removed keys. */
     boolean hasDroppedTombstones();
+
+    /** Its node now runs in this JVM. Called on any thread. */
+    void nodeHasStarted();
 
     /** Nothing more comes. */
     void nodeHasEnded();
@@ -69,6 +72,11 @@ public interface Tables extends Shareable {
 
   /** How many bytes a table may have. */
   long bytesMax();
+
+  /** The open tables of a node as keys, also while the node does not run. */
+  static LocalMap<Holder, Boolean> holders(Vertx vertx, String node) {
+    return vertx.sharedData().getLocalMap("fencewire.tables." + node);
+  }
 
   /** Those of all nodes that run in this Vert.x, by the nodes' names. */
   static LocalMap<String, Tables> all(Vertx vertx) {

@@ -160,6 +160,7 @@ public final class HistoryVerticle extends VerticleBase {
               failures,
               options.tableBytes());
           Tables.all(vertx).put(node, tables);
+          Tables.holders(vertx, node).keySet().forEach(Tables.Holder::nodeHasStarted);
           vertx.setPeriodic(SECOND_MILLIS, due -> {
             known.everySecond();
             forgetIdle(RECOLLECTIONS_MAX);

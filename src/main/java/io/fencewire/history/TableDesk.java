@@ -184,10 +184,12 @@ final class TableDesk implements Tables {
   /** The node ends: each table is kept for the next start. */
   void end() {
     Map<Key, Holder> all;
+    List<Holder> open;
     synchronized (this) {
       all = Map.copyOf(holders);
+      open = List.copyOf(keys.keySet());
     }
-    all.values().forEach(Holder::nodeHasEnded);
+    open.forEach(Holder::nodeHasEnded);
     for (Map.Entry<Key, Holder> one : all.entrySet()) {
       try {
         if (store != null && one.getValue().isLoaded()) {
