@@ -55,7 +55,7 @@ final class Feed {
   private long told;
   private boolean begun;
   private boolean asking;
-  private boolean isToAttach;
+  private volatile boolean isToAttach;
   private volatile boolean over;
 
   /**
@@ -178,6 +178,17 @@ final class Feed {
   void beginAgain() {
     isToAttach = true;
     attach();
+  }
+
+  /** Drops the deliveries that are in flight, and asks again. May be called on any thread. */
+  void discardInFlight() {
+    isToAttach = true;
+    bus.run(context, this::beginAgain);
+  }
+
+  /** Whether the rest of the current delivery must be dropped. */
+  boolean isDiscarding() {
+    return isToAttach;
   }
 
   /** The stream wants no more. */

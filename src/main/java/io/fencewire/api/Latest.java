@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -67,7 +69,9 @@ public final class Latest<T> {
   private final Promise<Void> complete = Promise.promise();
   private final Promise<Void> readable = Promise.promise();
   private final ChangeListeners<Change<T>> listeners;
-  private final List<MessageStream<?>> streams = new ArrayList<>();
+  private final List<MessageStream<?>> streams = new CopyOnWriteArrayList<>();
+  // Raised by forget. What was read in an earlier epoch is not applied.
+  private final AtomicInteger epoch = new AtomicInteger();
   // Not the table's lock: the node takes that while it holds its own.
   private final Object bindLock = new Object();
   private volatile @Nullable Tables node;
@@ -152,14 +156,15 @@ public final class Latest<T> {
       if (tables != null) {
         node = tables;
         inTurn(this::cancelStreams);
-        then(tables.open(topic, name, holder), saved -> opened(tables, saved));
+        int readIn = epoch.get();
+        then(tables.open(topic, name, holder), saved -> opened(tables, saved, readIn));
       }
     }
   }
 
-  private void opened(Tables tables, @Nullable Saved saved) {
+  private void opened(Tables tables, @Nullable Saved saved, int readIn) {
     boolean isRestored = saved != null && isSame(saved);
-    List<Position> offsets = restore(isRestored ? saved : null, tables.bytesMax());
+    List<Position> offsets = restore(isRestored ? saved : null, readIn, tables.bytesMax());
     if (isRestored || hasRead) {
       if (readable.tryComplete()) {
         tell(keys());
@@ -269,8 +274,8 @@ public final class Latest<T> {
   }
 
   /** Loads all that was saved, also beyond the limit; returns where the replay continues. */
-  private synchronized List<Position> restore(@Nullable Saved saved, long bytesMax) {
-    if (saved != null) {
+  private synchronized List<Position> restore(@Nullable Saved saved, int readIn, long bytesMax) {
+    if (saved != null && readIn == epoch.get()) {
       long now = wallMillis.getAsLong();
       table.limit(Long.MAX_VALUE);
       for (Kept kept : saved.batches()) {
@@ -315,13 +320,14 @@ public final class Latest<T> {
   }
 
   private void apply(Batch batch) {
+    int readIn = epoch.get();
     List<String> changed = new ArrayList<>();
     for (int i = 0; i < batch.count(); i++) {
       Key key = key(batch, i);
       if (key != null) {
         synchronized (this) {
           Version version = new Version(key.text(), key.isRemoved(), batch, i);
-          if (table.apply(version, wallMillis.getAsLong())) {
+          if (readIn == epoch.get() && table.apply(version, wallMillis.getAsLong())) {
             decoded.remove(key.text());
             changed.add(key.text());
           }
@@ -502,6 +508,8 @@ public final class Latest<T> {
     @Override
     public void forget() {
       synchronized (Latest.this) {
+        streams.forEach(MessageStream::discardInFlight);
+        epoch.incrementAndGet();
         Collection<String> removed = table.keys();
         table.clear();
         decoded.clear();

@@ -148,7 +148,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   private void take(List<Delivery.Part> parts) {
     parts.forEach(part -> {
-      if (over) {
+      if (over || feed.isDiscarding()) {
         return;
       }
       if (part.gap() != null) {
@@ -233,6 +233,11 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     batchHandler = taker;
     handler = message -> {};
     return this;
+  }
+
+  /** Batches in flight come only if the node still has them. May be called on any thread. */
+  void discardInFlight() {
+    feed.discardInFlight();
   }
 
   /** It has read so far; to be called before it begins. */
