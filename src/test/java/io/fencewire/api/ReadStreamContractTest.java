@@ -213,6 +213,27 @@ class ReadStreamContractTest {
     assertThat(received).isEqualTo(NUMBERS);
   }
 
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void theListenerOfATableMayAwait() {
+    Latest<String> table =
+        alpha.topic(TOPIC, Codec.<String>of(Buffer::buffer, Buffer::toString)).latest(Key::of);
+    await(table.complete());
+    Promise<Void> published = Promise.promise();
+    deploy(
+        ThreadingModel.VIRTUAL_THREAD,
+        () -> Future.succeededFuture(table.onChange(change -> {
+          suspend(published.future());
+          received.add(change.key());
+        })));
+    publishNumbers();
+    published.complete();
+    Patience.until(() -> received.size() == NUMBERS.size(), received::toString);
+
+    assertThat(nestedCalls).hasValue(0);
+    assertThat(received).isEqualTo(NUMBERS);
+  }
+
   /** Pauses at each item, and asks for more in a later turn. */
   private <T> void oneByOne(ReadStream<T> stream, boolean fetches, Consumer<T> handler) {
     stream.handler(item -> {
