@@ -13,7 +13,9 @@ import io.fencewire.peer.LogId;
 import io.fencewire.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
+import io.vertx.core.shareddata.Shareable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ final class Readers implements Bookmarks {
   private final FailureLog failures;
   private final Function<String, Future<List<Position>>> ends;
   private final Map<Key, Kept> all = new HashMap<>();
+  private final LocalMap<Held, Boolean> running; // shared with the next start of the node
   private volatile boolean isClosed;
   private long seconds;
   private volatile long lag;
@@ -70,17 +73,22 @@ final class Readers implements Bookmarks {
     this.folder = folder;
     this.ends = ends;
     this.failures = failures;
-    if (folder != null) {
-      try {
+    this.running =
+        vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
+    try {
+      if (folder != null) {
         for (String name : folder.names()) {
           if (name.endsWith(BookmarkFile.ENDING)) {
             take(folder, name);
           }
         }
-      } catch (IOException problem) {
-        close();
-        throw problem;
       }
+      for (Held reader : running.keySet()) {
+        reader.moveTo(make(reader.key, List.copyOf(reader.places())));
+      }
+    } catch (IOException problem) {
+      close();
+      throw problem;
     }
   }
 
@@ -203,7 +211,7 @@ final class Readers implements Bookmarks {
   }
 
   /** A reader that reads now. It may outlive the node, and go on with its next start. */
-  private final class Held implements Bookmark {
+  private final class Held implements Bookmark, Shareable {
     private final Key key;
     private final Lock lock;
     private final boolean isNew;
@@ -215,6 +223,14 @@ final class Readers implements Bookmarks {
       this.lock = lock;
       this.isNew = isNew;
       kept.isReading = true;
+      running.put(this, true);
+    }
+
+    /** Continues with the offsets of the restarted node. */
+    private synchronized void moveTo(Kept next) {
+      kept.positions().forEach(one -> next.put(one, true));
+      next.isReading = kept.isReading;
+      kept = next;
     }
 
     @Override
@@ -223,22 +239,12 @@ final class Readers implements Bookmarks {
     }
 
     @Override
-    public Collection<Position> places() {
+    public synchronized Collection<Position> places() {
       return kept.positions();
     }
 
     @Override
-    public void put(Position place) {
-      if (isClosed) {
-        Kept next = Bookmarks.all(vertx).get(bus.addresses().node()) instanceof Readers other
-            ? other.known(key)
-            : null;
-        if (next != null && next != kept) {
-          kept.positions().forEach(one -> next.put(one, true));
-          next.isReading = true;
-          kept = next;
-        }
-      }
+    public synchronized void put(Position place) {
       kept.put(place, true);
     }
 
@@ -251,7 +257,10 @@ final class Readers implements Bookmarks {
 
     @Override
     public void close() {
-      kept.isReading = false;
+      synchronized (this) {
+        kept.isReading = false;
+      }
+      running.remove(this);
       lock.release();
     }
   }

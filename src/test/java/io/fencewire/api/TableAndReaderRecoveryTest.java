@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import static io.fencewire.Ear.await;
+import static io.fencewire.Ear.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Fencewire;
@@ -83,6 +84,9 @@ class TableAndReaderRecoveryTest {
       await(node.close());
       node = start("shop", "1MiB");
     }
+    assertThat(await(node.network().readers())).singleElement().matches(ReaderStatus::isReading);
+    assertThat(failure(node.network().deleteReader("prices", "billing")))
+        .hasMessageContaining("cancel that first");
     await(reader.cancel());
     await(read());
     publish("tea=3");
