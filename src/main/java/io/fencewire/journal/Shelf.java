@@ -9,6 +9,7 @@ import io.fencewire.wire.WireException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +34,9 @@ final class Shelf {
   private static final int NOTES_MAX = 10_000;
 
   private static final int BYTES_FOR_NOTE = 8 * 1024;
+
+  /** Summaries deleted before a rewrite. On a full disk their blocks take the first copy. */
+  private static final int SUMMARIES_FREED = 8;
 
   private final Disk disk;
   private final JournalOptions options;
@@ -351,7 +355,7 @@ final class Shelf {
     }
   }
 
-  /** Removes a topic from all closed segments. Those with nothing else go first, to free space. */
+  /** Removes a topic from all closed segments. Those with the least to keep go first, to free space. */
   void delete(String topic) throws IOException {
     List<Volume> affected;
     synchronized (this) {
@@ -361,26 +365,43 @@ final class Shelf {
               one -> one.contents == null && (one.mayHave(topic) || one.isTorn || one.foreign > 0))
           .toList();
     }
-    for (boolean mayCopy : List.of(false, true)) {
-      for (Volume one : affected) {
-        try {
-          if (mayCopy) {
-            deleteFrom(one, topic);
-          } else if (one.foreign == 0
-              && !one.equals(lastNotes())
-              && contents(one).topics().equals(List.of(topic))) {
-            remove(one);
-          }
-        } catch (NoSuchFileException problem) {
-          if (disk.has(one.name())) {
-            throw problem;
-          }
-        } finally {
-          disk.delete(one.name() + Volume.DRAFT);
+    Map<Volume, Long> toCopy = new LinkedHashMap<>(); // with the number of messages that stay
+    for (Volume one : affected) {
+      try {
+        Contents all = contents(one);
+        if (one.foreign == 0 && !one.equals(lastNotes()) && all.topics().equals(List.of(topic))) {
+          remove(one);
+        } else {
+          Contents deleted = new Contents();
+          deleted.add(all, topic);
+          toCopy.put(one, one.foreign + all.messages() - deleted.messages());
         }
+      } catch (NoSuchFileException problem) {
+        requireGone(one, problem);
+      }
+    }
+    for (Volume one : toCopy.keySet().stream().limit(SUMMARIES_FREED).toList()) {
+      disk.delete(one.summary());
+    }
+    for (Volume one : toCopy.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList()) {
+      try {
+        deleteFrom(one, topic);
+      } catch (NoSuchFileException problem) {
+        requireGone(one, problem);
+      } finally {
+        disk.delete(one.name() + Volume.DRAFT);
       }
     }
     disk.forceNames();
+  }
+
+  private void requireGone(Volume volume, NoSuchFileException problem) throws NoSuchFileException {
+    if (disk.has(volume.name())) {
+      throw problem;
+    }
   }
 
   private void deleteFrom(Volume volume, String topic) throws IOException {

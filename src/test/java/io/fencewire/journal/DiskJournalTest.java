@@ -499,4 +499,23 @@ class DiskJournalTest {
     assertThat(Files.getPosixFilePermissions(path.resolve(new Volume(1, Row.WANTED).name())))
         .hasSize(2);
   }
+
+  @Test
+  void deletingATopicOnAFullDiskBeginsWithTheSmallestCopy() throws Exception {
+    try (DiskJournal journal = open(OPTIONS)) {
+      journal.add(next("prices", 1, 20_000), Row.WANTED);
+      journal.add(next("films", 1, 100), Row.WANTED);
+    }
+    try (DiskJournal journal = open(OPTIONS)) {
+      journal.add(next("films", 1, 50_000), Row.WANTED);
+      settle(journal);
+      disk.leave(2_000); // this disk does not reuse freed space
+      assertThatThrownBy(() -> journal.delete("films")).hasMessageContaining("No space");
+      assertThat(journal.bytes()).isLessThan(25_000);
+      disk.leave(50_000);
+      journal.delete("films");
+      assertThat(read(journal, "films")).isEmpty();
+      assertThat(read(journal, "prices")).containsExactly(1L);
+    }
+  }
 }
