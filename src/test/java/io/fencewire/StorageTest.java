@@ -382,6 +382,22 @@ class StorageTest {
     assertThat(replayError(asker, keeper)).hasMessageContainingAll("may be missing", "validator");
   }
 
+  @Test
+  void aTableWhoseReplayKeepsFailingIsNotComplete() {
+    AtomicBoolean isBroken = new AtomicBoolean();
+    Node keeper = await(start(in(folder), call -> isBroken.get() && call.equals("read log")));
+    await(publish(keeper, "orders", "one"));
+    isBroken.set(true);
+    Node asker = start(new FencewireOptions());
+    await(asker.network().connect(keeper.address()));
+    Latest<String> table = asker
+        .network()
+        .topic("orders", Codec.<String>of(Buffer::buffer, Buffer::toString))
+        .latest(Key::of);
+    assertThat(Ear.failure(table.complete())).hasMessageContaining("could not read its disk");
+    assertThat(table.isComplete()).isFalse();
+  }
+
   private static Throwable replayError(Node asker, Node keeper) {
     await(asker.network().connect(keeper.address()));
     Promise<Void> end = Promise.promise();

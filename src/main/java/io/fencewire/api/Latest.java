@@ -7,6 +7,7 @@ import io.fencewire.bus.Tables.Kept;
 import io.fencewire.bus.Tables.Mark;
 import io.fencewire.bus.Tables.Saved;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.wire.Batch;
 import io.vertx.core.Future;
@@ -50,6 +51,8 @@ public final class Latest<T> {
   /** So many values are looked at to see whether the function still finds the keys that were saved. */
   private static final int SAMPLES = 20;
 
+  private static final int REPLAY_ATTEMPTS = 3;
+  private static final long RETRY_MILLIS = 500;
   private static final long TIMER_MILLIS_MAX = 3_600_000;
 
   private final NodeBus bus;
@@ -76,10 +79,11 @@ public final class Latest<T> {
   private final Object bindLock = new Object();
   private volatile @Nullable Tables node;
   private volatile boolean hasRead; // all that is before the offsets
-  private volatile boolean hasFailed;
+  private volatile boolean hasCaughtUp; // and no error since
   private volatile boolean isRereading; // what it had refused
   private boolean isLoaded;
   private boolean hasLoggedFull;
+  private boolean hasLoggedGap;
   private long sinceSaved;
   private long timer = -1;
   private volatile boolean over;
@@ -190,12 +194,12 @@ public final class Latest<T> {
     Tables bound = node;
     step.onComplete(result -> inTurn(() -> {
       if (node != bound) {
-        return; // each start of the node begins anew
+        return; // each start of the node begins again
       }
       if (result.succeeded()) {
         next.accept(result.result());
       } else {
-        hasFailed = true;
+        hasCaughtUp = false;
         readable.tryFail(result.cause());
         if (!complete.tryFail(result.cause())) {
           context.reportException(result.cause());
@@ -206,7 +210,7 @@ public final class Latest<T> {
 
   private void hasAll() {
     hasRead = true;
-    hasFailed = false;
+    hasCaughtUp = true;
     isRereading = false;
     complete.tryComplete();
     readable.tryComplete();
@@ -232,25 +236,60 @@ public final class Latest<T> {
   private MessageStream<Buffer> stream(@Nullable From from) {
     MessageStream<Buffer> stream = network.stream(topic, from, PeerNetwork.BYTES);
     streams.add(stream);
-    return stream.inBatches(this::take);
+    return stream.inBatches(this::take).gapHandler(this::logGap);
   }
 
-  private Future<Void> replay(Collection<Position> places) {
+  private void logGap(Gap gap) {
+    if (!hasLoggedGap) {
+      hasLoggedGap = true;
+      LOG.warn("table '{}' of '{}' may lack values; its first gap is {}", name, topic, gap);
+    }
+  }
+
+  private Future<Void> replay(Collection<Position> offsets) {
     Promise<Void> all = Promise.promise();
-    MessageStream<Buffer> stream = stream(From.beginning());
-    stream.goTo(places);
-    stream.caughtUpHandler(all::tryComplete);
+    replay(offsets, 1, all);
     return all.future();
   }
 
+  /** Starts over after an error. The last attempt fails the promise, and stays open for news. */
+  private void replay(Collection<Position> offsets, int attempt, Promise<Void> all) {
+    Tables bound = node;
+    MessageStream<Buffer> stream = stream(From.beginning());
+    stream.goTo(offsets);
+    stream.caughtUpHandler(all::tryComplete).exceptionHandler(problem -> {
+      hasRead = false; // the offsets may have passed what is missing, so they are not saved
+      if (all.future().isComplete()) {
+        hasCaughtUp = false;
+      } else if (attempt == REPLAY_ATTEMPTS) {
+        all.fail(problem);
+      } else {
+        streams.remove(stream);
+        stream.cancel().onFailure(context::reportException);
+        context
+            .owner()
+            .setTimer(
+                RETRY_MILLIS,
+                due -> inTurn(() -> {
+                  if (node == bound) {
+                    replay(offsets, attempt + 1, all);
+                  }
+                }));
+      }
+    });
+  }
+
   private Future<Boolean> fetch(Tables tables) {
+    int askedIn = epoch.get();
     return tables.fetch(topic, batches -> {
       Promise<Void> taken = Promise.promise();
       if (over) {
         return Future.succeededFuture();
       }
       bus.run(context, () -> {
-        batches.stream().filter(batch -> !over && !isStale(batch)).forEach(this::apply);
+        batches.stream()
+            .filter(batch -> !over && askedIn == epoch.get() && !isStale(batch))
+            .forEach(this::apply);
         taken.complete();
       });
       return taken.future();
@@ -420,7 +459,7 @@ public final class Latest<T> {
 
   /**
    * Done when the table has all that this node and the nodes that it has asked had. It fails if the
-   * table is closed before that, or the node, or if the table's file can't be read.
+   * table is closed before that, or the node, or if the table's file or messages can't be read.
    */
   public Future<Void> complete() {
     return complete.future();
@@ -433,7 +472,7 @@ public final class Latest<T> {
 
   /** Whether it has all there is: it does not yet, or has found no room for all. */
   public synchronized boolean isComplete() {
-    return complete.future().succeeded() && !hasFailed && !isRereading && !progress.hasRefused();
+    return hasCaughtUp && !isRereading && !progress.hasRefused();
   }
 
   /** Is told of each value that the table has, and then of each change, on the caller's context. */

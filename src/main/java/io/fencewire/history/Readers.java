@@ -92,14 +92,14 @@ final class Readers implements Bookmarks {
     }
   }
 
-  /** A read error fails the start: a reader that began anew could skip messages. */
+  /** A read error fails the start: a reader that started over could skip messages. */
   private void take(Disk disk, String name) throws IOException {
     try {
       BookmarkFile file = new BookmarkFile(disk, name);
       all.put(new Key(file.topic(), file.name()), new Kept(file, file.places()));
     } catch (WireException damaged) {
       LOG.warn(
-          "{}: {} is damaged, so its reader begins anew: {}", disk, name, damaged.getMessage());
+          "{}: {} is damaged, so its reader starts over: {}", disk, name, damaged.getMessage());
     }
   }
 

@@ -102,12 +102,16 @@ final class TableDesk implements Tables {
    * out: its key function may have skipped messages.
    */
   private @Nullable Saved load(Key key, @Nullable Holder owner) throws IOException {
-    List<Kept> current = owner == null ? List.of() : owner.save().batches();
-    if (!current.isEmpty()) {
-      return new Saved(current, List.of());
+    Saved saved = owner == null ? null : owner.save();
+    if (saved == null || saved.batches().isEmpty()) {
+      saved = store == null ? null : store.load(key.topic, key.name);
     }
-    Saved file = store == null ? null : store.load(key.topic, key.name);
-    return file == null || owner == null ? file : new Saved(file.batches(), List.of());
+    // An offset with message 0 marks a refusal or dropped tombstones, which still holds.
+    return saved == null || owner == null
+        ? saved
+        : new Saved(
+            saved.batches(),
+            saved.places().stream().filter(one -> one.message() == 0).toList());
   }
 
   /** The oldest other table of that name takes over the file. */
