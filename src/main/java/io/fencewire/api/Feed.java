@@ -85,8 +85,15 @@ final class Feed {
   void begin() {
     bus.run(context, () -> begun = true); // an instance that says hello may be the first to hear us
     Future.all(deliveries.completion(), instances.completion())
-        .onFailure(context::reportException)
+        .onFailure(problem -> bus.run(context, () -> registrationFailed(problem)))
         .onSuccess(listening -> context.runOnContext(turn -> attach()));
+  }
+
+  /** A cancel fails a registration that is still in flight. That is no error. */
+  private void registrationFailed(Throwable problem) {
+    if (!over) {
+      context.reportException(problem);
+    }
   }
 
   /** A gossip instance is there, or has gone: a stream without one takes the next. */
