@@ -74,6 +74,11 @@ public record Addresses(String node) {
     return prefix() + "history." + jvm;
   }
 
+  /** Where the sync status of each JVM is published. */
+  public String syncStatus() {
+    return prefix() + "sync-status";
+  }
+
   /** Where an application hears what peers ask for that it alone can have. */
   public String requests() {
     return prefix() + "requests";

@@ -15,4 +15,5 @@ public sealed interface BusRecord
         Announcement,
         DirectMessage,
         HistoryMessage,
+        SyncMessage,
         Undecodable {}

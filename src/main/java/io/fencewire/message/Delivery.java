@@ -21,7 +21,15 @@ public record Delivery(long subscriber, long attempt, long sequence, List<Part> 
    * which the node retries. An empty part says that the replay has caught up.
    */
   public record Part(
-      @Nullable Batch batch, @Nullable Gap gap, @Nullable String error) {
+      @Nullable Batch batch,
+      @Nullable Gap gap,
+      @Nullable String error,
+      @Nullable CursorEvent event) {
+    /** A part without an event. */
+    public Part(@Nullable Batch batch, @Nullable Gap gap, @Nullable String error) {
+      this(batch, gap, error, null);
+    }
+
     /** A part without an error. */
     public Part(@Nullable Batch batch, @Nullable Gap gap) {
       this(batch, gap, null);

@@ -41,8 +41,23 @@ public sealed interface GossipCommand extends BusRecord {
       long age,
       List<Position> positions,
       long newest,
-      @Nullable MessageId after)
-      implements GossipCommand {}
+      @Nullable MessageId after,
+      @Nullable CursorOptions cursor)
+      implements GossipCommand {
+    /** A subscription that gets no {@link CursorEvent}s. */
+    public Subscribe(
+        long id,
+        long attempt,
+        String jvm,
+        String topic,
+        boolean all,
+        long age,
+        List<Position> positions,
+        long newest,
+        @Nullable MessageId after) {
+      this(id, attempt, jvm, topic, all, age, positions, newest, after, null);
+    }
+  }
 
   /** A subscriber has taken so many bytes of batches, in all. Said every few seconds, too. */
   record Took(long id, long attempt, long bytes) implements GossipCommand {}

@@ -1,0 +1,30 @@
+package io.fencewire.message;
+
+import io.fencewire.message.Delivery.Position;
+import io.fencewire.wire.LogRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replay, reader or table adds to its subscription.
+ *
+ * @param ageMax in a log without an offset, batches that are older than this at the time of the
+ *     subscription are skipped, in milliseconds; negative to skip none
+ * @param starts where logs without an offset start. {@code ageMax} still applies to them
+ * @param table null unless the subscriber is a table
+ */
+public record CursorOptions(
+    long ageMax, List<Position> starts, @Nullable TableState table) {
+  /** A plain replay. */
+  public static final CursorOptions NONE = new CursorOptions(-1, List.of(), null);
+
+  /**
+   * What a table has. It gets every other batch once, also late, and no gaps.
+   *
+   * @param applied batches that it never wants again
+   * @param covered ranges that another node's table has stood in for
+   * @param isServed whether other nodes may read it
+   */
+  public record TableState(
+      String name, List<LogRange> applied, List<LogRange> covered, boolean isServed) {}
+}

@@ -1,0 +1,22 @@
+package io.fencewire.peer;
+
+/**
+ * How a node, a replay, a reader or a table compares with the replicas.
+ *
+ * @param replicas how many other stores with a folder were compared and are reachable
+ * @param missingBatches how many batches a replica lists that are still to be fetched
+ */
+public record SyncStatus(State state, int replicas, long missingBatches) {
+  /** No other store is reachable. */
+  public static final SyncStatus ALONE = new SyncStatus(State.ALONE, 0, 0);
+
+  /** What "caught up" is worth. */
+  public enum State {
+    /** No other store is reachable. Others may have more. */
+    ALONE,
+    /** A search, a comparison or a transfer is not finished. */
+    SYNCING,
+    /** Nothing that a reachable store lists is missing. */
+    IN_SYNC
+  }
+}
