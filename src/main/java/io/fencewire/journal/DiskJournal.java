@@ -49,7 +49,9 @@ public final class DiskJournal implements Closeable {
   private final LongSupplier wallMillis;
   private final long retryNanos;
   private final OpenFiles files;
+  private final LongSupplier nanoTime;
   private final Thread writer;
+  private final @Nullable Runnable stepListener;
 
   // Held while a topic is copied or deleted: a copy must not bring deleted messages back.
   private final Object rewriting = new Object();
@@ -67,7 +69,7 @@ public final class DiskJournal implements Closeable {
   private String trouble = "";
   private long troubleAt;
   private long dropped;
-  private long expiredAt = System.nanoTime();
+  private long expiredAt;
 
   // For each log, the last message that was dropped while the disk failed.
   private final Map<LogId, Long> lastDropped = new BoundedMap<>(LOGS_MAX, true);
@@ -111,17 +113,70 @@ public final class DiskJournal implements Closeable {
       LongSupplier nanoTime,
       long retryNanos)
       throws IOException {
+    this(
+        disk,
+        options,
+        new JournalContext(network, null, memory, wallMillis, nanoTime, new java.util.Random()),
+        retryNanos,
+        null);
+  }
+
+  /** Opens a journal with its thread. */
+  public static DiskJournal open(Disk disk, JournalOptions options, JournalContext context)
+      throws IOException {
+    return openStepped(disk, options, context, null);
+  }
+
+  /** Opens a journal without a thread. The listener is called when a step may be due earlier. */
+  public static DiskJournal openStepped(
+      Disk disk, JournalOptions options, JournalContext context, @Nullable Runnable listener)
+      throws IOException {
+    try {
+      return new DiskJournal(disk, options, context, RETRY_NANOS, listener);
+    } catch (IOException | RuntimeException problem) {
+      disk.close();
+      throw problem;
+    }
+  }
+
+  /** Milliseconds until {@link #step} is due; {@code Long.MAX_VALUE} if it never is. */
+  public synchronized long millisUntilStep() {
+    if (ended) {
+      return Long.MAX_VALUE;
+    }
+    return closing || isDue() ? 0 : Math.min(restMillis(), untilExpiryMillis());
+  }
+
+  private synchronized void wake() {
+    notifyAll();
+    if (stepListener != null) {
+      stepListener.run();
+    }
+  }
+
+  private DiskJournal(
+      Disk disk,
+      JournalOptions options,
+      JournalContext context,
+      long retryNanos,
+      @Nullable Runnable stepListener)
+      throws IOException {
+    long memory = context.queueBytes();
+    this.stepListener = stepListener;
+    this.nanoTime = context.nanoTime();
+    this.expiredAt = nanoTime.getAsLong();
     this.disk = disk;
     this.options = options;
     this.waitingMax = memory;
     this.earlyBytes = Math.min(EARLY_BYTES, memory / 4);
-    this.wallMillis = wallMillis;
+    this.wallMillis = context.wallMillis();
     this.retryNanos = retryNanos;
     this.shelf = new Shelf(
         disk,
         options,
         new RetentionPolicy(options.keepFor(), wallMillis, nanoTime),
-        network,
+        context.network(),
+        context.random(),
         new FailureLog(disk.toString(), nanoTime));
     long free = disk.freeBytes();
     if (options.keepBytes() - shelf.bytes() > free) {
@@ -139,7 +194,9 @@ public final class DiskJournal implements Closeable {
     files = new OpenFiles(disk, shelf, options, wallMillis);
     writer = new Thread(this::write, "fencewire-journal");
     writer.setDaemon(true);
-    writer.start();
+    if (stepListener == null) {
+      writer.start();
+    }
   }
 
   // What is to be written. May be called from any thread.
@@ -185,8 +242,8 @@ public final class DiskJournal implements Closeable {
 
   private synchronized void add(Item item) {
     if (waiting.isEmpty()) {
-      waitingSince = System.nanoTime();
-      notifyAll();
+      waitingSince = nanoTime.getAsLong();
+      wake();
     }
     waiting.add(item);
     waitingBytes += item.size();
@@ -200,7 +257,7 @@ public final class DiskJournal implements Closeable {
       dropped++;
     }
     if (waitingBytes > earlyBytes) {
-      notifyAll();
+      wake();
     }
   }
 
@@ -211,7 +268,7 @@ public final class DiskJournal implements Closeable {
       return;
     }
     asked.add(kept);
-    notifyAll();
+    wake();
   }
 
   /**
@@ -238,6 +295,9 @@ public final class DiskJournal implements Closeable {
   public void awaitKept() throws IOException {
     CountDownLatch kept = new CountDownLatch(1);
     whenKept(kept::countDown);
+    if (stepListener != null) {
+      step();
+    }
     try {
       kept.await();
     } catch (InterruptedException problem) {
@@ -293,9 +353,23 @@ public final class DiskJournal implements Closeable {
   // The thread.
 
   private void write() {
+    boolean isOpen = true;
+    while (isOpen) {
+      isOpen = writeGroup();
+    }
+  }
+
+  /** Does the work that is due, if any. Only for a journal without a thread. */
+  public void step() {
+    if (millisUntilStep() == 0) {
+      writeGroup();
+    }
+  }
+
+  private boolean writeGroup() {
     List<Item> group = new ArrayList<>();
     List<Runnable> kept = new ArrayList<>();
-    while (take(group, kept)) {
+    if (take(group, kept)) {
       try {
         if (!group.isEmpty()) {
           files.put(group);
@@ -307,11 +381,11 @@ public final class DiskJournal implements Closeable {
       prepareDelete();
       expireIfDue();
       kept.forEach(Runnable::run);
-      group.clear();
-      kept.clear();
+      return true;
     }
     kept.forEach(Runnable::run);
     files.close();
+    return false;
   }
 
   /** Waits until there is something to do; false at the end. */
@@ -330,7 +404,7 @@ public final class DiskJournal implements Closeable {
     ended = hasTriedLast;
     hasTriedLast = closing;
     long delay = kept.isEmpty() ? retryNanos : retryNanos / 10;
-    boolean rests = !trouble.isEmpty() && System.nanoTime() - troubleAt < delay && !closing;
+    boolean rests = !trouble.isEmpty() && nanoTime.getAsLong() - troubleAt < delay && !closing;
     if (!rests && !ended) {
       group.addAll(waiting);
       waiting.clear();
@@ -344,7 +418,7 @@ public final class DiskJournal implements Closeable {
   }
 
   private long restMillis() {
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
@@ -355,12 +429,12 @@ public final class DiskJournal implements Closeable {
   }
 
   private long untilExpiryMillis() {
-    return options.expiryIntervalMillis() - (System.nanoTime() - expiredAt) / 1_000_000;
+    return options.expiryIntervalMillis() - (nanoTime.getAsLong() - expiredAt) / 1_000_000;
   }
 
   private void expireIfDue() {
     if (untilExpiryMillis() <= 0) {
-      expiredAt = System.nanoTime();
+      expiredAt = nanoTime.getAsLong();
       try {
         files.expire();
       } catch (IOException | RuntimeException problem) {
@@ -403,12 +477,12 @@ public final class DiskJournal implements Closeable {
     synchronized (this) {
       isNew = trouble.isEmpty();
       trouble = why;
-      troubleAt = System.nanoTime();
+      troubleAt = nanoTime.getAsLong();
       for (int i = group.size() - 1; i >= 0; i--) {
         waiting.addFirst(group.get(i));
         waitingBytes += group.get(i).size();
       }
-      waitingSince = System.nanoTime();
+      waitingSince = nanoTime.getAsLong();
     }
     if (isNew) {
       LOG.error(
@@ -526,7 +600,10 @@ public final class DiskJournal implements Closeable {
   public void close() throws IOException {
     synchronized (this) {
       closing = true;
-      notifyAll();
+      wake();
+    }
+    if (stepListener != null) {
+      write();
     }
     try {
       writer.join();

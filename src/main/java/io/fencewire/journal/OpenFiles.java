@@ -104,7 +104,7 @@ final class OpenFiles {
       return known;
     }
     Volume volume = new Volume(shelf.next(), row);
-    Segment segment = new Segment(disk.create(volume.name()), volume.number, Shelf.mark());
+    Segment segment = new Segment(disk.create(volume.name()), volume.number, shelf.mark());
     long now = wallMillis.getAsLong();
     Open file = new Open(volume, segment, now, shelf.retention().uptimeMillis(), new ArrayList<>());
     open.put(row, file);

@@ -13,8 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +42,7 @@ final class Shelf {
   private final JournalOptions options;
   private final RetentionPolicy retention;
   private final NetworkFilter network;
+  private final RandomGenerator random;
   private final FailureLog failures;
   private final TreeMap<Long, Volume> volumes = new TreeMap<>();
   private final Map<String, Bytes> notes;
@@ -56,12 +57,14 @@ final class Shelf {
       JournalOptions options,
       RetentionPolicy retention,
       NetworkFilter network,
+      RandomGenerator random,
       FailureLog failures)
       throws IOException {
     this.disk = disk;
     this.options = options;
     this.retention = retention;
     this.network = network;
+    this.random = random;
     this.failures = failures;
     this.notes =
         new BoundedMap<>((int) Math.min(NOTES_MAX, options.keepBytes() / BYTES_FOR_NOTE), true);
@@ -438,8 +441,8 @@ final class Shelf {
     writeSummary(after, left);
   }
 
-  static int mark() {
-    return ThreadLocalRandom.current().nextInt() | 1;
+  int mark() {
+    return random.nextInt() | 1;
   }
 
   // What there is.
@@ -458,7 +461,7 @@ final class Shelf {
   /** The last word on each name. */
   synchronized Map<String, Bytes> notes() {
     notes.values().removeIf(note -> note.size() == 0);
-    return Map.copyOf(notes);
+    return new LinkedHashMap<>(notes);
   }
 
   synchronized void note(String name, Bytes note) {
