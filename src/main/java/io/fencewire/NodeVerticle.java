@@ -2,6 +2,7 @@ package io.fencewire;
 
 import io.fencewire.api.Discovery;
 import io.fencewire.api.JsonGateway;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
@@ -12,6 +13,7 @@ import io.fencewire.identity.KeyFile;
 import io.fencewire.identity.Starts;
 import io.fencewire.journal.Disk;
 import io.fencewire.journal.DiskJournal;
+import io.fencewire.journal.JournalContext;
 import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.NetworkFilter;
 import io.fencewire.options.NodeOptions;
@@ -32,6 +34,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -222,10 +225,7 @@ public final class NodeVerticle extends VerticleBase {
             journal = DiskJournal.open(
                 diskWrapper.apply(Disk.folder(Objects.requireNonNull(told.folder()))),
                 told,
-                networkFilter(chosen.gossip(), known),
-                chosen.gossip().journalBytes(),
-                System::currentTimeMillis,
-                System::nanoTime);
+                journalContext(vertx, chosen.gossip(), known));
           } catch (IOException problem) {
             throw new StartRefused("gossip.folder = " + told.folder() + " is wrong: "
                 + (problem instanceof FileSystemException
@@ -234,6 +234,18 @@ public final class NodeVerticle extends VerticleBase {
           }
           return told;
         });
+  }
+
+  /** What the journal needs to know of its node. */
+  static JournalContext journalContext(Vertx vertx, GossipOptions gossip, Identity known) {
+    Environment environment = Environment.of(vertx);
+    return new JournalContext(
+        networkFilter(gossip, known),
+        known.peerId(),
+        gossip.journalBytes(),
+        environment.wallMillis(),
+        environment.nanoTime(),
+        environment.random());
   }
 
   /** In a network without signatures, a batch has zeros in their place. */

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.Chooser;
 import io.fencewire.bus.Chooser.Choice;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage.Asked;
 import io.fencewire.message.DirectMessage.Choose;
@@ -20,7 +21,6 @@ import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +103,7 @@ record AnyNode(
     private final Service service;
     private final Bytes body;
     private final Asking how;
-    private final long call = ThreadLocalRandom.current().nextLong();
+    private final long call = Environment.of(vertx).random().nextLong();
     private final long since = nanoTime.getAsLong();
     private final long until;
     private final Promise<Buffer> end = Promise.promise();

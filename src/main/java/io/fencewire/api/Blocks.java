@@ -22,6 +22,7 @@ import io.vertx.core.eventbus.Message;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +37,12 @@ public final class Blocks {
 
   private final NodeBus bus;
   private final NodeServers servers;
+  private final LongSupplier nanoTime;
 
-  Blocks(NodeBus bus, NodeServers servers) {
+  Blocks(NodeBus bus, NodeServers servers, LongSupplier nanoTime) {
     this.bus = bus;
     this.servers = servers;
+    this.nanoTime = nanoTime;
   }
 
   /**
@@ -143,7 +146,7 @@ public final class Blocks {
     return bus.call(() -> {
       given(question, "question");
       io.fencewire.wire.Message message = answer.get();
-      if (System.nanoTime() - question.deadline() >= 0) {
+      if (nanoTime.getAsLong() - question.deadline() >= 0) {
         return Future.succeededFuture(Outcome.EXPIRED);
       }
       return servers.with(
@@ -152,9 +155,9 @@ public final class Blocks {
     });
   }
 
-  private static void asked(Message<PeerAsks> message, Consumer<PeerQuestion> listener) {
+  private void asked(Message<PeerAsks> message, Consumer<PeerQuestion> listener) {
     PeerAsks asks = message.body();
-    PeerQuestion question = question(asks, System.nanoTime() + asks.nanos());
+    PeerQuestion question = question(asks, nanoTime.getAsLong() + asks.nanos());
     if (question == null) {
       message.fail(400, "no application answers a " + asks.request().type());
     } else {

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.basics.BoundedMap;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.Delivery.Position;
@@ -28,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -92,7 +92,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
    * @param from null for now
    */
   MessageStream(Vertx vertx, NodeBus bus, String topic, @Nullable From from, Codec<T> codec) {
-    this(vertx, bus, topic, from, codec, ThreadLocalRandom.current().nextLong(), System::nanoTime);
+    this(
+        vertx,
+        bus,
+        topic,
+        from,
+        codec,
+        Environment.of(vertx).random().nextLong(),
+        Environment.of(vertx).nanoTime());
   }
 
   MessageStream(

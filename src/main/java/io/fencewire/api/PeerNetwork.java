@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.Bookmarks;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.Tables;
 import io.fencewire.message.HistoryMessage.Forget;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,15 +69,16 @@ public final class PeerNetwork {
   private PeerNetwork(Vertx vertx, NodeBus bus) {
     this.vertx = vertx;
     this.bus = bus;
-    this.servers = new NodeServers(vertx, bus, System::nanoTime);
+    LongSupplier nanoTime = Environment.of(vertx).nanoTime();
+    this.servers = new NodeServers(vertx, bus, nanoTime);
     this.dialer = new Dialer(vertx, servers);
-    this.publisher = new Publisher(vertx, bus, servers, System::nanoTime);
-    this.blocks = new Blocks(bus, servers);
-    PeerDirectory peers = new PeerDirectory(vertx, bus, servers, System::nanoTime);
-    this.requests = new Requests(vertx, bus, peers, System::nanoTime);
-    this.streams = new Streams(vertx, bus, peers, System::nanoTime, PeerStream.SPARE);
-    this.anyNode = new AnyNode(
-        vertx, bus, requests, streams, new Ways(this::peers, System::nanoTime), System::nanoTime);
+    this.publisher = new Publisher(vertx, bus, servers, nanoTime);
+    this.blocks = new Blocks(bus, servers, nanoTime);
+    PeerDirectory peers = new PeerDirectory(vertx, bus, servers, nanoTime);
+    this.requests = new Requests(vertx, bus, peers, nanoTime);
+    this.streams = new Streams(vertx, bus, peers, nanoTime, PeerStream.SPARE);
+    this.anyNode =
+        new AnyNode(vertx, bus, requests, streams, new Ways(this::peers, nanoTime), nanoTime);
   }
 
   /** The network of the node with this name. */
@@ -177,7 +180,12 @@ public final class PeerNetwork {
                   });
                 }
                 return new NamedReader<>(
-                    context, stream, bookmark, handler, gaps, System::nanoTime);
+                    context,
+                    stream,
+                    bookmark,
+                    handler,
+                    gaps,
+                    Environment.of(vertx).nanoTime());
               })
           .start();
     });
@@ -208,7 +216,7 @@ public final class PeerNetwork {
         given(read, "function"),
         rule,
         () -> Tables.all(vertx).get(bus.addresses().node()),
-        System::currentTimeMillis);
+        Environment.of(vertx).wallMillis());
     table.begin();
     return table;
   }

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.direct.Window;
 import io.fencewire.message.DirectMessage;
@@ -29,7 +30,6 @@ import io.vertx.core.streams.WriteStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private final AtomicLong spare;
   private final PeerId peer;
   private final String topic;
-  private final long number = ThreadLocalRandom.current().nextLong();
+  private final long number;
   private final MessageConsumer<DirectMessage> consumer;
   private final Promise<PeerStream> opening = Promise.promise();
   private final List<Message> saying = new ArrayList<>();
@@ -104,6 +104,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     this.vertx = vertx;
     this.bus = bus;
     this.nanoTime = nanoTime;
+    this.number = Environment.of(vertx).random().nextLong();
     this.spare = spare;
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.peer = peer;

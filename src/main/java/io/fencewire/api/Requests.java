@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage.Asked;
 import io.fencewire.message.DirectMessage.Handled;
@@ -18,7 +19,6 @@ import io.vertx.core.eventbus.Message;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -55,7 +55,7 @@ record Requests(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nano
     check(topic, patience);
     PeerException tooLarge = tooLarge(body);
     long until = nanoTime.getAsLong() + patience.toNanos();
-    long id = ThreadLocalRandom.current().nextLong();
+    long id = Environment.of(vertx).random().nextLong();
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
         : ask(peer, topic, Bytes.wrap(body.getBytes()), id, until);

@@ -2,6 +2,7 @@ package io.fencewire.reach;
 
 import io.fencewire.api.PeerStatus;
 import io.fencewire.basics.BoundedMap;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.ApplicationQuestion.Knock;
 import io.fencewire.message.DirectMessage.FindProviders;
@@ -13,12 +14,11 @@ import io.fencewire.reach.ReachOptions.Ask;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class Handlers {
   private final Map<Provider, Long> told = new BoundedMap<>(TOLD_MAX);
   private final Map<Wanted, Long> heard = new BoundedMap<>(TOLD_MAX);
 
-  private final Set<Errand> errands = new HashSet<>();
+  private final Set<Errand> errands = new LinkedHashSet<>();
 
   private long peersSeen;
 
@@ -72,8 +72,8 @@ final class Handlers {
     this.publish = publish;
   }
 
-  private static long now() {
-    return System.nanoTime();
+  private long now() {
+    return Environment.of(context.owner()).nanoTime().getAsLong();
   }
 
   /** Whether an application of this node provides it, in any JVM that can. */
@@ -100,7 +100,8 @@ final class Handlers {
       return;
     }
     long before = offers.heardOf(wanted.service());
-    long millis = 1 + Offers.pause(ThreadLocalRandom.current().nextDouble()) / 1_000_000;
+    long millis =
+        1 + Offers.pause(Environment.of(context.owner()).random().nextDouble()) / 1_000_000;
     isHere(wanted.service()).onSuccess(isHere -> {
       if (isHere) {
         context.owner().setTimer(millis, due -> {
@@ -190,7 +191,7 @@ final class Handlers {
   private final class Errand implements HandlerSearch.Port {
     private final FindProviders wanted;
     private final Promise<Boolean> end = Promise.promise();
-    private final Set<PeerId> answered = new HashSet<>();
+    private final Set<PeerId> answered = new LinkedHashSet<>();
     private @Nullable HandlerSearch search;
     private long timer = -1;
 

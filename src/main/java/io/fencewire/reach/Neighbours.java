@@ -2,6 +2,7 @@ package io.fencewire.reach;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.Environment;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** The peers that know ways to others, and what they can be asked. */
@@ -29,12 +31,14 @@ final class Neighbours {
 
   private final PeerNetwork network;
   private final PeerId self;
+  private final Environment environment;
   private Future<List<PeerStatus>> listed = Future.succeededFuture(List.of());
   private long listedAt = Long.MIN_VALUE;
 
-  Neighbours(PeerNetwork network, PeerId self) {
+  Neighbours(PeerNetwork network, PeerId self, Environment environment) {
     this.network = network;
     this.self = self;
+    this.environment = environment;
   }
 
   /** Asks a peer. */
@@ -44,8 +48,9 @@ final class Neighbours {
 
   /** The connections of this node, as they were a moment ago. */
   Future<List<PeerStatus>> peers() {
-    if (listedAt == Long.MIN_VALUE || System.nanoTime() - listedAt > LISTED_NANOS) {
-      listedAt = System.nanoTime();
+    if (listedAt == Long.MIN_VALUE
+        || environment.nanoTime().getAsLong() - listedAt > LISTED_NANOS) {
+      listedAt = environment.nanoTime().getAsLong();
       listed = network.peers();
     }
     return listed;
@@ -64,7 +69,7 @@ final class Neighbours {
           .map(one -> one.connection().peer())
           .distinct()
           .toList());
-      Collections.shuffle(some);
+      Collections.shuffle(some, new Random(environment.random().nextLong()));
       return some;
     });
   }

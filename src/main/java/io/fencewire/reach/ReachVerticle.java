@@ -4,6 +4,7 @@ import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage;
 import io.fencewire.message.DirectMessage.FindProviders;
@@ -107,10 +108,11 @@ public final class ReachVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     network = PeerNetwork.of(vertx, node);
-    neighbours = new Neighbours(network, self);
+    neighbours = new Neighbours(network, self, Environment.of(vertx));
     searches =
         new Searches(context, network, neighbours, self, options.ask(), guests, this::publish);
-    relay = new Relay(vertx, options.passBytes(), this::onward, System::nanoTime);
+    relay = new Relay(
+        vertx, options.passBytes(), this::onward, Environment.of(vertx).nanoTime());
     NodeBus bus = new NodeBus(vertx, node);
     handlers = new Handlers(context, bus, neighbours, self, options.ask(), this::publish);
     MessageConsumer<DirectMessage> wanted =
@@ -158,8 +160,8 @@ public final class ReachVerticle extends VerticleBase {
     return new RoleStats(Map.of("streams", relay.streams(), "searches", searches.size()), counters);
   }
 
-  private static long now() {
-    return System.nanoTime();
+  private long now() {
+    return Environment.of(vertx).nanoTime().getAsLong();
   }
 
   private static Buffer yes(boolean really) {

@@ -2,6 +2,7 @@ package io.fencewire.reach;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.basics.BoundedMap;
+import io.fencewire.bus.Environment;
 import io.fencewire.message.DirectMessage.Reached;
 import io.fencewire.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.AddressKind;
@@ -68,8 +69,8 @@ final class Searches {
     this.publish = publish;
   }
 
-  private static long now() {
-    return System.nanoTime();
+  private long now() {
+    return Environment.of(context.owner()).nanoTime().getAsLong();
   }
 
   /** A peer tells where it is. */

@@ -1,5 +1,6 @@
 package io.fencewire.work;
 
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage.FindProviders;
 import io.fencewire.message.DirectMessage.Searched;
@@ -44,8 +45,8 @@ final class Desk implements Jobs.Port {
     this.jobs = new Jobs(this, now());
   }
 
-  private static long now() {
-    return System.nanoTime();
+  private long now() {
+    return Environment.of(context.owner()).nanoTime().getAsLong();
   }
 
   /** Does something, and then tells what came of it. */

@@ -2,6 +2,7 @@ package io.fencewire.work;
 
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.bus.Chooser;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.BusRecord;
 import io.fencewire.message.DirectMessage.Choose;
@@ -81,7 +82,7 @@ public final class WorkVerticle extends VerticleBase {
   }
 
   private void forgetGone() {
-    long over = System.nanoTime() - GONE_MILLIS * 1_000_000;
+    long over = Environment.of(vertx).nanoTime().getAsLong() - GONE_MILLIS * 1_000_000;
     given.values().removeIf(request -> {
       boolean isGone = over - request.until > 0;
       if (isGone) {
@@ -114,7 +115,10 @@ public final class WorkVerticle extends VerticleBase {
         choose.patience(),
         choice -> context.runOnContext(turn -> {
           if (choice.peer() != null) {
-            given.put(++count, new Given(choice, System.nanoTime() + choose.patience()));
+            given.put(
+                ++count,
+                new Given(
+                    choice, Environment.of(vertx).nanoTime().getAsLong() + choose.patience()));
           }
           NodeBus.answer(
               message,
