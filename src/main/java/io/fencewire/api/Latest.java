@@ -173,20 +173,8 @@ public final class Latest<T> {
       if (readable.tryComplete()) {
         tell(keys());
       }
-      then(Future.all(replay(offsets), fetch(tables)), all -> hasAll());
-      return;
     }
-    MessageStream<Buffer> news = stream(null);
-    then(fetch(tables), isAll -> {
-      if (isAll) {
-        hasAll();
-      } else { // nobody has a table: all has to be read
-        then(replay(List.of()), all -> {
-          news.cancel().onFailure(context::reportException);
-          hasAll();
-        });
-      }
-    });
+    then(replay(offsets), all -> hasAll());
   }
 
   /** Continues on the table's context. A failure is the failure of {@link #complete}. */
@@ -214,10 +202,6 @@ public final class Latest<T> {
     isRereading = false;
     complete.tryComplete();
     readable.tryComplete();
-    Tables tables = node;
-    if (tables != null) {
-      tables.offer(topic);
-    }
   }
 
   private void inTurn(Runnable task) {
@@ -279,23 +263,6 @@ public final class Latest<T> {
     });
   }
 
-  private Future<Boolean> fetch(Tables tables) {
-    int askedIn = epoch.get();
-    return tables.fetch(topic, batches -> {
-      Promise<Void> taken = Promise.promise();
-      if (over) {
-        return Future.succeededFuture();
-      }
-      bus.run(context, () -> {
-        batches.stream()
-            .filter(batch -> !over && askedIn == epoch.get() && !isStale(batch))
-            .forEach(this::apply);
-        taken.complete();
-      });
-      return taken.future();
-    });
-  }
-
   /** Another function, or another codec, finds other keys: then the table is made anew. */
   private boolean isSame(Saved saved) {
     List<Kept> batches = saved.batches();
@@ -332,10 +299,6 @@ public final class Latest<T> {
     isRereading |= progress.hasRefused();
     isLoaded = true;
     return progress.offsets();
-  }
-
-  private synchronized boolean isStale(Batch batch) {
-    return hasRead && progress.isStale(batch);
   }
 
   private @Nullable Key key(Batch batch, int index) {

@@ -7,7 +7,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,17 +57,8 @@ public interface Tables extends Shareable {
   /** Keeps a table for the next start, if it is the oldest open one of its name. */
   Future<Void> save(String topic, String name, Holder holder);
 
-  /** A table has all that could be found: other nodes may ask for it from now on. */
-  void offer(String topic);
-
   /** The application has it no more. */
   Future<Void> close(String topic, String name, Holder holder);
-
-  /**
-   * Asks nodes that have a table of this topic; done when the taker has got everything, with whether
-   * one of them has all there is.
-   */
-  Future<Boolean> fetch(String topic, Function<List<Batch>, Future<Void>> taker);
 
   /** How many bytes a table may have. */
   long bytesMax();

@@ -152,13 +152,11 @@ public final class HistoryVerticle extends VerticleBase {
           readers = known;
           Bookmarks.all(vertx).put(node, known);
           tables = new TableDesk(
-              context,
-              peers,
-              new Shell(),
-              door,
+              vertx,
               journal == null ? null : new TableStore(journal.disk(), journal.network()),
               failures,
-              options.tableBytes());
+              options.tableBytes(),
+              (topic, isOpen) -> {});
           Tables.all(vertx).put(node, tables);
           Tables.holders(vertx, node).keySet().forEach(Tables.Holder::nodeHasStarted);
           vertx.setPeriodic(SECOND_MILLIS, due -> {

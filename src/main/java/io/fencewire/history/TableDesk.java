@@ -1,71 +1,46 @@
 package io.fencewire.history;
 
-import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.PeerNetwork.Subscription;
-import io.fencewire.api.PeerStream;
 import io.fencewire.bus.Tables;
 import io.fencewire.journal.FailureLog;
-import io.fencewire.peer.PeerId;
+import io.fencewire.message.SyncMessage.PullReply;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.wire.Batch;
-import io.fencewire.wire.ByteReader;
-import io.fencewire.wire.WireException;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
+import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the tables of applications beside the journal, gives them to other nodes, and gets theirs. */
+/** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
 final class TableDesk implements Tables {
-  /** So many nodes are asked for their tables: one may lack what another has. */
-  private static final int NODES_MAX = 3;
-
-  private static final int PIECE = 64 * 1024;
-
-  /** A node that takes nothing for so long gives its place back. */
-  private static final long SILENCE_SECONDS = 60;
-
-  /** What other nodes have not given of their tables after so long is left out. */
-  private static final long ROUND_MILLIS = 300_000;
-
-  private final Context context;
-  private final PeerNetwork peers;
-  private final Recollection.Shell shell;
-  private final Door door;
+  private final Vertx vertx;
+  private final BiConsumer<String, Boolean> onTopic;
   private final @Nullable TableStore store;
   private final FailureLog failures;
   private final long bytesMax;
-  private final Line line = new Line();
-  private final Map<Key, Holder> holders = new HashMap<>();
+
+  private final Map<Key, Holder> holders = new LinkedHashMap<>();
   private final Map<Holder, Key> keys = new LinkedHashMap<>(); // also those that share a name
-  private final Map<String, Future<Subscription>> services = new HashMap<>();
 
   private record Key(String topic, String name) {}
 
-  /** All that other nodes say or hear, they do on this context. */
+  /**
+   * Creates an empty registry.
+   *
+   * @param onTopic told when a topic gets its first table or loses its last; on any thread, in order
+   */
   TableDesk(
-      Context context,
-      PeerNetwork peers,
-      Recollection.Shell shell,
-      Door door,
+      Vertx vertx,
       @Nullable TableStore store,
       FailureLog failures,
-      long bytesMax) {
-    this.context = context;
-    this.peers = peers;
-    this.shell = shell;
-    this.door = door;
+      long bytesMax,
+      BiConsumer<String, Boolean> onTopic) {
+    this.vertx = vertx;
+    this.onTopic = onTopic;
     this.store = store;
     this.failures = failures;
     this.bytesMax = bytesMax;
@@ -81,13 +56,16 @@ final class TableDesk implements Tables {
     Key key = new Key(topic, name);
     Holder owner;
     synchronized (this) {
+      if (!isOpen(topic)) {
+        onTopic.accept(topic, true);
+      }
       keys.put(holder, key);
       owner = holders.putIfAbsent(key, holder);
       if (owner == null && store == null) {
         return Future.succeededFuture(null);
       }
     }
-    return shell.<@Nullable Saved>work(() -> load(key, owner)).andThen(loaded -> {
+    return vertx.<@Nullable Saved>executeBlocking(() -> load(key, owner), false).andThen(loaded -> {
       synchronized (this) {
         if (loaded.failed()) {
           remove(key, holder);
@@ -116,7 +94,9 @@ final class TableDesk implements Tables {
 
   /** The oldest other table of that name takes over the file. */
   private synchronized void remove(Key key, Holder holder) {
-    keys.remove(holder);
+    if (keys.remove(holder) != null && !isOpen(key.topic)) {
+      onTopic.accept(key.topic, false);
+    }
     if (holders.remove(key, holder)) {
       keys.forEach((other, itsKey) -> holders.putIfAbsent(itsKey, other));
     }
@@ -137,19 +117,8 @@ final class TableDesk implements Tables {
     }
   }
 
-  @Override
-  public void offer(String topic) {
-    context.runOnContext(turn -> {
-      synchronized (this) {
-        if (holders.keySet().stream().anyMatch(key -> key.topic.equals(topic))) {
-          services.computeIfAbsent(
-              topic,
-              none -> peers
-                  .onStream(Frames.tables(topic), stream -> give(stream, topic))
-                  .onFailure(problem -> failures.report("offer a table", problem)));
-        }
-      }
-    });
+  private boolean isOpen(String topic) {
+    return keys.values().stream().anyMatch(key -> key.topic.equals(topic));
   }
 
   @Override
@@ -162,27 +131,19 @@ final class TableDesk implements Tables {
         return Future.succeededFuture();
       }
     }
-    return shell
-        .<Void>work(() -> {
-          files.save(topic, name, holder::save);
-          return null;
-        })
+    return vertx
+        .<Void>executeBlocking(
+            () -> {
+              files.save(topic, name, holder::save);
+              return null;
+            },
+            false)
         .onFailure(problem -> failures.report("save a table", problem));
   }
 
   @Override
   public Future<Void> close(String topic, String name, Holder holder) {
-    return save(topic, name, holder).onComplete(saved -> {
-      synchronized (this) {
-        remove(new Key(topic, name), holder);
-        if (holders.keySet().stream().noneMatch(key -> key.topic.equals(topic))) {
-          Future<Subscription> service = services.remove(topic);
-          if (service != null) {
-            service.onSuccess(Subscription::cancel);
-          }
-        }
-      }
-    });
+    return save(topic, name, holder).onComplete(saved -> remove(new Key(topic, name), holder));
   }
 
   /** The node ends: each table is kept for the next start. */
@@ -190,7 +151,7 @@ final class TableDesk implements Tables {
     Map<Key, Holder> all;
     List<Holder> open;
     synchronized (this) {
-      all = Map.copyOf(holders);
+      all = new LinkedHashMap<>(holders);
       open = List.copyOf(keys.keySet());
     }
     open.forEach(Holder::nodeHasEnded);
@@ -212,9 +173,14 @@ final class TableDesk implements Tables {
     return Map.of("tables", (long) holders.size(), "tables_incomplete", incomplete);
   }
 
-  // To other nodes.
+  /** Answers another node's pull from the table that it names. */
+  SyncReply read(PullRequest request) {
+    return new PullReply(List.of(), request.ranges(), List.of(), false);
+  }
 
-  private void give(PeerStream stream, String topic) {
+  /** The batches of a table of this topic, for a released node; null if none may be served. */
+  @Nullable
+  List<Batch> snapshot(String topic) {
     Holder holder;
     synchronized (this) {
       holder = holders.entrySet().stream()
@@ -223,146 +189,12 @@ final class TableDesk implements Tables {
           .findFirst()
           .orElse(null);
     }
-    if (holder == null) {
-      stream.reset(0);
-    } else if (door.enter(stream)) {
-      stream.exceptionHandler(gone -> {});
-      stream.handler(nothing -> {});
-      Promise<Void> all = Promise.promise();
-      all.future()
-          .onComplete(end -> door.leave(stream))
-          .onSuccess(given -> stream.end())
-          .onFailure(problem -> stream.reset(0));
-      boolean isComplete = holder.isComplete();
-      List<Kept> held = holder.save().batches();
-      // Without its tombstone, an old value in a batch would bring a removed key back.
-      List<Kept> safe = holder.hasDroppedTombstones()
-          ? held.stream()
-              .filter(one -> one.marks().size() == one.batch().count())
-              .toList()
-          : held;
-      write(stream, Frames.table(isComplete && safe.size() == held.size()))
-          .onFailure(all::fail)
-          .onSuccess(begun -> give(stream, safe.iterator(), all));
-    }
-  }
-
-  private static Future<Void> write(PeerStream stream, Buffer bytes) {
-    return stream.write(bytes).timeout(SILENCE_SECONDS, TimeUnit.SECONDS);
-  }
-
-  private static void give(PeerStream stream, Iterator<Kept> batches, Promise<Void> all) {
-    Buffer piece = Buffer.buffer();
-    while (batches.hasNext() && piece.length() < PIECE) {
-      Batch next = batches.next().batch();
-      piece.appendBuffer(Frames.batch(next, next.age()));
-    }
-    boolean isLast = piece.length() == 0;
-    write(stream, isLast ? Frames.end() : piece).onFailure(all::fail).onSuccess(written -> {
-      if (isLast) {
-        all.complete();
-      } else {
-        give(stream, batches, all);
-      }
-    });
-  }
-
-  // From other nodes.
-
-  @Override
-  public Future<Boolean> fetch(String topic, Function<List<Batch>, Future<Void>> taker) {
-    Promise<Boolean> hasAll = Promise.promise();
-    context.runOnContext(
-        turn -> find(topic).compose(nodes -> fetch(nodes, topic, taker)).onComplete(hasAll));
-    return hasAll.future();
-  }
-
-  /** The first nodes that have such a table. */
-  private Future<Set<PeerId>> find(String topic) {
-    Set<PeerId> nodes = new HashSet<>();
-    Promise<Set<PeerId>> found = Promise.promise();
-    shell
-        .search(Frames.tables(topic), false, peer -> {
-          if (nodes.size() < NODES_MAX && nodes.add(peer) && nodes.size() == NODES_MAX) {
-            found.tryComplete(nodes); // the search may go on for seconds
-          }
-        })
-        .onComplete(over -> found.tryComplete(nodes));
-    return found.future();
-  }
-
-  private Future<Boolean> fetch(
-      Set<PeerId> nodes, String topic, Function<List<Batch>, Future<Void>> taker) {
-    if (nodes.isEmpty()) {
-      return Future.succeededFuture(false);
-    }
-    Round round = new Round(topic, taker);
-    Line.Turn turn = line.enter(() -> round.begin(nodes), () -> {}, 0);
-    return round.end.future().onComplete(done -> line.leave(turn, 0));
-  }
-
-  /** Some nodes are asked for their tables of one topic. */
-  private final class Round implements Visit.Host {
-    private final String topic;
-    private final Function<List<Batch>, Future<Void>> taker;
-    private final Promise<Boolean> end = Promise.promise();
-    private final Map<Visit, Boolean> visits = new HashMap<>(); // and which say that they have all
-    private final List<Batch> news = new ArrayList<>();
-    private boolean hasAll;
-    private long timer = -1;
-
-    private Round(String topic, Function<List<Batch>, Future<Void>> taker) {
-      this.topic = topic;
-      this.taker = taker;
-    }
-
-    private void begin(Set<PeerId> nodes) {
-      timer = shell.setTimer(
-          ROUND_MILLIS, () -> List.copyOf(visits.keySet()).forEach(one -> ended(one, true, true)));
-      nodes.forEach(peer -> visits.put(new Visit(shell, topic, this), false));
-      Iterator<PeerId> peers = nodes.iterator();
-      List.copyOf(visits.keySet())
-          .forEach(visit -> visit
-              .begin(peers.next(), Frames.tables(topic), Buffer.buffer())
-              .onFailure(gone -> ended(visit, true, true))
-              .onSuccess(word -> hears(visit, word)));
-    }
-
-    private void hears(Visit visit, ByteReader word) {
-      try {
-        visits.put(visit, word.flag("complete"));
-        visit.expect(Buffer.buffer());
-      } catch (WireException unreadable) {
-        ended(visit, true, true);
-      }
-    }
-
-    @Override
-    public void came(Visit visit, Batch batch, long at) {
-      news.add(batch);
-    }
-
-    @Override
-    public void failed(Visit visit, String cause) {
-      visits.replace(visit, false);
-    }
-
-    @Override
-    public void ended(Visit visit, boolean isOver, boolean isGone) {
-      visit.readOn(false);
-      taker
-          .apply(List.copyOf(news))
-          .onComplete(taken -> context.runOnContext(turn -> visit.readOn(true)));
-      news.clear();
-      if (isOver) {
-        visit.end();
-        hasAll |= !isGone && visits.getOrDefault(visit, false);
-        visits.remove(visit);
-        if (visits.isEmpty()) {
-          shell.cancelTimer(timer);
-          end.tryComplete(hasAll);
-        }
-      }
-    }
+    return holder == null
+        ? null
+        : holder.save().batches().stream()
+            .filter(one -> !holder.hasDroppedTombstones()
+                || one.marks().size() == one.batch().count())
+            .map(Kept::batch)
+            .toList();
   }
 }
