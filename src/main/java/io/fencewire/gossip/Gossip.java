@@ -14,6 +14,7 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.wire.Batch;
@@ -25,6 +26,7 @@ import io.fencewire.wire.Message;
 import io.fencewire.wire.Stop;
 import io.fencewire.wire.TopicMessage;
 import io.fencewire.wire.Want;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -334,6 +336,10 @@ final class Gossip {
       link.brought(batch.log(), batch.number());
       author.observe(batch.log());
       boolean begins = log.seen() == 0;
+      if (batch.number() > log.settled() + 1) { // it may be ahead of a backlog
+        long offset = Math.max(repair.resumedAt(log.id()), offset(log.id()));
+        log.resumeAt(batch.number() >= offset ? offset : 1);
+      }
       boolean asked = repair.came(link, batch.log(), batch.number(), now);
       if (!asked || begins) { // an answer does not show which link is first
         log.source().brought(link, now);
@@ -389,6 +395,13 @@ final class Gossip {
     return (log != null && log.isSettled(number)) || judging.isJudged(id, number);
   }
 
+  /** See {@link Repair.Missing#offset}. A disk is read in the order of arrival: it gets the oldest first. */
+  private long offset(LogId id) {
+    Log log = logs.get(id);
+    long needed = port.keeps() ? 1 : subscriptions.neededFrom(id);
+    return log == null || needed > Math.max(log.settled() + 1, log.backlogEnd()) ? needed : 1;
+  }
+
   /** What {@link Repair} asks. */
   private final class Lacking implements Repair.Missing {
     @Override
@@ -396,7 +409,7 @@ final class Gossip {
       Log log = logs.get(id);
       long from = Math.max(first, log == null ? 1 : log.settled() + 1);
       while (from <= last && isThere(log, id, from)) {
-        from++;
+        from = Math.max(from, log == null ? 0 : log.settledFrom(from)) + 1;
       }
       if (from > last) {
         return null;
@@ -409,8 +422,13 @@ final class Gossip {
     }
 
     @Override
-    public boolean isJudged(LogId id) {
-      return judging.firstJudged(id, 1) != null;
+    public boolean isJudged(LogId id, long from) {
+      return judging.firstJudged(id, from) != null;
+    }
+
+    @Override
+    public long offset(LogId id) {
+      return Gossip.this.offset(id);
     }
 
     @Override
@@ -443,6 +461,7 @@ final class Gossip {
       if (log == null) {
         return 0;
       }
+      log.trimBacklog();
       journal.advanced(log);
       long lostCount = 0;
       LogRange lost = of(id, 1, log.seen()); // what is still being judged is none of it
@@ -531,12 +550,20 @@ final class Gossip {
 
   // What there is.
 
-  /** What of a topic is in memory, in the order in which it came. */
+  /** What of a topic is in memory, in the order in which it came, but each author's in the order written. */
   List<Batch> held(String topic, long now) {
-    return logs.of(topic).stream()
+    List<Entry> entries = logs.of(topic).stream()
         .flatMap(Log::all)
         .filter(entry -> entry.use().isForSubscribers())
+        .toList();
+    Map<PeerId, ArrayDeque<Entry>> byAuthor = new LinkedHashMap<>();
+    entries.forEach(entry -> byAuthor
+        .computeIfAbsent(entry.log().id().author(), none -> new ArrayDeque<>())
+        .add(entry));
+    return entries.stream()
         .sorted(Comparator.comparingLong(Entry::position))
+        .map(slot ->
+            Objects.requireNonNull(byAuthor.get(slot.log().id().author())).remove())
         .map(entry -> entry.passedOn(now))
         .toList();
   }

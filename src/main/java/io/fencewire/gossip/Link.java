@@ -191,11 +191,11 @@ final class Link {
     return known == null ? 0 : known.mayHaveTo();
   }
 
-  /** The first batches that are missing here and that it may have; or null. */
+  /** The first batches from this one on that are missing here and that it may have; or null. */
   @Nullable
-  LogRange offers(LogId log, Repair.Missing missing) {
+  LogRange offers(LogId log, long from, Repair.Missing missing) {
     Terms known = terms.get(log);
-    return known == null ? null : known.offers(missing);
+    return known == null ? null : known.offers(from, missing);
   }
 
   /** It does not have these, whatever it said. */
@@ -456,6 +456,10 @@ final class Link {
     Log log = entry.log();
     Terms known = terms(log.id());
     if (known.has(entry.number())) {
+      return;
+    }
+    if (log.isAhead(entry.number())) {
+      words.tellLater(log, now);
       return;
     }
     Terms.Way way = way(log);

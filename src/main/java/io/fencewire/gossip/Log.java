@@ -47,6 +47,9 @@ final class Log {
   private long dropped;
   private long behindDropped;
 
+  // The exceptions below `settled`: batches that resumeAt() has left to be fetched later.
+  private final Ranges backlog = new Ranges();
+
   private final TreeMap<Long, Entry> held = new TreeMap<>();
   private long heldSince;
 
@@ -128,7 +131,45 @@ final class Log {
 
   /** All batches up to this one are settled: subscribers may read so far. */
   long settled() {
-    return settled;
+    return settledFrom(1);
+  }
+
+  /** How far a subscriber may read whose next batch is this one. */
+  long settledFrom(long next) {
+    return next > backlogEnd() ? settled : backlog.all().firstKey() - 1;
+  }
+
+  /** The last batch of the backlog; 0 if there is none. */
+  long backlogEnd() {
+    return backlog.isEmpty() ? 0 : backlog.all().lastEntry().getValue();
+  }
+
+  /** Moves the window to this batch. Those that are missing before it become the backlog. */
+  void resumeAt(long next) {
+    if (next <= settled + 1) {
+      return;
+    }
+    backlog.add(settled + 1, next - 1);
+    for (long number = settled + 1; number < next && !beyond.isEmpty(); number++) {
+      if (beyond.get(bit(number))) {
+        beyond.clear(bit(number));
+        backlog.remove(number, number);
+      }
+    }
+    settled = next - 1;
+    while (beyond.get(bit(settled + 1))) {
+      beyond.clear(bit(++settled));
+    }
+  }
+
+  /** Gives up all but the last window of the backlog, which may be of any length. */
+  void trimBacklog() {
+    backlog.remove(0, backlogEnd() - WINDOW);
+  }
+
+  /** Whether this batch has overtaken the backlog. A peer that got it now would skip the backlog. */
+  boolean isAhead(long number) {
+    return !backlog.isEmpty() && number > backlogEnd();
   }
 
   /** The number of the message that its author says next; 0 if that is not known. */
@@ -146,6 +187,9 @@ final class Log {
   }
 
   boolean isSettled(long number) {
+    if (backlog.has(number)) {
+      return false;
+    }
     return number <= settled || (number <= settled + WINDOW && beyond.get(bit(number)));
   }
 
@@ -171,7 +215,10 @@ final class Log {
 
   private void stepOver(Batch batch, long untold) {
     refused.put(batch.number(), new Refused(untold, batch.first() + batch.count()));
-    refused.headMap(settled - WINDOW).clear();
+    refused.headMap(settled() - WINDOW).clear();
+    if (refused.size() > 4 * WINDOW) { // a backlog holds settled() back
+      refused.pollFirstEntry();
+    }
     giveUp(batch.number());
   }
 
@@ -183,6 +230,11 @@ final class Log {
 
   @SuppressWarnings("ReferenceEquality") // is it still the one that all share?
   private void settle(long number) {
+    if (backlog.has(number)) {
+      backlog.remove(number, number);
+      backlog.remove(0, number - WINDOW);
+      return;
+    }
     if (number == settled + 1 && beyond.isEmpty()) { // the usual case
       settled = number;
       return;
@@ -276,7 +328,8 @@ final class Log {
    * to be gone, and then the newest.
    */
   List<LogRange> ranges(int most) {
-    NavigableMap<Long, Long> runs = numbers.all();
+    NavigableMap<Long, Long> runs =
+        backlog.isEmpty() ? numbers.all() : numbers.all().headMap(backlogEnd(), true);
     if (runs.size() == 1) {
       return List.of(new LogRange(id, runs.firstKey(), runs.firstEntry().getValue()));
     }

@@ -16,13 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gets what is missing: asks the links that say that they have it, one after the other, and gives up
- * what none has any more. The oldest comes first, a part at a time.
+ * what none has any more. The oldest comes first, a part at a time. If all subscribers are past
+ * the oldest, as after a restart of their node, what they need comes before that backlog.
  */
 final class Repair {
   /**
    * Batches asked for at a time, of one log: over a long way no more come in one round trip.
    */
   static final int ASKED_MAX = Log.WINDOW / 2;
+
+  /** The smallest request for a backlog: peers limit the rate of requests. */
+  private static final int BACKLOG_MIN = 16;
 
   /** Logs with something missing; further ones have to be announced again. */
   static final int LOGS_MAX = 16_384;
@@ -64,8 +68,13 @@ final class Repair {
     @Nullable
     LogRange of(LogId log, long from, long to);
 
-    /** Whether a batch of this log is being judged. */
-    boolean isJudged(LogId log);
+    /** Whether a batch of this log, from this one on, is being judged. */
+    boolean isJudged(LogId log, long from);
+
+    /** The batch to fetch first, if subscribers are past some that are missing; else 1. */
+    default long offset(LogId log) {
+      return 1;
+    }
 
     /** The highest number that is sure to exist. */
     long seen(LogId log);
@@ -93,6 +102,7 @@ final class Repair {
     private final Set<Link> tried = new HashSet<>();
     private @Nullable Link asked;
     private long askedTo;
+    private long resumedAt = 1;
     private long progressAt;
     private long lookAt;
 
@@ -201,6 +211,10 @@ final class Repair {
       return;
     }
     LogId log = search.log;
+    long offset = missing.offset(log);
+    if (offset > 1 && askFrom(offset, search, now)) {
+      return;
+    }
     Link best = null;
     LogRange oldest = null;
     long seen = missing.seen(log);
@@ -208,7 +222,7 @@ final class Repair {
     boolean claimed = false;
     for (Link link : links) {
       named = Math.max(named, link.mayHaveTo(log));
-      LogRange offer = link.isLive() ? link.offers(log, missing) : null;
+      LogRange offer = link.isLive() ? link.offers(log, 1, missing) : null;
       claimed |= offer != null && offer.from() <= seen;
       boolean asks = !search.tried.contains(link);
       if (offer != null && asks && (oldest == null || offer.from() < oldest.from())) {
@@ -217,7 +231,7 @@ final class Repair {
       }
     }
     if (best != null && oldest != null) {
-      ask(best, oldest, search, now);
+      ask(best, offset > 1 ? backlogShare(oldest) : oldest, search, now);
     } else if (missing.of(log, 1, named) == null) {
       end(search);
     } else if (now - search.progressAt < (claimed ? SLOW_NANOS : missing.patience(log))) {
@@ -227,6 +241,38 @@ final class Repair {
       tally.add(Count.LOST, missing.giveUp(log));
       end(search);
     }
+  }
+
+  /** Asks for the oldest batches from an offset on; false if no link offers any. */
+  private boolean askFrom(long offset, Search search, long now) {
+    Link best = null;
+    LogRange oldest = null;
+    for (Link link : links) {
+      boolean asks = link.isLive() && !search.tried.contains(link);
+      LogRange offer = asks ? link.offers(search.log, offset, missing) : null;
+      if (offer != null && (oldest == null || offer.from() < oldest.from())) {
+        best = link;
+        oldest = offer;
+      }
+    }
+    if (best == null || oldest == null) {
+      return false;
+    }
+    search.resumedAt = offset;
+    ask(best, oldest, search, now);
+    return true;
+  }
+
+  /** New batches queue behind requested ones, so all backlogs share the size of one request. */
+  private LogRange backlogShare(LogRange all) {
+    int share = Math.max(BACKLOG_MIN, ASKED_MAX / searches.size());
+    return new LogRange(all.log(), all.from(), Math.min(all.to(), all.from() + share - 1));
+  }
+
+  /** The offset from which batches were requested ahead of a backlog; 1 if none were. */
+  long resumedAt(LogId log) {
+    Search search = searches.get(log);
+    return search == null ? 1 : search.resumedAt;
   }
 
   private void ask(Link link, LogRange all, Search search, long now) {
@@ -254,9 +300,14 @@ final class Repair {
    */
   boolean isAwaited(Log earlier, Log later, long now) {
     long since = later.firstAt() - earlier.activeAt() > 0 ? later.firstAt() : earlier.activeAt();
-    boolean lacksSome = earlier.settled() < earlier.seen();
-    boolean isSearched = searches.containsKey(earlier.id());
-    return missing.isJudged(earlier.id())
+    LogId log = earlier.id();
+    long offset = missing.offset(log);
+    boolean lacksSome = Math.max(offset - 1, earlier.settledFrom(offset)) < earlier.seen();
+    boolean isSearched = searches.containsKey(log)
+        && (offset == 1
+            || lacksSome
+            || links.stream().anyMatch(link -> link.offers(log, offset, missing) != null));
+    return missing.isJudged(log, offset)
         || (lacksSome && isSearched)
         || ((lacksSome || isSearched) && now - since < LOST_NANOS);
   }

@@ -127,7 +127,14 @@ final class Subscription {
   /** Whether it has read all of this log that is settled. */
   boolean isAtEnd(Log log) {
     Place place = places.get(log.id());
-    return (place == null ? 1 : place.batch) > log.settled();
+    long next = place == null ? 1 : place.batch;
+    return next > log.settledFrom(next);
+  }
+
+  /** The first batch of a log that it may need. A replay ends only when the node has all. */
+  long neededFrom(LogId log) {
+    Place place = places.get(log);
+    return place == null || asked.all() ? 1 : place.batch;
   }
 
   /** Some log has to wait for what its author said before it; or none any more. */
@@ -258,9 +265,10 @@ final class Subscription {
   /** Reads on in a log, as far as that is settled and there is credit. */
   void read(Log log) {
     Place place = places.computeIfAbsent(log.id(), none -> new Place(1, 0));
-    while (place.batch <= log.settled() && hasCredit()) {
+    long settled = log.settledFrom(place.batch);
+    while (place.batch <= settled && hasCredit()) {
       Entry entry = log.heldFrom(place.batch);
-      long next = entry == null ? log.settled() + 1 : Math.min(entry.number(), log.settled() + 1);
+      long next = entry == null ? settled + 1 : Math.min(entry.number(), settled + 1);
       boolean late = log.wasDropped(place.batch);
       if (late
           && next > place.batch

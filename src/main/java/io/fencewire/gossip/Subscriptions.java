@@ -4,6 +4,7 @@ import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
 import io.fencewire.message.HistoryMessage.Enough;
 import io.fencewire.message.HistoryMessage.Recalled;
+import io.fencewire.peer.LogId;
 import io.fencewire.wire.Run;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -181,6 +182,23 @@ final class Subscriptions {
       return false;
     }
     return before == null || one.isAtEnd(before);
+  }
+
+  /** The first batch of a log that a subscriber may need; 1 if the topic has none. */
+  long neededFrom(LogId id) {
+    Log log = logs.get(id);
+    if (log != null) {
+      return neededFrom(id, byTopic.getOrDefault(log.topic(), List.of()));
+    }
+    // Its topic is unknown, but only subscribers of that topic have an offset in it.
+    return byTopic.values().stream()
+        .mapToLong(some -> neededFrom(id, some))
+        .max()
+        .orElse(1);
+  }
+
+  private static long neededFrom(LogId log, List<Subscription> subscribers) {
+    return subscribers.stream().mapToLong(one -> one.neededFrom(log)).min().orElse(1);
   }
 
   /** When it is to be looked again whether a log may be read; null if none waits. */

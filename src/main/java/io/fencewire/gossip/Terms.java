@@ -101,11 +101,12 @@ final class Terms {
     return mayHaveTo;
   }
 
-  /** The first batches that are missing here and that it may have; or null. */
+  /** The first batches from this one on that are missing here and that it may have; or null. */
   @Nullable
-  LogRange offers(Repair.Missing missing) {
-    LogRange before = missing.of(log, mayHaveFrom, Math.min(mayHaveTo, goneFrom - 1));
-    return before != null ? before : missing.of(log, Math.max(mayHaveFrom, goneTo + 1), mayHaveTo);
+  LogRange offers(long from, Repair.Missing missing) {
+    long first = Math.max(from, mayHaveFrom);
+    LogRange before = missing.of(log, first, Math.min(mayHaveTo, goneFrom - 1));
+    return before != null ? before : missing.of(log, Math.max(first, goneTo + 1), mayHaveTo);
   }
 
   // What it wants.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.wire.Batch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The bus between the JVMs of a node loses messages for 12 s, while its peers stay connected. */
@@ -62,6 +64,60 @@ class ClusterSplitTest {
     assertThat(scenario.peer.gauge("journal")).isGreaterThanOrEqualTo(400 * LOGS);
   }
 
+  @ParameterizedTest
+  @CsvSource({"900, SAME_LEASE", "1200, NEW_LEASE", "2500, NEW_LINK"})
+  void aSubscriberThatOutlivesItsNodeDoesNotWaitForTheBacklog(int history, Heal heal) {
+    Scenario scenario = new Scenario(history, 0);
+    scenario.join(history);
+    scenario.restartPeer();
+    scenario.world.run(scenario.world.random.nextInt(500));
+    scenario.split(heal);
+    scenario.assertRecovery();
+    scenario.assertBacklogArrives();
+  }
+
+  @Test
+  void theNextRunOfAnAuthorDoesNotWaitForTheBacklogOfTheLast() {
+    Scenario scenario = new Scenario(1, 0);
+    scenario.join(2_500);
+    scenario.restartPeer();
+    scenario.publish(3);
+    scenario.hub.lose(scenario.author);
+    scenario.author.restart();
+    scenario.author.meet(scenario.hub);
+    scenario.assertRecovery();
+  }
+
+  @Test
+  void aReplayThatStartsWhileTheBacklogIsFetchedIsComplete() {
+    for (int millis : new int[] {60, 3_000}) {
+      Scenario scenario = new Scenario(millis, 0);
+      scenario.join(1_500);
+      scenario.restartPeer();
+      scenario.world.run(millis);
+      Reader replay = scenario.peer.subscribe(TOPIC + 0, true);
+      scenario.assertBacklogArrives();
+
+      assertThat(replay.texts.size())
+          .as("seed %d", millis)
+          .isEqualTo(1_500 + scenario.published.size() / LOGS);
+      assertThat(replay.isInOrder()).as("seed %d", millis).isTrue();
+    }
+  }
+
+  @Test
+  void aNewNodeBehindTheRestartedOneGetsTheBacklogToo() {
+    Scenario scenario = new Scenario(1, 0);
+    scenario.join(1_200);
+    scenario.restartPeer();
+    Node next = scenario.world.node();
+    scenario.world.connect(next, scenario.peer);
+    scenario.publish(5);
+    scenario.assertBacklogArrives();
+
+    assertThat(next.gauge("journal")).isEqualTo(scenario.hub.gauge("journal"));
+  }
+
   /** One instance of a node publishes; the peer depends on another, which is cut off. */
   private static final class Scenario {
     private final int seed;
@@ -92,6 +148,29 @@ class ClusterSplitTest {
       world.run(1_000 + world.random.nextInt(5_000));
       IntStream.range(0, LOGS).forEach(log -> readers.add(peer.subscribe(TOPIC + log)));
       world.connect(peer, hub);
+    }
+
+    /** The peer loses its memory, and then gets about 500 batches a second. Its readers go on. */
+    void restartPeer() {
+      publish(10);
+      peer.restart();
+      publish(1);
+      world.nanosPerByte = 12_000;
+      readers.forEach(Reader::attach);
+      world.connect(peer, hub);
+    }
+
+    void assertBacklogArrives() {
+      world.run(120_000);
+
+      assertThat(peer.gauge("journal")).as("seed %d", seed).isEqualTo(hub.gauge("journal"));
+      assertThat(peer.gauge("missing")).as("seed %d", seed).isZero();
+      assertThat(peer.held(TOPIC + 0).stream().map(Batch::number))
+          .as("seed %d", seed)
+          .isSorted();
+      assertThat(readers)
+          .as("seed %d", seed)
+          .allMatch(reader -> reader.isInOrder() && reader.gaps.isEmpty());
     }
 
     void publish(int seconds) {

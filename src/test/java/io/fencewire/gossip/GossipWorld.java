@@ -442,6 +442,10 @@ final class GossipWorld {
       return answers;
     }
 
+    List<Batch> held(String topic) {
+      return gossip.held(topic, now);
+    }
+
     long unheard() {
       return gossip.unheard();
     }

@@ -28,7 +28,7 @@ class RepairTest {
     }
 
     @Override
-    public boolean isJudged(LogId log) {
+    public boolean isJudged(LogId log, long from) {
       return false;
     }
 
