@@ -133,7 +133,8 @@ record AnyNode(
       long millis = millisLeft();
       if (millis < 1) { // also when a place in line has taken all its time
         if (open.isEmpty()) { // else the node that has it reports the timeout
-          choose(service, List.of(), tries, 0, 0).onSuccess(why -> fail(none(service, why)));
+          choose(service, List.of(), tries, nanoTime.getAsLong() - since, 0)
+              .onSuccess(why -> fail(none(service, why)));
         }
         return;
       }

@@ -3,6 +3,7 @@ package io.fencewire.work;
 import io.fencewire.message.DirectMessage.FindProviders;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
@@ -30,6 +31,12 @@ final class Jobs {
   /** The pause before a failed search is retried, while no worker is known. */
   static final long AGAIN_NANOS = 500_000_000L;
 
+  /**
+   * After a search, late answers are awaited for so long before NO_HANDLER. A search measures only
+   * its first hop, and later hops may be slower. Both together fit the default request timeout.
+   */
+  static final long GRACE_NANOS = 2_000_000_000L;
+
   /** The network is asked after twice the pause each time that this brings nothing, up to this. */
   static final long LATER_NANOS = 300_000_000_000L;
 
@@ -51,12 +58,16 @@ final class Jobs {
   private final Workers workers;
   private final Port port;
   private final PriorityQueue<Waiting> line = new PriorityQueue<>();
+
+  // At most two: a full search is followed by a pause of SOON_NANOS.
+  private final ArrayDeque<GracePeriod> gracePeriods = new ArrayDeque<>();
   private boolean searching;
   private boolean searched;
   private boolean isSure;
   private boolean asksEverybody;
   private long searchBegan;
   private OptionalLong fullSearchBegan = OptionalLong.empty();
+  private OptionalLong confirmedSearchBegan = OptionalLong.empty();
   private boolean foundMore;
   private long searchedAt;
   private Reach reach = Reach.IF_NEEDED;
@@ -119,6 +130,9 @@ final class Jobs {
     }
   }
 
+  /** The wait for late answers to a full search. At its end the result is confirmed. */
+  private record GracePeriod(long searchBegan, long until) {}
+
   /** Nobody is known yet. */
   Jobs(Port port, long now) {
     this.port = port;
@@ -135,7 +149,7 @@ final class Jobs {
    */
   void choose(Consumer<Choice> taker, long age, long patience, long now) {
     if (patience <= 0) {
-      taker.accept(expired());
+      taker.accept(expired(now - age));
       return;
     }
     askedAt = now;
@@ -200,6 +214,7 @@ final class Jobs {
     this.isSure = isSure;
     if (isSure && asksEverybody) {
       fullSearchBegan = OptionalLong.of(searchBegan);
+      gracePeriods.add(new GracePeriod(searchBegan, now + GRACE_NANOS));
     }
     if (reach != Reach.PEERS) {
       long most = workers.mayHelp() ? LATER_NANOS : SOON_NANOS;
@@ -233,7 +248,8 @@ final class Jobs {
   /** The worker for the first in line that it can help; null if there is none. */
   private @Nullable Worker next(long now) {
     while (!line.isEmpty() && isTooLate(line.element(), now)) {
-      line.remove().taker.accept(expired());
+      Waiting late = line.remove();
+      late.taker.accept(expired(late.asked));
     }
     return line.isEmpty() ? null : workers.choose(List.of(), now);
   }
@@ -248,11 +264,15 @@ final class Jobs {
   }
 
   private void refuse(long now) {
+    while (!gracePeriods.isEmpty() && now - gracePeriods.element().until >= 0) {
+      confirmedSearchBegan = OptionalLong.of(gracePeriods.remove().searchBegan);
+    }
     while (!line.isEmpty()) {
-      if (hasNoHandler(line.element())) {
+      long asked = line.element().asked;
+      if (hasNoHandler(confirmedSearchBegan, asked)) {
         line.remove().taker.accept(nobody());
       } else if (isTired(line.element(), now)) {
-        line.remove().taker.accept(workers.areBusy() ? busy() : expired());
+        line.remove().taker.accept(workers.areBusy() ? busy() : expired(asked));
       } else {
         return;
       }
@@ -260,14 +280,15 @@ final class Jobs {
   }
 
   /** A search that is older than the request proves nothing: a worker may have started since. */
-  private boolean hasNoHandler(Waiting waiting) {
-    return !workers.mayHelp()
-        && fullSearchBegan.isPresent()
-        && fullSearchBegan.getAsLong() - waiting.asked >= 0;
+  private boolean hasNoHandler(OptionalLong began, long asked) {
+    return !workers.mayHelp() && began.isPresent() && began.getAsLong() - asked >= 0;
   }
 
   /** Why a request got no worker in its time. */
-  private Choice expired() {
+  private Choice expired(long asked) {
+    if (hasNoHandler(fullSearchBegan, asked)) {
+      return nobody();
+    }
     if (!workers.mayHelp()) {
       return Choice.none(
           Failure.NOT_CONNECTED,
@@ -332,6 +353,9 @@ final class Jobs {
       OptionalLong room = workers.roomAt();
       left =
           Math.min(tiredAt(line.element()) - now, room.isPresent() ? room.getAsLong() - now : left);
+      if (!gracePeriods.isEmpty()) {
+        left = Math.min(left, gracePeriods.element().until - now);
+      }
     }
     if (!searching && isWanted(now)) {
       left = Math.min(left, searchAt() - now);

@@ -95,9 +95,30 @@ class JobsTest {
   void aSearchOfTheNetworkThatFindsNobodyMeansNoHandler() {
     caller.hasWorker = false;
     caller.request(5);
-    caller.run(300);
+    caller.run(2_300);
 
     assertThat(caller.failures()).containsExactly(Failure.NO_HANDLER);
+  }
+
+  @Test
+  void aWorkerBehindSlowLinksGetsTheRequestThoughItAnswersAfterTheSearch() {
+    caller.hasWorker = false;
+    caller.request(5);
+    caller.run(2_200);
+    caller.jobs.found(WORKER, true, caller.now);
+
+    assertThat(caller.failures()).isEmpty();
+    assertThat(caller.choices).hasSize(1);
+  }
+
+  @Test
+  void aShortTimeoutEndsTheWaitForLateAnswers() {
+    caller.hasWorker = false;
+    caller.request(1);
+    caller.run(1_000);
+    caller.jobs.choose(caller.choices::add, SECOND, 0, caller.now); // the caller's own timer
+
+    assertThat(caller.failures()).containsExactly(Failure.NO_HANDLER, Failure.NO_HANDLER);
   }
 
   @Test
