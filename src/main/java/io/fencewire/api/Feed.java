@@ -8,6 +8,7 @@ import io.fencewire.message.GossipCommand.Took;
 import io.fencewire.message.GossipCommand.Unsubscribe;
 import io.fencewire.message.RoleAnswer.Here;
 import io.fencewire.message.RoleAnswer.Taken;
+import io.fencewire.message.RoleQuestion.AskInstance;
 import io.fencewire.message.ServerCommand.Bye;
 import io.fencewire.message.ServerCommand.Hello;
 import io.fencewire.peer.Role;
@@ -127,7 +128,7 @@ final class Feed {
     told = 0;
     toldAt = nanoTime.getAsLong();
     RoleInstance before = source;
-    bus.askNear(bus.addresses().role(Role.GOSSIP), wish.apply(attempt), ANSWER_MILLIS, Here.class)
+    subscribe(wish.apply(attempt))
         .onComplete(answer -> context.runOnContext(turn -> {
           asking = false;
           source = answer.succeeded() ? answer.result().instance() : null;
@@ -141,6 +142,25 @@ final class Feed {
             attach();
           }
         }));
+  }
+
+  private Future<Here> subscribe(Subscribe command) {
+    String gossip = bus.addresses().role(Role.GOSSIP);
+    return bus.askHere(gossip, command, ANSWER_MILLIS, Here.class)
+        .recover(problem -> bus.isClustered() && NodeBus.isAbsence(problem)
+            ? subscribeRemotely(gossip, command)
+            : Future.failedFuture(problem));
+  }
+
+  /**
+   * Another JVM has its own clock, so that is read first. The reply's transit time makes the
+   * subscription begin slightly early, never late.
+   */
+  private Future<Here> subscribeRemotely(String gossip, Subscribe command) {
+    return bus.ask(gossip, new AskInstance(), ANSWER_MILLIS, Here.class).compose(remote -> {
+      Subscribe shifted = command.withClockOffset(remote.reading() - nanoTime.getAsLong());
+      return bus.ask(remote.instance(), shifted, ANSWER_MILLIS, Here.class);
+    });
   }
 
   private void leave(@Nullable RoleInstance instance) {

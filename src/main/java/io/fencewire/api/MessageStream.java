@@ -57,7 +57,6 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final Codec<T> codec;
   private final long id;
   private final long begun;
-  private final LongSupplier nanoTime;
   private final Feed feed;
   private final UndeployHook hook;
   private final Map<LogId, Position> positions = new BoundedMap<>(REMEMBERED_MAX, true);
@@ -104,7 +103,6 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       long id,
       LongSupplier nanoTime) {
     this.id = id;
-    this.nanoTime = nanoTime;
     this.begun = nanoTime.getAsLong();
     this.bus = bus;
     this.context = (ContextInternal) vertx.getOrCreateContext();
@@ -140,7 +138,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         bus.jvm(),
         topic,
         from != null,
-        nanoTime.getAsLong() - begun,
+        begun,
         List.copyOf(positions.values()),
         from == null ? 0 : from.last(),
         from == null ? null : from.after());

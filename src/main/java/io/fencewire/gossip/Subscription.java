@@ -60,15 +60,10 @@ final class Subscription {
    * @param present the logs of its topic
    */
   Subscription(
-      Subscribe asked,
-      Journal journal,
-      Iterable<Log> present,
-      GossipPort port,
-      Joining joining,
-      long now) {
+      Subscribe asked, Journal journal, Iterable<Log> present, GossipPort port, Joining joining) {
     this.asked = asked;
     this.port = port;
-    this.since = now - asked.age();
+    this.since = asked.since();
     this.joining = joining;
     this.recalls = asked.all();
     for (Position position : asked.positions()) {
@@ -77,7 +72,7 @@ final class Subscription {
     if (!asked.all()) {
       Map<LogId, Long> first = new HashMap<>();
       present.forEach(log -> first.put(log.id(), log.settled() + 1));
-      Entry since = journal.from(journal.since(now - asked.age()));
+      Entry since = journal.from(journal.since(asked.since()));
       while (since != null) {
         long number = since.number();
         first.computeIfPresent(since.log().id(), (log, next) -> Math.min(next, number));

@@ -55,7 +55,7 @@ final class Subscriptions {
     }
     unsubscribe(asked.id());
     interest.use(asked.topic(), now);
-    Subscription one = new Subscription(asked, journal, logs.of(asked.topic()), port, joining, now);
+    Subscription one = new Subscription(asked, journal, logs.of(asked.topic()), port, joining);
     all.put(asked.id(), one);
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);

@@ -27,7 +27,8 @@ public sealed interface GossipCommand extends BusRecord {
    * @param attempt a higher one each time he subscribes anew
    * @param jvm where he is
    * @param all whether he wants what there is, or what comes from now on
-   * @param age how long ago he began, in nanoseconds
+   * @param since when he began, by the receiver's nanosecond clock. An age would leave out this
+   *     command's transit time, and lose the messages that overtake it
    * @param positions how far he has read already, at this instance or another
    * @param newest of what there is he wants the last so many messages; 0 for all
    * @param after of what there is he wants what came after this one; null for all
@@ -38,11 +39,16 @@ public sealed interface GossipCommand extends BusRecord {
       String jvm,
       String topic,
       boolean all,
-      long age,
+      long since,
       List<Position> positions,
       long newest,
       @Nullable MessageId after)
-      implements GossipCommand {}
+      implements GossipCommand {
+    /** The same command for a receiver whose clock is ahead by this much. */
+    public Subscribe withClockOffset(long nanos) {
+      return new Subscribe(id, attempt, jvm, topic, all, since + nanos, positions, newest, after);
+    }
+  }
 
   /** A subscriber has taken so many bytes of batches, in all. Said every few seconds, too. */
   record Took(long id, long attempt, long bytes) implements GossipCommand {}

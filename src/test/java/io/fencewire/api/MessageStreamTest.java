@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Ear;
 import io.fencewire.OneContext;
+import io.fencewire.TestCluster;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.BusRecord;
 import io.fencewire.message.Delivery;
@@ -12,6 +13,7 @@ import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
 import io.fencewire.message.GossipCommand.Unsubscribe;
 import io.fencewire.message.RoleAnswer.Here;
+import io.fencewire.message.RoleQuestion.AskInstance;
 import io.fencewire.message.ServerCommand.Hello;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
@@ -185,6 +187,26 @@ class MessageStreamTest {
     bus.publish(bus.addresses().servers(), new Hello(instance));
 
     gossip.next(Took.class, took -> took.id() == 7);
+  }
+
+  @Test
+  void gossipInAnotherJvmGetsTheStartTimeByItsOwnClock() {
+    try (TestCluster cluster = new TestCluster()) {
+      Vertx local = cluster.join();
+      NodeBus remote = new NodeBus(cluster.join(), "alpha");
+      RoleInstance source = new RoleInstance(Role.GOSSIP, 1, remote.jvm());
+      Ear anyInstance = Ear.at(remote, remote.addresses().role(Role.GOSSIP));
+      Ear thatInstance = Ear.at(remote, remote.addresses().instance(source));
+      AtomicLong clock = new AtomicLong(100);
+      streams.add(new MessageStream<>(
+          local, new NodeBus(local, "alpha"), "t", null, PeerNetwork.BYTES, 7, clock::get));
+
+      var question = anyInstance.message(AskInstance.class, any -> true);
+      clock.addAndGet(30);
+      NodeBus.answer(question, new Here(source, 5_000));
+
+      assertThat(thatInstance.next(Subscribe.class).since()).isEqualTo(4_970);
+    }
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.fencewire.TwoNodes;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.ApplicationQuestion.PeerAsks;
+import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Judgement;
 import io.fencewire.storm.Patience;
@@ -148,6 +149,29 @@ class RegistrationLifecycleTest {
 
     last.awaitCall(trigger(Kind.READ));
     assertThat(waiting.calls).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SUBSCRIBE", "REPLAY", "READ", "LATEST"})
+  void aMessageThatOvertakesTheSubscriptionOnTheBusIsDelivered(Kind kind)
+      throws InterruptedException {
+    Promise<Runnable> held = Promise.promise();
+    nodes.vertx.eventBus().addOutboundInterceptor(delivery -> {
+      if (!(delivery.body() instanceof Subscribe asked
+          && asked.topic().equals(TOPIC)
+          && held.tryComplete(delivery::next))) {
+        delivery.next();
+      }
+    });
+    long start = System.nanoTime();
+    Application application = new Application(ThreadingModel.WORKER, registration(kind));
+    Runnable release = await(held.future());
+    String event = trigger(kind);
+
+    // The command is in transit for longer than it took to subscribe and publish.
+    nodes.vertx.setTimer(1 + (System.nanoTime() - start) / 1_000_000, due -> release.run());
+
+    application.awaitCall(event);
   }
 
   @Test

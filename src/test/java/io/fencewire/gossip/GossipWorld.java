@@ -616,7 +616,7 @@ final class GossipWorld {
     private void subscribe(long which) {
       var places = List.copyOf(positions.values());
       node.turn(() -> node.gossip.subscribe(
-          new Subscribe(number, which, "", topic, all, now - begun, places, 0, null), now));
+          new Subscribe(number, which, "", topic, all, begun, places, 0, null), now));
     }
 
     void pause() {
