@@ -47,14 +47,14 @@ public interface Chooser extends Shareable {
    * @param without those that have the request already; then the answer comes at once
    * @param tries how many nodes have had it
    * @param age how long ago the application has made it, in nanoseconds: the oldest goes first
-   * @param patience how long the application still waits for its answer, in nanoseconds
+   * @param timeoutNanos how long the application still waits for its answer, in nanoseconds
    */
   void choose(
       Service service,
       Collection<PeerId> without,
       int tries,
       long age,
-      long patience,
+      long timeoutNanos,
       Consumer<Choice> asker);
 
   /** Those of all nodes that run in this Vert.x, by the nodes' names. */

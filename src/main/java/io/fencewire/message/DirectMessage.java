@@ -99,9 +99,9 @@ public sealed interface DirectMessage extends BusRecord {
    * @param without those that have it already
    * @param tries how many nodes have had it
    * @param age how long ago the application has made it, in nanoseconds
-   * @param patience how long the application still waits for its answer, in nanoseconds
+   * @param timeoutNanos how long the application still waits for its answer, in nanoseconds
    */
-  record Choose(Service service, List<PeerId> without, int tries, long age, long patience)
+  record Choose(Service service, List<PeerId> without, int tries, long age, long timeoutNanos)
       implements DirectMessage {}
 
   /**

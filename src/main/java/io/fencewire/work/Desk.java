@@ -85,20 +85,24 @@ final class Desk implements Jobs.Port {
    * @param without those that have it already; then the answer comes at once
    * @param tries how many nodes have had it
    * @param age how long ago the application has made it, in nanoseconds
-   * @param patience how long it still waits; with 0 it only asks why it has no node, and is not counted
+   * @param timeoutNanos how long it still waits; with 0 it only asks why it has no node, and is not counted
    */
   void choose(
-      Collection<PeerId> without, int tries, long age, long patience, Consumer<Jobs.Choice> asker) {
+      Collection<PeerId> without,
+      int tries,
+      long age,
+      long timeoutNanos,
+      Consumer<Jobs.Choice> asker) {
     Consumer<Jobs.Choice> taker = choice -> {
       open += choice.worker() == null ? 0 : 1;
-      refused += choice.worker() == null && without.isEmpty() && patience > 0 ? 1 : 0;
+      refused += choice.worker() == null && without.isEmpty() && timeoutNanos > 0 ? 1 : 0;
       redelivered += choice.worker() == null || tries == 0 ? 0 : 1;
       answers.add(() -> asker.accept(choice));
     };
     turn(same -> {
-      requests += tries == 0 && patience > 0 ? 1 : 0;
+      requests += tries == 0 && timeoutNanos > 0 ? 1 : 0;
       if (without.isEmpty()) {
-        same.choose(taker, age, patience, now());
+        same.choose(taker, age, timeoutNanos, now());
       } else {
         same.chooseSecond(without, taker, now());
       }

@@ -33,10 +33,10 @@ final class Desks implements Chooser {
       Collection<PeerId> without,
       int tries,
       long age,
-      long patience,
+      long timeoutNanos,
       Consumer<Choice> asker) {
     Desk desk = of(service);
-    desk.choose(without, tries, age, patience, choice -> {
+    desk.choose(without, tries, age, timeoutNanos, choice -> {
       Worker worker = choice.worker();
       asker.accept(new Choice(
           worker == null ? null : worker.peer(),

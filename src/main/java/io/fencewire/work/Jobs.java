@@ -20,7 +20,7 @@ final class Jobs {
   static final int LINE_MAX = 16_384;
 
   /** When all workers are full or away, and none has answered for so long, requests fail. */
-  static final long PATIENCE_NANOS = 2_000_000_000L;
+  static final long BUSY_TIMEOUT_NANOS = 2_000_000_000L;
 
   /** With so many workers no more are looked for. */
   static final int ENOUGH = 16;
@@ -137,7 +137,7 @@ final class Jobs {
   Jobs(Port port, long now) {
     this.port = port;
     this.workers = new Workers(now);
-    this.heardAt = now - PATIENCE_NANOS;
+    this.heardAt = now - BUSY_TIMEOUT_NANOS;
     this.askedAt = now - SOON_NANOS;
   }
 
@@ -145,10 +145,10 @@ final class Jobs {
    * A request wants a worker.
    *
    * @param age how long ago the application has made it
-   * @param patience how long it still waits for an answer; with 0 it only learns why it has no worker
+   * @param timeoutNanos how long it still waits for an answer; with 0 it only learns why it has no worker
    */
-  void choose(Consumer<Choice> taker, long age, long patience, long now) {
-    if (patience <= 0) {
+  void choose(Consumer<Choice> taker, long age, long timeoutNanos, long now) {
+    if (timeoutNanos <= 0) {
       taker.accept(expired(now - age));
       return;
     }
@@ -157,7 +157,7 @@ final class Jobs {
       taker.accept(Choice.none(Failure.BUSY, LINE_MAX + " requests wait for a worker already"));
       return;
     }
-    line.add(new Waiting(taker, now - age, now, now + patience));
+    line.add(new Waiting(taker, now - age, now, now + timeoutNanos));
     settle(now);
   }
 
@@ -314,7 +314,7 @@ final class Jobs {
     if (!workers.mayHelp() || workers.mayHaveRoom()) {
       return waiting.until;
     }
-    return (waiting.since - heardAt > 0 ? waiting.since : heardAt) + PATIENCE_NANOS;
+    return (waiting.since - heardAt > 0 ? waiting.since : heardAt) + BUSY_TIMEOUT_NANOS;
   }
 
   private void search(long now) {

@@ -111,10 +111,10 @@ public final class WorkVerticle extends VerticleBase {
         choose.without(),
         choose.tries(),
         choose.age(),
-        choose.patience(),
+        choose.timeoutNanos(),
         choice -> context.runOnContext(turn -> {
           if (choice.peer() != null) {
-            given.put(++count, new Given(choice, System.nanoTime() + choose.patience()));
+            given.put(++count, new Given(choice, System.nanoTime() + choose.timeoutNanos()));
           }
           NodeBus.answer(
               message,

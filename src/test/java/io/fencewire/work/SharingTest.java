@@ -79,7 +79,7 @@ class SharingTest {
   void jobsThatNobodyWaitsForAnyMoreTakeNoTimeFromTheNextOnes() {
     WorkWorld small = new WorkWorld(2, 7);
     WorkWorld.Caller caller = small.new Caller(false);
-    caller.patience = WorkWorld.SECOND / 2;
+    caller.timeoutNanos = WorkWorld.SECOND / 2;
     caller.work(5_000, WorkWorld.MILLI / 5);
     small.run(2 * WorkWorld.SECOND);
     assertThat(small.answered).isBetween(200, 1_000);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Requests that any node may answer. */
 class WorkTest {
   private static final Buffer JOB = Buffer.buffer("photo");
-  private static final Duration PATIENCE = Duration.ofSeconds(25);
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
   private final Vertx vertx = Vertx.vertx();
   private final Node hub = await(Fencewire.start(vertx));
@@ -63,7 +63,7 @@ class WorkTest {
 
   private static PeerId ask(Node node) {
     return PeerId.parse(
-        await(node.network().request("resize", JOB, new Asking().setPatience(PATIENCE)))
+        await(node.network().request("resize", JOB, new Asking().setPatience(TIMEOUT)))
             .toString());
   }
 
@@ -80,7 +80,7 @@ class WorkTest {
     Node worker = working(beside(hub));
     Node caller = await(Fencewire.start(vertx, new FencewireOptions().set("peers.dialled", 0)));
     Future<Buffer> answer =
-        caller.network().request("resize", JOB, new Asking().setPatience(PATIENCE));
+        caller.network().request("resize", JOB, new Asking().setPatience(TIMEOUT));
     await(caller.network().connect(hub.address()));
 
     assertThat(await(answer)).hasToString(worker.identity().toString());
@@ -163,7 +163,7 @@ class WorkTest {
   }
 
   private static Future<Buffer> patiently(Node caller) {
-    return caller.network().request("resize", JOB, new Asking().setPatience(PATIENCE));
+    return caller.network().request("resize", JOB, new Asking().setPatience(TIMEOUT));
   }
 
   @Test
@@ -208,7 +208,7 @@ class WorkTest {
   }
 
   @Test
-  void aRequestThatWaitsForAPlaceEndsWithItsPatience() {
+  void aRequestThatWaitsForAPlaceEndsAtItsTimeout() {
     Promise<Buffer> never = Promise.promise();
     await(hub.network().handle("resize", 1, request -> never.future()));
     Asking hasty = new Asking().setPatience(Duration.ofMillis(300));
@@ -246,7 +246,7 @@ class WorkTest {
       return Promise.<Buffer>promise().future();
     }));
     Node caller = beside(hub);
-    Asking repeatable = new Asking().setPatience(PATIENCE).setRepeatable(true);
+    Asking repeatable = new Asking().setPatience(TIMEOUT).setRepeatable(true);
     Future<Buffer> answer = caller.network().request("resize", JOB, repeatable);
     Node staying = working(beside(hub));
 
@@ -261,7 +261,7 @@ class WorkTest {
     Node honest = working(beside(hub));
     Node caller = beside(hub);
     List<PeerId> tried = Collections.synchronizedList(new ArrayList<>());
-    Asking asking = new Asking().setPatience(PATIENCE).setRepeatable(true).setTried(tried::add);
+    Asking asking = new Asking().setPatience(TIMEOUT).setRepeatable(true).setTried(tried::add);
     for (int i = 0; i < 100; i++) {
       assertThat(await(caller.network().request("resize", JOB, asking)).toString())
           .isEqualTo(honest.identity().toString());

@@ -126,7 +126,7 @@ final class WorkWorld {
     private final Jobs jobs = new Jobs(this, now);
     private final Map<Worker, Long> ways = new HashMap<>();
     private final boolean isRepeatable;
-    long patience = 3_600 * SECOND;
+    long timeoutNanos = 3_600 * SECOND;
     private int left;
     private long armed = -1;
 
@@ -175,7 +175,7 @@ final class WorkWorld {
       }
 
       private void next() {
-        jobs.choose(choice -> give(this, choice), now - asked, patience - (now - asked), now);
+        jobs.choose(choice -> give(this, choice), now - asked, timeoutNanos - (now - asked), now);
       }
 
       private void end() {
@@ -207,7 +207,7 @@ final class WorkWorld {
         after(way / 2, () -> end(job, choice, Failure.BUSY, way));
       } else {
         int life = worker.life;
-        after(patience - (now - job.asked), () -> {
+        after(timeoutNanos - (now - job.asked), () -> {
           if (!job.isOver) {
             end(job, choice, Failure.TIMEOUT, way);
           }
