@@ -60,15 +60,10 @@ final class Subscription {
    * @param present the logs of its topic
    */
   Subscription(
-      Subscribe asked,
-      Journal journal,
-      Iterable<Log> present,
-      GossipPort port,
-      Joining joining,
-      long now) {
+      Subscribe asked, Journal journal, Iterable<Log> present, GossipPort port, Joining joining) {
     this.asked = asked;
     this.port = port;
-    this.since = now - asked.age();
+    this.since = asked.since();
     this.joining = joining;
     this.recalls = asked.all();
     for (Position position : asked.positions()) {
@@ -77,7 +72,7 @@ final class Subscription {
     if (!asked.all()) {
       Map<LogId, Long> first = new HashMap<>();
       present.forEach(log -> first.put(log.id(), log.settled() + 1));
-      Entry since = journal.from(journal.since(now - asked.age()));
+      Entry since = journal.from(journal.since(asked.since()));
       while (since != null) {
         long number = since.number();
         first.computeIfPresent(since.log().id(), (log, next) -> Math.min(next, number));
@@ -127,7 +122,14 @@ final class Subscription {
   /** Whether it has read all of this log that is settled. */
   boolean isAtEnd(Log log) {
     Place place = places.get(log.id());
-    return (place == null ? 1 : place.batch) > log.settled();
+    long next = place == null ? 1 : place.batch;
+    return next > log.settledFrom(next);
+  }
+
+  /** The first batch of a log that it may need. A replay ends only when the node has all. */
+  long neededFrom(LogId log) {
+    Place place = places.get(log);
+    return place == null || asked.all() ? 1 : place.batch;
   }
 
   /** Some log has to wait for what its author said before it; or none any more. */
@@ -258,9 +260,10 @@ final class Subscription {
   /** Reads on in a log, as far as that is settled and there is credit. */
   void read(Log log) {
     Place place = places.computeIfAbsent(log.id(), none -> new Place(1, 0));
-    while (place.batch <= log.settled() && hasCredit()) {
+    long settled = log.settledFrom(place.batch);
+    while (place.batch <= settled && hasCredit()) {
       Entry entry = log.heldFrom(place.batch);
-      long next = entry == null ? log.settled() + 1 : Math.min(entry.number(), log.settled() + 1);
+      long next = entry == null ? settled + 1 : Math.min(entry.number(), settled + 1);
       boolean late = log.wasDropped(place.batch);
       if (late
           && next > place.batch

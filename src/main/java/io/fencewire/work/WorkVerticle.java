@@ -112,13 +112,13 @@ public final class WorkVerticle extends VerticleBase {
         choose.without(),
         choose.tries(),
         choose.age(),
-        choose.patience(),
+        choose.timeoutNanos(),
         choice -> context.runOnContext(turn -> {
           if (choice.peer() != null) {
             given.put(
                 ++count,
                 new Given(
-                    choice, Environment.of(vertx).nanoTime().getAsLong() + choose.patience()));
+                    choice, Environment.of(vertx).nanoTime().getAsLong() + choose.timeoutNanos()));
           }
           NodeBus.answer(
               message,
