@@ -34,7 +34,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -225,7 +224,7 @@ public final class NodeVerticle extends VerticleBase {
             journal = DiskJournal.open(
                 diskWrapper.apply(Disk.folder(Objects.requireNonNull(told.folder()))),
                 told,
-                journalContext(vertx, chosen.gossip(), known));
+                journalContext(chosen.gossip(), known));
           } catch (IOException problem) {
             throw new StartRefused("gossip.folder = " + told.folder() + " is wrong: "
                 + (problem instanceof FileSystemException
@@ -236,8 +235,7 @@ public final class NodeVerticle extends VerticleBase {
         });
   }
 
-  /** What the journal needs to know of its node. */
-  static JournalContext journalContext(Vertx vertx, GossipOptions gossip, Identity known) {
+  private JournalContext journalContext(GossipOptions gossip, Identity known) {
     Environment environment = Environment.of(vertx);
     return new JournalContext(
         networkFilter(gossip, known),

@@ -27,8 +27,10 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -102,7 +104,8 @@ public final class NodeBus {
       return Set.of(jvm());
     }
     try {
-      members = Set.copyOf(((VertxInternal) vertx).clusterManager().getNodes());
+      members = Collections.unmodifiableSet(
+          new TreeSet<>(((VertxInternal) vertx).clusterManager().getNodes()));
     } catch (IllegalStateException thisOneIsLeaving) {
       return members; // as they were: nobody else has gone for that
     }

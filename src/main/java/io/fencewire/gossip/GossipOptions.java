@@ -28,11 +28,11 @@ public record GossipOptions(long journalBytes, Duration validate, ItemForm form,
     return form == ItemForm.PRIVATE;
   }
 
-  /** Checks the ranges. */
+  /** Checks the ranges. The option parser asks for a larger journal than the simulator does. */
   public GossipOptions {
-    if (journalBytes < 1024 * 1024) {
+    if (journalBytes < 1024) {
       throw new IllegalArgumentException(
-          "gossip.journal must be at least 1048576 bytes, not " + journalBytes);
+          "gossip.journal must be at least 1024 bytes, not " + journalBytes);
     }
     if (validate.toMillis() < 1) {
       throw new IllegalArgumentException("gossip.validate must be at least 1ms, not " + validate);

@@ -188,7 +188,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     return promise.future();
   }
 
-  private void dial(ListenAddress address, PeerId peer, Promise<ConnectAnswer> promise) {
+  void dial(ListenAddress address, PeerId peer, Promise<ConnectAnswer> promise) {
     bus.whenDialled(
         server().dial(address, peer, server().dialNanos(), now()), promise::tryComplete);
   }

@@ -12,7 +12,7 @@ class GossipOptionsTest {
   @Test
   void whatIsOutOfRangeIsNamedWithWhatWouldBeRight() {
     assertThatThrownBy(() -> new GossipOptions(1, Duration.ofSeconds(1), ItemForm.PRIVATE, NETWORK))
-        .hasMessage("gossip.journal must be at least 1048576 bytes, not 1");
+        .hasMessage("gossip.journal must be at least 1024 bytes, not 1");
     assertThatThrownBy(() -> new GossipOptions(1 << 20, Duration.ZERO, ItemForm.PRIVATE, NETWORK))
         .hasMessage("gossip.validate must be at least 1ms, not PT0S");
   }

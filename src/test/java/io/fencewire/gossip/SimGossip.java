@@ -1,12 +1,34 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.Environment;
 import io.fencewire.identity.Identity;
+import io.fencewire.journal.DiskJournal;
 import io.fencewire.sim.Actor;
 import io.vertx.core.Deployable;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the verticle of this room for the simulator: its clocks and its dice are an actor's. */
 public final class SimGossip {
   private SimGossip() {}
+
+  /** The real verticle, with a folder if there is a journal. */
+  public static Deployable of(
+      String node,
+      GossipOptions options,
+      Identity identity,
+      long start,
+      @Nullable DiskJournal journal,
+      Environment environment) {
+    return new GossipVerticle(
+        node,
+        options,
+        identity,
+        start,
+        journal,
+        environment.random(),
+        environment.nanoTime(),
+        environment.wallMillis());
+  }
 
   /** The real verticle, on simulated ground. */
   public static Deployable of(

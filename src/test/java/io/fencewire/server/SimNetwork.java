@@ -7,6 +7,7 @@ import io.fencewire.sim.SimEnd;
 import io.fencewire.sim.SimNet;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.util.function.BiConsumer;
 
 /** One server's part of the simulated network. */
 final class SimNetwork implements Network {
@@ -14,29 +15,37 @@ final class SimNetwork implements Network {
   private final SimNet net;
   private final int host;
   private final ServerOptions options;
-  private final SimRules rules;
+  private final BiConsumer<Connection, byte[]> written;
   private SocketEvents events;
   private TimerSet<SimSocket> timers;
   private int sockets;
 
-  SimNetwork(Actor actor, SimNet net, int host, ServerOptions options, SimRules rules) {
+  SimNetwork(
+      Actor actor,
+      SimNet net,
+      int host,
+      ServerOptions options,
+      BiConsumer<Connection, byte[]> written) {
     this.actor = actor;
     this.net = net;
     this.host = host;
     this.options = options;
-    this.rules = rules;
+    this.written = written;
   }
 
   @Override
   public Future<ListenAddress> listen(Context context, SocketEvents told) {
     events = told;
     timers = new TimerSet<>(context.owner(), actor::nanoTime);
+    if (options.areForGuests()) {
+      return Future.succeededFuture(ListenAddress.NOWHERE);
+    }
     net.listen(actor, options.listen(), this::accept);
     return Future.succeededFuture(options.listen());
   }
 
   private void accept(SimEnd end, ListenAddress remote) {
-    SimSocket accepted = new SimSocket(events, timers, rules, end, this::count);
+    SimSocket accepted = new SimSocket(events, timers, written, end, this::count);
     accepted.carry();
     sockets++;
     events.accepted(accepted, remote);
@@ -45,7 +54,7 @@ final class SimNetwork implements Network {
   @Override
   public SocketPort dial(ListenAddress address) {
     SimEnd end = net.dial(actor, host, address, patienceNanos());
-    return new SimSocket(events, timers, rules, end, this::count);
+    return new SimSocket(events, timers, written, end, this::count);
   }
 
   /** The net may be more patient than the server, which must not wait for it. */

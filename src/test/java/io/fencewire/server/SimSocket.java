@@ -8,6 +8,7 @@ import io.fencewire.sim.SimEnd;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SimSocket implements SocketPort, SimEnd.User {
   private final SocketEvents events;
   private final TimerSet<SimSocket> timers;
-  private final SimRules rules;
+  private final BiConsumer<Connection, byte[]> written;
   private final SimEnd end;
   private final IntConsumer counted;
   private final AnsweredPings pings = new AnsweredPings();
@@ -26,12 +27,12 @@ final class SimSocket implements SocketPort, SimEnd.User {
   SimSocket(
       SocketEvents events,
       TimerSet<SimSocket> timers,
-      SimRules rules,
+      BiConsumer<Connection, byte[]> written,
       SimEnd end,
       IntConsumer counted) {
     this.events = events;
     this.timers = timers;
-    this.rules = rules;
+    this.written = written;
     this.end = end;
     this.counted = counted;
     end.user(this);
@@ -63,7 +64,7 @@ final class SimSocket implements SocketPort, SimEnd.User {
     }
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     for (byte[] frame : frames) {
-      rules.written(owner(), frame);
+      written.accept(owner(), frame);
       joined.writeBytes(frame);
     }
     end.write(joined.toByteArray());

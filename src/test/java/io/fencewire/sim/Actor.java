@@ -263,7 +263,7 @@ public final class Actor {
   }
 
   /** The exception and where it came from: the innermost frames say enough. */
-  private static String describe(Throwable problem) {
+  static String describe(Throwable problem) {
     StringBuilder text = new StringBuilder(problem.toString());
     StackTraceElement[] frames = problem.getStackTrace();
     for (int i = 0; i < Math.min(6, frames.length); i++) {

@@ -17,6 +17,7 @@ final class SimLane {
   private final SimEnd from;
   private final ArrayDeque<Segment> underway = new ArrayDeque<>();
   private long lastArrival = Long.MIN_VALUE;
+  private long transmittedAt;
   private int segments;
   private int held;
   private boolean swallows;
@@ -90,6 +91,9 @@ final class SimLane {
 
   private void send(Segment segment) {
     if (from.other() != null && !swallows) {
+      int size = segment.bytes == null ? 0 : segment.bytes.length;
+      transmittedAt =
+          Math.max(transmittedAt, world.now()) + net.transmitNanos(from.host(), to().host(), size);
       underway.add(segment);
       setOut();
     }
@@ -98,7 +102,7 @@ final class SimLane {
   private void setOut() {
     long latency =
         net.latency(from.host(), to().host(), segments < HANDSHAKE_SEGMENTS && segments > 0);
-    lastArrival = Math.max(lastArrival + 1, world.now() + latency);
+    lastArrival = Math.max(lastArrival + 1, Math.max(transmittedAt, world.now()) + latency);
     world.after(lastArrival - world.now(), this::arrive);
   }
 

@@ -29,6 +29,7 @@ public final class SimNet {
   private final Set<SimLane> waiting = new LinkedHashSet<>();
   private final boolean[][] cut;
   private final boolean[] vanished;
+  private final Map<Integer, Uplink> uplinks = new HashMap<>();
   private final List<Actor> aims = new ArrayList<>();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
@@ -123,6 +124,24 @@ public final class SimNet {
     }
   }
 
+  /** The bandwidth of each connection of a host, and the delay that the host adds. */
+  record Uplink(long bytesPerSecond, long delayNanos) {
+    static final Uplink IDEAL = new Uplink(Long.MAX_VALUE, 0);
+  }
+
+  void shape(int host, Uplink uplink) {
+    uplinks.put(host, uplink);
+  }
+
+  private Uplink uplink(int host) {
+    return uplinks.getOrDefault(host, Uplink.IDEAL);
+  }
+
+  /** How long it takes to put so many bytes on the link. */
+  long transmitNanos(int from, int to, int bytes) {
+    return bytes * 1_000 * MILLI / Math.min(uplink(from).bytesPerSecond, uplink(to).bytesPerSecond);
+  }
+
   /** Something waits for a link to heal. */
   void waits(SimLane lane) {
     waiting.add(lane);
@@ -206,7 +225,9 @@ public final class SimNet {
         return until;
       }
     }
-    return (1 + (from + to) % 3) * choices.among(MILLI, 2 * MILLI, 10 * MILLI, 40 * MILLI);
+    return (1 + (from + to) % 3) * choices.among(MILLI, 2 * MILLI, 10 * MILLI, 40 * MILLI)
+        + uplink(from).delayNanos
+        + uplink(to).delayNanos;
   }
 
   private void arrive(SimEnd dialler, ListenAddress to, int there) {

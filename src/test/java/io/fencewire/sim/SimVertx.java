@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import io.fencewire.bus.Environment;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -12,6 +13,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Collections;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 
 /**
@@ -23,7 +25,7 @@ final class SimVertx {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
 
-  private static final EventLoopGroup LOOPS =
+  static final EventLoopGroup LOOPS =
       proxy(EventLoopGroup.class, (proxy, method, args) -> switch (method.getName()) {
         case "isShuttingDown" -> false;
         case "iterator" -> Collections.emptyIterator(); // what is said is heard in order
@@ -38,8 +40,11 @@ final class SimVertx {
   SimVertx(Actor actor, SimBus bus, SimDisk disk) {
     this.actor = actor;
     this.disk = disk;
+    Environment environment =
+        new Environment(actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()));
     SimBus.Port port = bus.portOf(actor);
-    this.vertx = proxy(VertxInternal.class, (proxy, method, args) -> switch (method.getName()) {
+    this.vertx = proxy(Simulated.class, (proxy, method, args) -> switch (method.getName()) {
+      case "environment" -> environment;
       case "eventBus" -> port;
       case "isClustered" -> false;
       case "nettyEventLoopGroup" -> LOOPS;
@@ -69,6 +74,9 @@ final class SimVertx {
       default -> throw new UnsupportedOperationException("Context." + method.getName());
     });
   }
+
+  /** A Vert.x with simulated clocks and randomness. */
+  interface Simulated extends VertxInternal, Environment.Provider {}
 
   Context context() {
     return context;
@@ -105,11 +113,11 @@ final class SimVertx {
   }
 
   @SuppressWarnings("unchecked")
-  private static <T> Handler<T> handler(Object argument) {
+  static <T> Handler<T> handler(Object argument) {
     return (Handler<T>) argument;
   }
 
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+  static <T> T proxy(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -3,7 +3,7 @@ package io.fencewire.sim;
 /**
  * A rule that did not hold.
  *
- * @param rule its short name: S1 to S7, L1 to L3, or {@code crash} for an exception
+ * @param rule its short name: S1 to S7, L1 to L3, D1 to D5, or {@code crash} for an exception
  * @param atNanos when, on the schedule's clock
  * @param what what was seen, in a sentence
  */

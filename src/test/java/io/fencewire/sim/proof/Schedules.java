@@ -4,6 +4,7 @@ import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.NodeSchedule;
+import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
 import java.io.File;
 import java.io.IOException;
@@ -23,6 +24,8 @@ final class Schedules {
       () -> new CrowdSchedule(0),
       "company",
       CompanySchedule::new,
+      "replica",
+      ReplicaSchedule::new,
       "loops",
       LoopsSchedule::new));
 

@@ -1,0 +1,154 @@
+package io.fencewire.server;
+
+import io.fencewire.api.PeerStream;
+import io.fencewire.bus.Environment;
+import io.fencewire.bus.TimerSet;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** {@link RelayedNetwork} without TLS, which is neither cheap nor deterministic. */
+final class SimRelayNetwork implements Network {
+  private final Map<ListenAddress, PeerStream> ready = new HashMap<>();
+  private Context context;
+  private SocketEvents events;
+  private TimerSet<StreamSocket> timers;
+  private int count;
+  private int sockets;
+
+  @Override
+  public Future<ListenAddress> listen(Context loop, SocketEvents told) {
+    context = loop;
+    events = told;
+    timers = new TimerSet<>(loop.owner(), Environment.of(loop.owner()).nanoTime());
+    return Future.succeededFuture(ListenAddress.NOWHERE);
+  }
+
+  void accept(PeerStream stream) {
+    context.runOnContext(turn -> events.accepted(new StreamSocket(stream).begin(), next(stream)));
+  }
+
+  /** Tells the dialer at which address this stream is. */
+  void lead(PeerStream stream, Consumer<ListenAddress> dialer) {
+    ListenAddress address = next(stream);
+    ready.put(address, stream);
+    context.runOnContext(turn -> dialer.accept(address));
+  }
+
+  private ListenAddress next(PeerStream stream) {
+    count = count % ListenAddress.THROUGH_MAX + 1;
+    return ListenAddress.through(stream.peer(), count);
+  }
+
+  @Override
+  public SocketPort dial(ListenAddress address) {
+    StreamSocket socket = new StreamSocket(Objects.requireNonNull(ready.remove(address)));
+    socket.later(events::opened);
+    return socket.begin();
+  }
+
+  @Override
+  public Future<?> close() {
+    timers.disarmAll();
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public int sockets() {
+    return sockets;
+  }
+
+  @Override
+  public int timers() {
+    return timers.size();
+  }
+
+  private final class StreamSocket implements SocketPort {
+    private final PeerStream stream;
+    private @Nullable Connection connection;
+    private boolean isClosed;
+
+    private StreamSocket(PeerStream stream) {
+      this.stream = stream;
+    }
+
+    private StreamSocket begin() {
+      sockets++;
+      stream.exceptionHandler(problem -> end(CloseReason.SOCKET_FAILED));
+      stream.endHandler(end -> end(CloseReason.SOCKET_CLOSED));
+      stream.handler(bytes -> later(owner -> events.received(owner, bytes.getBytes())));
+      return this;
+    }
+
+    private void later(Consumer<Connection> event) {
+      context.runOnContext(turn -> {
+        if (!isClosed && connection != null) {
+          event.accept(connection);
+        }
+      });
+    }
+
+    private void end(CloseReason reason) {
+      later(owner -> {
+        close();
+        events.closed(owner, reason, "");
+      });
+    }
+
+    @Override
+    public void ownedBy(Connection owner) {
+      connection = owner;
+    }
+
+    @Override
+    public void write(List<byte[]> frames) {
+      Buffer joined = Buffer.buffer();
+      frames.forEach(joined::appendBytes);
+      stream.write(joined).onSuccess(written -> later(events::written));
+    }
+
+    @Override
+    public void pause() {
+      stream.pause();
+    }
+
+    @Override
+    public void resume() {
+      stream.resume();
+    }
+
+    @Override
+    public void close() {
+      if (!isClosed) {
+        isClosed = true;
+        sockets--;
+        stream.resume();
+        var unused = stream.end(); // fails only if the stream has ended
+      }
+    }
+
+    @Override
+    public @Nullable PeerId channelPeer() {
+      return null;
+    }
+
+    @Override
+    public void arm(long atNanos) {
+      timers.arm(this, atNanos, () -> events.wake(Objects.requireNonNull(connection)));
+    }
+
+    @Override
+    public void disarm() {
+      timers.disarm(this);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.fencewire.server;
+
+import io.fencewire.api.PeerStream;
+import io.fencewire.basics.Word;
+import io.fencewire.flight.Note;
+import io.fencewire.identity.Identity;
+import io.fencewire.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.ServerId;
+import io.fencewire.reach.ReachVerticle;
+import io.fencewire.server.ServerOptions.Purpose;
+import io.fencewire.sim.Actor;
+import io.fencewire.sim.SimNet;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import java.net.InetAddress;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the servers of one simulated JVM: the one for peers, and those for guests on demand. */
+public final class SimServers implements ReachVerticle.Guests {
+  private final String node;
+  private final ServerOptions options;
+  private final Identity identity;
+  private final SimNet net;
+  private final int host;
+  private final Deployer deployer;
+  private final SimRelayNetwork relayed = new SimRelayNetwork();
+  private final Map<Purpose, Future<PeerServerVerticle>> guests = new EnumMap<>(Purpose.class);
+  private final Map<PeerId, Long> connectedAt = new HashMap<>();
+
+  /** Starts verticles. */
+  public interface Deployer {
+    /** Starts one on a new event loop. */
+    <V extends Deployable> Future<V> deploy(String role, Function<Actor, V> factory);
+  }
+
+  /** The servers of this host. */
+  public SimServers(
+      String node,
+      ServerOptions options,
+      Identity identity,
+      SimNet net,
+      int host,
+      Deployer deployer) {
+    this.node = node;
+    this.options = options;
+    this.identity = identity;
+    this.net = net;
+    this.host = host;
+    this.deployer = deployer;
+  }
+
+  /** Starts a server. */
+  public Future<PeerServerVerticle> start(Purpose purpose) {
+    ServerOptions own = purpose == Purpose.PEERS ? options : options.forGuests(purpose);
+    return deployer.deploy(
+        Word.of(purpose),
+        actor -> new PeerServerVerticle(
+            node,
+            own,
+            identity,
+            InetAddress::getAllByName,
+            null,
+            purpose == Purpose.RELAYED
+                ? relayed
+                : new SimNetwork(actor, net, host, own, (connection, frame) -> {}),
+            actor.world().generator(),
+            actor::nanoTime,
+            (connection, note) -> noted(actor, purpose, connection, note)));
+  }
+
+  /** Since when this is a direct peer, on the world's clock; {@code Long.MAX_VALUE} if it is none. */
+  public long connectedAt(PeerId peer) {
+    return connectedAt.getOrDefault(peer, Long.MAX_VALUE);
+  }
+
+  private void noted(Actor actor, Purpose purpose, @Nullable Connection connection, Note note) {
+    if (connection == null || !(note instanceof Note.Became became)) {
+      return;
+    }
+    boolean isLive = connection.is(ConnectionState.LIVE);
+    if (isLive || became.from() == ConnectionState.LIVE) {
+      PeerId peer = connection.facts().peer();
+      actor
+          .world()
+          .note(
+              702,
+              () -> actor + (isLive ? ": connected to " : ": disconnected from ") + peer.brief()
+                  + ": " + became.why());
+      if (purpose == Purpose.PEERS) {
+        connectedAt.put(peer, isLive ? actor.world().now() : Long.MAX_VALUE);
+      }
+    }
+  }
+
+  private Future<PeerServerVerticle> guest(Purpose purpose) {
+    return guests.computeIfAbsent(purpose, this::start);
+  }
+
+  @Override
+  public void accept(PeerStream stream) {
+    guest(Purpose.RELAYED).onSuccess(server -> relayed.accept(stream));
+  }
+
+  @Override
+  public Future<ConnectAnswer> connect(PeerStream stream, PeerId peer) {
+    return guest(Purpose.RELAYED)
+        .compose(server -> Future.future(
+            answer -> relayed.lead(stream, address -> server.dial(address, peer, answer))));
+  }
+
+  @Override
+  public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
+    return guest(Purpose.VISITS).compose(server -> server.visit(address, peer));
+  }
+
+  @Override
+  public List<ServerId> servers() {
+    return guests.values().stream()
+        .filter(Future::succeeded)
+        .map(one -> one.result().serverId())
+        .toList();
+  }
+}

@@ -1,0 +1,153 @@
+package io.fencewire.sim;
+
+import io.fencewire.api.Key;
+import io.fencewire.api.Message;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.Run;
+import io.fencewire.wire.TopicMessage;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** All that a {@link ReplicaSchedule} has published, and the tables that may result from it. */
+final class MessageLedger {
+  static final int KEYS = 8;
+
+  private static final Comparator<Write> BY_AUTHOR_ORDER = Comparator.<Write>comparingLong(
+          one -> Run.start(one.id().log()))
+      .thenComparingLong(one -> one.id().number());
+  private static final Comparator<Write> BY_TIME =
+      Comparator.<Write>comparingLong(one -> one.time).thenComparing(one -> one.author);
+
+  private final World world;
+  private final List<Write> writes = new ArrayList<>();
+
+  /** One publish. Its id and time are known once it was seen on a disk or by an application. */
+  private static final class Write {
+    private final PeerId author;
+    private final String topic;
+    private final Buffer body;
+    private @Nullable MessageId id;
+    private long time;
+
+    private Write(PeerId author, String topic, Buffer body) {
+      this.author = author;
+      this.topic = topic;
+      this.body = body;
+    }
+
+    private MessageId id() {
+      return Objects.requireNonNull(id);
+    }
+  }
+
+  MessageLedger(World world) {
+    this.world = world;
+  }
+
+  /** A new body: a serial number, a key, whether that is removed, and padding. */
+  Buffer newBody(PeerId author, String topic) {
+    Choices choices = world.choices();
+    Buffer body = Buffer.buffer()
+        .appendInt(writes.size())
+        .appendInt(choices.pick(KEYS))
+        .appendInt(choices.oneIn(5) ? 1 : 0)
+        .appendBytes(new byte[(int) choices.among(20, 500, 1_200)]);
+    writes.add(new Write(author, topic, body));
+    return body;
+  }
+
+  static Key key(Buffer body) {
+    return isRemoval(body) ? Key.removed(keyText(body)) : Key.of(keyText(body));
+  }
+
+  private static String keyText(Buffer body) {
+    return Integer.toString(body.getInt(4));
+  }
+
+  private static boolean isRemoval(Buffer body) {
+    return body.getInt(8) == 1;
+  }
+
+  static List<MessageId> ids(Batch batch) {
+    List<MessageId> ids = new ArrayList<>(batch.count());
+    for (int i = 0; i < batch.count(); i++) {
+      ids.add(new MessageId(batch.log(), batch.first() + i));
+    }
+    return ids;
+  }
+
+  static String name(@Nullable MessageId id) {
+    return id == null ? "nothing" : id.log() + "#" + id.number();
+  }
+
+  void saw(Batch batch) {
+    for (int i = 0; i < batch.count() && !batch.topic().startsWith(TopicMessage.OF_NODES); i++) {
+      saw(new Message<>(
+          new MessageId(batch.log(), batch.first() + i),
+          batch.topic(),
+          Instant.ofEpochMilli(batch.time()),
+          Buffer.buffer(batch.message(i))));
+    }
+  }
+
+  /** D5: a message has one id, and the topic and body with which it was published. */
+  void saw(Message<Buffer> message) {
+    Write write = writes.get(message.body().getInt(0));
+    if ((write.id != null && !write.id.equals(message.id()))
+        || !write.topic.equals(message.topic())
+        || !write.body.equals(message.body())) {
+      world.fail("D5", name(message.id()) + " was not published like that");
+    }
+    write.id = message.id();
+    write.time = message.time().toEpochMilli();
+  }
+
+  /** Some message of a topic; null if none is known. */
+  @Nullable
+  MessageId any(String topic) {
+    List<Write> known =
+        writes.stream().filter(one -> one.id != null && one.topic.equals(topic)).toList();
+    return known.isEmpty() ? null : known.get(world.choices().pick(known.size())).id;
+  }
+
+  /**
+   * Whether a key's value is the fold of all stored messages and any of the others: a table may have
+   * applied a message before it was lost. Each author's last message counts, and of those the latest.
+   */
+  boolean isFold(String topic, String key, @Nullable MessageId value, Set<MessageId> stored) {
+    List<Write> all = writes.stream()
+        .filter(one -> one.topic.equals(topic) && keyText(one.body).equals(key))
+        .toList();
+    Map<PeerId, Write> lastStored = new HashMap<>();
+    all.stream()
+        .filter(one -> stored.contains(one.id))
+        .forEach(one -> lastStored.merge(one.author, one, BinaryOperator.maxBy(BY_AUTHOR_ORDER)));
+    List<Write> candidates = all.stream()
+        .filter(one -> one.id == null
+            || BY_AUTHOR_ORDER.compare(one, lastStored.getOrDefault(one.author, one)) >= 0)
+        .toList();
+    return (value == null && lastStored.isEmpty())
+        || candidates.stream()
+            .filter(winner -> value == null
+                ? isRemoval(winner.body)
+                : value.equals(winner.id) && !isRemoval(winner.body))
+            .anyMatch(winner -> lastStored.keySet().stream()
+                .allMatch(author -> candidates.stream()
+                    .anyMatch(other -> other.author.equals(author) && mayBeat(winner, other))));
+  }
+
+  private static boolean mayBeat(Write one, Write other) {
+    return one.id == null || other.id == null || BY_TIME.compare(one, other) >= 0;
+  }
+}

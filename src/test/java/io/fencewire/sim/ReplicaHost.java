@@ -1,0 +1,237 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.ReplicaNetwork.MILLI;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.SimFolder;
+import io.fencewire.journal.SimFolder.BatchRecord;
+import io.fencewire.peer.MessageId;
+import io.fencewire.sim.ReplicaNetwork.Fault;
+import io.fencewire.sim.ReplicaNetwork.Node;
+import io.fencewire.wire.Batch;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A machine with a clock and a folder, on which one JVM of a node starts, stops and crashes. */
+final class ReplicaHost {
+  private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+
+  final Node node;
+  final int address;
+  final List<ReplicaHost> dialled;
+  final JournalOptions journal;
+  final long memoryBytes;
+  final SimFolder folder;
+
+  private final ReplicaNetwork network;
+  private final World world;
+  private final String name;
+  private final ReplicaApp.Plan plan;
+  private final Set<MessageId> acknowledged = new LinkedHashSet<>();
+  private final Set<MessageId> excused = new HashSet<>();
+  private @Nullable ReplicaProcess process;
+  private @Nullable ReplicaApp app;
+  private long skewMillis;
+  private long disturbedUntil;
+
+  ReplicaHost(
+      ReplicaNetwork network,
+      Node node,
+      String name,
+      int address,
+      List<ReplicaHost> dialled,
+      JournalOptions journal) {
+    this.network = network;
+    this.world = network.world;
+    this.node = node;
+    this.name = name;
+    this.address = address;
+    this.dialled = dialled;
+    this.journal = journal;
+    this.memoryBytes = world.choices().among(8 << 10, 4 << 10, 16 << 10, 8 << 10, 1 << 20);
+    this.plan = ReplicaApp.Plan.draw(world.choices());
+    this.folder = new SimFolder(world::now, network.ledger::saw, this::deleted);
+    note(() -> "is %s, dials %s, memory %d, %s, %s"
+        .formatted(
+            node.identity().peerId().brief(),
+            dialled,
+            memoryBytes,
+            journal.folder() == null
+                ? "no folder"
+                : "keep " + journal.keepBytes() + " for " + journal.keepFor(),
+            plan));
+  }
+
+  void note(Supplier<String> what) {
+    world.note(710 + address, () -> name + ": " + what.get());
+  }
+
+  /** The application, while the node runs. */
+  @Nullable
+  ReplicaApp app() {
+    return app;
+  }
+
+  void start() {
+    if (process != null) {
+      return;
+    }
+    note(() -> "starts");
+    network.net.reappear(address);
+    long start = node.starts().getAndIncrement();
+    SimJvm jvm = new SimJvm(
+        world,
+        node.cluster(),
+        name + "#" + start,
+        () -> EPOCH_MILLIS + world.now() / MILLI + skewMillis);
+    ReplicaProcess started = new ReplicaProcess(network, this, jvm);
+    process = started;
+    started.start(start, context -> {
+      disturb(0);
+      checkAcknowledged();
+      app = new ReplicaApp(network, this, context);
+      app.start(plan);
+    });
+  }
+
+  /** Undeploys the node, and ends the process. */
+  void stop(Runnable then) {
+    note(() -> "stops");
+    Objects.requireNonNull(app).stop();
+    app = null;
+    Objects.requireNonNull(process).stop(() -> {
+      end(false, 0);
+      then.run();
+    });
+  }
+
+  void crash(boolean isPowerCut) {
+    note(() -> isPowerCut ? "loses power" : "is killed");
+    if (isPowerCut) {
+      folder.cutPower(world.generator());
+    }
+    end(isPowerCut, node.cluster().isClustered() ? world.choices().among(MILLI, 5 * SECOND) : 0);
+  }
+
+  private void end(boolean hostToo, long detectionNanos) {
+    SimJvm jvm = Objects.requireNonNull(process).jvm;
+    process = null;
+    app = null;
+    folder.beforeFsync(null);
+    jvm.kill();
+    jvm.actors().forEach(actor -> network.net.crash(actor, address, hostToo));
+    world.after(detectionNanos, () -> node.cluster().leave(jvm));
+    if (journal.folder() == null) {
+      node.handled().clear();
+    }
+    checkAcknowledged();
+  }
+
+  void loseFolder() {
+    note(() -> "loses its folder");
+    folder.lose();
+    acknowledged.clear();
+    if (!node.cluster().isClustered()) { // else the other JVM has the offsets
+      node.handled().clear();
+    }
+  }
+
+  void damageRecord() {
+    List<BatchRecord> all = folder.records();
+    if (!all.isEmpty()) {
+      BatchRecord record = all.get(world.choices().pick(all.size()));
+      note(() -> "a bit flips in " + record.batch());
+      folder.damage(record, world.choices().pick(record.length()));
+      excused.addAll(MessageLedger.ids(record.batch()));
+    }
+  }
+
+  void freeze(long nanos) {
+    note(() -> "freezes for " + nanos / MILLI + " ms");
+    disturb(nanos);
+    Objects.requireNonNull(process).jvm.actors().forEach(actor -> actor.pause(nanos));
+  }
+
+  void skewClock(long millis) {
+    if (millis != skewMillis) {
+      note(() -> "its clock is off by " + millis + " ms");
+      skewMillis = millis;
+    }
+  }
+
+  /** For so long others may not hear from it. */
+  void disturb(long nanos) {
+    disturbedUntil = Math.max(disturbedUntil, world.now() + nanos);
+  }
+
+  long disturbedUntil() {
+    return disturbedUntil;
+  }
+
+  /** Since when both run and are directly connected without a fault; in the future if they are not. */
+  long connectedSince(ReplicaHost other) {
+    if (app == null || other.app == null) {
+      return Long.MAX_VALUE;
+    }
+    long calm = Math.max(disturbedUntil, other.disturbedUntil);
+    return node.equals(other.node)
+        ? calm
+        : Math.max(calm, Math.max(connectedAt(other), other.connectedAt(this)));
+  }
+
+  private long connectedAt(ReplicaHost other) {
+    return Objects.requireNonNull(process)
+        .servers
+        .connectedAt(other.node.identity().peerId());
+  }
+
+  /** The records of a topic that are on disk and have surely not expired. */
+  List<BatchRecord> stored(String topic) {
+    Duration keepFor = journal.keepFor();
+    if (keepFor != null && network.has(Fault.WRONG_CLOCK)) {
+      return List.of(); // any of them may look too old
+    }
+    long oldest =
+        keepFor == null ? 0 : EPOCH_MILLIS + world.now() / MILLI - keepFor.toMillis() + 1_000;
+    return folder.records().stream()
+        .filter(one -> one.batch().topic().equals(topic) && one.batch().time() >= oldest)
+        .toList();
+  }
+
+  void acknowledged(MessageId id) {
+    if (journal.folder() != null) {
+      acknowledged.add(id);
+    }
+  }
+
+  private void deleted(Batch batch) {
+    if (journal.keepFor() != null || journal.keepBytes() < JournalOptions.KEEP_MIN) {
+      excused.addAll(MessageLedger.ids(batch));
+    }
+  }
+
+  /** D1: each acknowledged message is on disk, unless retention or a fault of the disk took it. */
+  void checkAcknowledged() {
+    Set<MessageId> missing = new LinkedHashSet<>(acknowledged);
+    missing.removeAll(excused);
+    folder.records().forEach(one -> MessageLedger.ids(one.batch()).forEach(missing::remove));
+    if (!missing.isEmpty()) {
+      world.fail(
+          "D1",
+          name + " acknowledged " + MessageLedger.name(missing.iterator().next())
+              + ", which is not on its disk");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

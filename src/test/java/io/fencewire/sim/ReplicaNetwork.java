@@ -1,0 +1,140 @@
+package io.fencewire.sim;
+
+import io.fencewire.identity.Identity;
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.peer.MessageId;
+import io.fencewire.sim.SimNet.Uplink;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** The hosts of one {@link ReplicaSchedule}, their configuration, and the faults that it draws from. */
+final class ReplicaNetwork {
+  static final long MILLI = SimNet.MILLI;
+  static final long SECOND = 1_000 * MILLI;
+  static final Uplink NORMAL_LINK = new Uplink(1_000_000, MILLI);
+
+  private static final int HOSTS_MAX = 6;
+
+  final World world;
+  final SimNet net;
+  final MessageLedger ledger;
+  final List<ReplicaHost> hosts = new ArrayList<>();
+
+  private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
+  private boolean isHealed;
+  private boolean isSettled;
+
+  /** Each schedule has about a third of these. */
+  enum Fault {
+    PARTITION,
+    RESET,
+    CRASH,
+    POWER_CUT,
+    RESTART,
+    LOST_FOLDER,
+    DAMAGE,
+    SLOW_LINK,
+    WRONG_CLOCK,
+    FREEZE,
+    EXPIRY,
+    SMALL_KEEP,
+    NO_FOLDER,
+    SLOW_READER,
+    SEVERAL_JVMS,
+    LATE_START,
+    NAT
+  }
+
+  /** What the JVMs of one node share. */
+  record Node(
+      String name,
+      Identity identity,
+      SimCluster cluster,
+      AtomicLong starts,
+      Map<String, Set<MessageId>> handled) {}
+
+  /** Two to five nodes in a tree, so that some are no direct peers, or in a mesh. */
+  ReplicaNetwork(World world) {
+    this.world = world;
+    this.ledger = new MessageLedger(world);
+    Choices choices = world.choices();
+    this.net = new SimNet(world, new Weather(world), HOSTS_MAX, 16 * 1024);
+    Stream.of(Fault.values()).filter(fault -> choices.oneIn(3)).forEach(faults::add);
+    world.note(703, () -> "faults: " + faults);
+    int nodes = (int) choices.among(2, 3, 3, 3, 4, 4, 5);
+    int clustered = has(Fault.SEVERAL_JVMS) ? choices.pick(nodes) : -1;
+    boolean isMesh = choices.oneIn(4);
+    for (int number = 0; number < nodes; number++) {
+      Node node = new Node(
+          "n" + number,
+          new ToyIdentity(number),
+          new SimCluster(world, number == clustered),
+          new AtomicLong(),
+          new HashMap<>());
+      List<ReplicaHost> peers = isMesh || number == 0 ? List.copyOf(hosts) : List.of(anyHost());
+      if (has(Fault.NAT) && number == nodes - 1) {
+        net.hideFrom(hosts.size());
+      }
+      for (String jvm : number == clustered ? List.of("a", "b") : List.of("")) {
+        int address = hosts.size();
+        net.shape(address, NORMAL_LINK);
+        hosts.add(new ReplicaHost(
+            this, node, node.name + jvm, address, peers, journalOptions(number == clustered)));
+      }
+    }
+  }
+
+  private JournalOptions journalOptions(boolean needsFolder) {
+    if (!needsFolder && draws(Fault.NO_FOLDER)) {
+      return JournalOptions.NONE;
+    }
+    return new JournalOptions(
+        Path.of("simulated"),
+        draws(Fault.SMALL_KEEP)
+            ? world.choices().among(32 << 10, 12 << 10)
+            : JournalOptions.NONE.keepBytes(),
+        draws(Fault.EXPIRY) ? Duration.ofSeconds(world.choices().among(60, 20)) : null,
+        JournalOptions.NONE.givePerSecond(),
+        JournalOptions.NONE.tableBytes(),
+        true);
+  }
+
+  boolean has(Fault fault) {
+    return faults.contains(fault);
+  }
+
+  /** True half of the time, while the schedule has this fault. */
+  boolean draws(Fault fault) {
+    return !isHealed && has(fault) && world.choices().oneIn(2);
+  }
+
+  ReplicaHost anyHost() {
+    return hosts.get(world.choices().pick(hosts.size()));
+  }
+
+  /** No new fault begins. */
+  void markHealed() {
+    isHealed = true;
+  }
+
+  boolean isHealed() {
+    return isHealed;
+  }
+
+  /** All hosts are connected again, and have been for a while. */
+  void markSettled() {
+    isSettled = true;
+  }
+
+  boolean isSettled() {
+    return isSettled;
+  }
+}

@@ -1,0 +1,171 @@
+package io.fencewire.sim;
+
+import io.fencewire.bus.Environment;
+import io.fencewire.gossip.GossipOptions;
+import io.fencewire.gossip.ItemForm;
+import io.fencewire.gossip.SimGossip;
+import io.fencewire.heartbeat.SimHeartbeat;
+import io.fencewire.history.HistoryVerticle;
+import io.fencewire.identity.Identity;
+import io.fencewire.journal.DiskJournal;
+import io.fencewire.journal.JournalContext;
+import io.fencewire.journal.NetworkFilter;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.peer.Transport;
+import io.fencewire.peer.TrustedPeer;
+import io.fencewire.reach.ReachVerticle;
+import io.fencewire.refresh.RefreshOptions;
+import io.fencewire.refresh.SimRefresh;
+import io.fencewire.server.ServerOptions;
+import io.fencewire.server.SimServers;
+import io.fencewire.work.WorkVerticle;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The real verticles and the journal in one {@link SimJvm}, in the order of {@code NodeVerticle}. */
+final class ReplicaProcess implements SimServers.Deployer {
+  private static final NodeOptions DEFAULTS = NodeOptions.fromJson(new JsonObject());
+
+  final SimJvm jvm;
+  final SimServers servers;
+
+  private final ReplicaHost host;
+  private final World world;
+  private final SimContext main;
+  private final ArrayDeque<Deployment> deployments = new ArrayDeque<>();
+  private @Nullable DiskJournal journal;
+  private long writerTimer;
+
+  private record Deployment(SimContext context, Deployable verticle) {}
+
+  ReplicaProcess(ReplicaNetwork network, ReplicaHost host, SimJvm jvm) {
+    this.host = host;
+    this.world = network.world;
+    this.jvm = jvm;
+    this.main = jvm.newContext("main");
+    ServerOptions options =
+        ServerOptions.at(SimNet.address(host.address)).withTransport(Transport.PLAIN);
+    this.servers = new SimServers(
+        host.node.name(), options, host.node.identity(), network.net, host.address, this);
+  }
+
+  /** Starts the node, and then the application on its own event loop. */
+  void start(long start, Consumer<SimContext> application) {
+    String node = host.node.name();
+    Identity identity = host.node.identity();
+    GossipOptions gossip = new GossipOptions(
+        host.memoryBytes,
+        GossipOptions.VALIDATE,
+        ItemForm.PRIVATE,
+        DEFAULTS.gossip().network());
+    main.executeBlocking(() -> journal = openJournal(gossip), true)
+        .onSuccess(opened -> scheduleWriter())
+        .compose(done ->
+            deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor)))
+        .compose(done -> deploy(
+            "history",
+            actor ->
+                new HistoryVerticle(node, identity, gossip.network(), true, host.journal, journal)))
+        .compose(done -> deploy(
+            "gossip",
+            actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
+        .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
+        .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refreshOptions(), actor)))
+        .compose(done -> deploy(
+            "reach",
+            actor -> new ReachVerticle(node, identity.peerId(), DEFAULTS.reach(), servers)))
+        .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())))
+        .compose(done -> this.<Deployable>deploy("app", actor -> context -> {
+          application.accept(jvm.current());
+          return Future.succeededFuture();
+        }))
+        .onFailure(this::failed);
+  }
+
+  /** It dials only the peers that the schedule has chosen. */
+  private RefreshOptions refreshOptions() {
+    List<TrustedPeer> trusted = host.dialled.stream()
+        .map(peer -> TrustedPeer.parse(SimNet.address(peer.address).toString()))
+        .toList();
+    return new RefreshOptions(0, DEFAULTS.refresh().interval(), List.of(), trusted, null, false);
+  }
+
+  private @Nullable DiskJournal openJournal(GossipOptions gossip) throws IOException {
+    if (host.journal.folder() == null) {
+      return null;
+    }
+    Environment environment = jvm.environment();
+    JournalContext context = new JournalContext(
+        new NetworkFilter(gossip.network(), batch -> true),
+        host.node.identity().peerId(),
+        gossip.journalBytes(),
+        environment.wallMillis(),
+        environment.nanoTime(),
+        environment.random());
+    return DiskJournal.openStepped(
+        host.folder.mount(), host.journal, context, () -> main.post(this::scheduleWriter));
+  }
+
+  /** Stands in for the journal's thread. */
+  private void scheduleWriter() {
+    DiskJournal open = journal;
+    main.actor().cancelTimer(writerTimer);
+    if (open != null && open.millisUntilStep() != Long.MAX_VALUE) {
+      writerTimer = main.actor()
+          .setTimer(open.millisUntilStep() + world.choices().among(1, 1, 10), due -> {
+            open.step();
+            scheduleWriter();
+          });
+    }
+  }
+
+  @Override
+  public <V extends Deployable> Future<V> deploy(String role, Function<Actor, V> factory) {
+    SimContext context = jvm.newContext(role);
+    V verticle = factory.apply(context.actor());
+    return call(context, () -> verticle.deploy(context.context()))
+        .onSuccess(done -> deployments.push(new Deployment(context, verticle)))
+        .map(verticle);
+  }
+
+  /** Undeploys all, the newest first. */
+  void stop(Runnable then) {
+    main.post(() -> {
+      Deployment next = deployments.poll();
+      if (next == null) {
+        then.run();
+      } else {
+        call(next.context, () -> next.verticle.undeploy(next.context.context()))
+            .compose(done -> call(next.context, next.context::undeploy))
+            .onSuccess(done -> stop(then))
+            .onFailure(this::failed);
+      }
+    });
+  }
+
+  /** Runs a step on an event loop; the result comes on the caller's. */
+  private Future<Object> call(SimContext context, Callable<Future<?>> step) {
+    Promise<Object> result = jvm.current().promise();
+    context.post(() -> {
+      try {
+        step.call().onComplete(result);
+      } catch (Exception problem) {
+        result.fail(problem);
+      }
+    });
+    return result.future();
+  }
+
+  private void failed(Throwable problem) {
+    world.fail("crash", jvm + " does not start or stop: " + Actor.describe(problem));
+  }
+}
