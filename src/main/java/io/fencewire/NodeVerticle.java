@@ -281,8 +281,8 @@ public final class NodeVerticle extends VerticleBase {
     }
     if (roles.contains(Role.GOSSIP)) {
       GossipOptions gossip = chosen.gossip();
-      parts.add(new HistoryVerticle(
-          node, known, gossip.network(), gossip.signs(), chosen.journal(), journal));
+      parts.add(
+          new HistoryVerticle(node, known.peerId(), gossip.signs(), chosen.journal(), journal));
       parts.add(
           new GossipVerticle(node, gossip, known, startNumber, journal).savingStarts(startSaver));
     }

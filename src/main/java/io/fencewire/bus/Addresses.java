@@ -3,6 +3,7 @@ package io.fencewire.bus;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.wire.TopicMessage;
 
 /**
  * The addresses of one logical node on the event bus. All begin with {@code fencewire.<node>.}, so
@@ -101,7 +102,9 @@ public record Addresses(String node) {
 
   /** Where the streams that peers open on a topic are taken. */
   public String streams(String topic) {
-    return prefix() + "streams." + topic;
+    // One listener serves the history of all topics.
+    return prefix() + "streams."
+        + (topic.startsWith(TopicMessage.OF_KEEPERS) ? TopicMessage.OF_KEEPERS : topic);
   }
 
   /** Where an application's end of one stream listens. */

@@ -77,7 +77,22 @@ public sealed interface DirectMessage extends BusRecord {
 
     /** A few more are enough: those that have answered lately are silent. */
     public static final int OTHERS = -1;
+
+    /** Only released nodes answer. They read it as {@link #FEW}. */
+    public static final int RELEASED = -3;
+
+    /** "A few" in a search for replicas. With fewer offers, every replica has answered. */
+    public static final int REPLICA_OFFERS = 16;
   }
+
+  /** Tells the network unasked that this node provides a service. Not answered. */
+  record AnnounceService(Service service) implements DirectMessage {}
+
+  /** To the history verticle: some node searches for one of its services. Not answered. */
+  record SearchOverheard(Service service) implements DirectMessage {}
+
+  /** To the history verticle: fails unless it provides this service. */
+  record AskService(Service service) implements DirectMessage {}
 
   /**
    * The search is over.

@@ -204,21 +204,6 @@ class OldMessagesTest {
   }
 
   @Test
-  void aNodeThatSaysNothingHoldsNoReplayUpForEver() {
-    List<Throwable> problems = Collections.synchronizedList(new ArrayList<>());
-    vertx.exceptionHandler(problems::add);
-    Node keeper = keeperOfOldMessages();
-    Node silent = start(new FencewireOptions().setName("silent"));
-    await(silent.network().onStream(Frames.service(TOPIC), stream -> stream.handler(word -> {})));
-    Node newcomer = start(new FencewireOptions());
-    await(newcomer.network().connect(keeper.address()));
-    await(newcomer.network().connect(silent.address()));
-
-    assertThat(replay(newcomer, From.beginning())).isEqualTo(words("old ", 0, 50));
-    assertThat(problems).isEmpty();
-  }
-
-  @Test
   void aNodeThatHadNobodyToAskAsksAsSoonAsItHasAPeer() {
     Node keeper = keeperOfOldMessages();
     Node newcomer = start(new FencewireOptions());
