@@ -2,6 +2,7 @@ package io.fencewire;
 
 import io.fencewire.journal.Disk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.function.Predicate;
@@ -20,6 +21,9 @@ final class FaultyDisk {
   private static <T> T wrap(Class<T> type, Object target, String file, Predicate<String> fails) {
     return type.cast(Proxy.newProxyInstance(
         type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+          if (method.getName().equals("readAt")) { // it fails as a read
+            return InvocationHandler.invokeDefault(proxy, method, args);
+          }
           String suffix = args != null && args[0] instanceof String name
               ? name.substring(name.lastIndexOf('.') + 1)
               : file;

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -82,6 +83,16 @@ public interface Disk extends Closeable {
   interface Input extends Closeable {
     /** Reads some bytes from a place on; -1 if there are none. */
     int read(ByteBuffer into, long position) throws IOException;
+
+    /** Reads so many bytes, or fewer at the end of the file, into a little-endian buffer. */
+    default ByteBuffer readAt(long position, int length) throws IOException {
+      ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+      int count = 0;
+      while (bytes.hasRemaining() && count >= 0) {
+        count = read(bytes, position + bytes.position());
+      }
+      return bytes.flip();
+    }
 
     long size() throws IOException;
   }

@@ -1,20 +1,20 @@
 package io.fencewire.journal;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.basics.Ranges;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -22,112 +22,50 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The journal on disk. One thread writes all that waits and forces it to the disk, once a second, or
- * at once if somebody waits for that; what comes meanwhile is the next group. While the disk takes
- * nothing, the node goes on in memory: a new file is tried every few seconds, and gets first what no
- * other has got whole.
- */
-public final class DiskJournal implements Closeable {
+/** The journal on disk. Thread-safe. docs/JOURNAL.md describes its files. */
+public final class DiskJournal implements BatchStore, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
-  private static final long SECOND_NANOS = 1_000_000_000L;
-
-  /** More is written before the second is over. */
-  private static final long EARLY_BYTES = 8L << 20;
-
-  /** Logs whose state is remembered after a restart: more than there are in memory at a time. */
-  private static final int LOGS_MAX = 65_536;
 
   /** The disk is tried again after so long; after a tenth of it if somebody waits. */
-  private static final long RETRY_NANOS = 10 * SECOND_NANOS;
+  private static final long RETRY_NANOS = 10_000_000_000L;
 
-  private final Disk disk;
-  private final Shelf shelf;
-  private final JournalOptions options;
-  private final long waitingMax;
-  private final long earlyBytes;
-  private final LongSupplier wallMillis;
-  private final long retryNanos;
-  private final OpenFiles files;
-  private final LongSupplier nanoTime;
-  private final Thread writer;
-  private final @Nullable Runnable stepListener;
+  /** A higher age is stored as this one, about 35,000 years, so that no sum overflows. */
+  private static final long AGE_MAX = 1L << 50;
+
+  private static final int COPY_BYTES = 1 << 20;
+
+  private final SegmentStore store;
+  private final BatchIndex index;
+  private final BatchReader reader;
+  private final JournalWriter writer;
+  private final @Nullable Thread thread;
 
   // Held while a topic is copied or deleted: a copy must not bring deleted messages back.
   private final Object rewriting = new Object();
-
-  // What waits for the thread: guarded by this.
-  private final ArrayDeque<Item> waiting = new ArrayDeque<>();
-  private final List<Runnable> asked = new ArrayList<>();
-  private long waitingBytes;
-  private long waitingSince;
-  private @Nullable String toDelete;
-  private @Nullable String deleting;
-  private boolean closing;
-  private boolean hasTriedLast;
-  private boolean ended;
-  private String trouble = "";
-  private long troubleAt;
-  private long dropped;
-  private long expiredAt;
-
-  // For each log, the last message that was dropped while the disk failed.
-  private final Map<LogId, Long> lastDropped = new BoundedMap<>(LOGS_MAX, true);
 
   /**
    * Opens the journal in a folder, or makes one. All that is intact there is used; what is not is
    * reported.
    *
-   * @param memory how many bytes may wait while the disk takes nothing
+   * @param memory how many bytes may wait for the disk
    */
   public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
       throws IOException {
     Disk folder = Disk.folder(Objects.requireNonNull(options.folder(), "no folder"));
-    return open(folder, options, NetworkFilter.any(), memory, wallMillis, System::nanoTime);
+    return open(folder, options, JournalContext.standalone(memory, wallMillis));
   }
 
-  /** The same for one network on any disk. The journal closes the disk, also if this fails. */
-  public static DiskJournal open(
-      Disk disk,
-      JournalOptions options,
-      NetworkFilter network,
-      long memory,
-      LongSupplier wallMillis,
-      LongSupplier nanoTime)
-      throws IOException {
-    try {
-      return new DiskJournal(disk, options, network, memory, wallMillis, nanoTime, RETRY_NANOS);
-    } catch (IOException | RuntimeException problem) {
-      disk.close();
-      throw problem;
-    }
-  }
-
-  /** The same with this delay between retries of a failed write. */
-  DiskJournal(
-      Disk disk,
-      JournalOptions options,
-      NetworkFilter network,
-      long memory,
-      LongSupplier wallMillis,
-      LongSupplier nanoTime,
-      long retryNanos)
-      throws IOException {
-    this(
-        disk,
-        options,
-        new JournalContext(network, null, memory, wallMillis, nanoTime, new java.util.Random()),
-        retryNanos,
-        null);
-  }
-
-  /** Opens a journal with its thread. */
+  /** The same on any disk. The journal closes the disk, also if this fails. */
   public static DiskJournal open(Disk disk, JournalOptions options, JournalContext context)
       throws IOException {
     return openStepped(disk, options, context, null);
   }
 
-  /** Opens a journal without a thread. The listener is called when a step may be due earlier. */
+  /**
+   * Opens a journal whose owner calls {@link #step}. Methods that wait for a write step themselves.
+   *
+   * @param listener called under a lock when a step may be due earlier; if null, a thread steps
+   */
   public static DiskJournal openStepped(
       Disk disk, JournalOptions options, JournalContext context, @Nullable Runnable listener)
       throws IOException {
@@ -139,136 +77,174 @@ public final class DiskJournal implements Closeable {
     }
   }
 
-  /** Milliseconds until {@link #step} is due; {@code Long.MAX_VALUE} if it never is. */
-  public synchronized long millisUntilStep() {
-    if (ended) {
-      return Long.MAX_VALUE;
-    }
-    return closing || isDue() ? 0 : Math.min(restMillis(), untilExpiryMillis());
-  }
-
-  private synchronized void wake() {
-    notifyAll();
-    if (stepListener != null) {
-      stepListener.run();
-    }
-  }
-
-  private DiskJournal(
+  /** The same with this delay between retries of a failed write. */
+  DiskJournal(
       Disk disk,
       JournalOptions options,
       JournalContext context,
       long retryNanos,
-      @Nullable Runnable stepListener)
+      @Nullable Runnable listener)
       throws IOException {
-    long memory = context.queueBytes();
-    this.stepListener = stepListener;
-    this.nanoTime = context.nanoTime();
-    this.expiredAt = nanoTime.getAsLong();
-    this.disk = disk;
-    this.options = options;
-    this.waitingMax = memory;
-    this.earlyBytes = Math.min(EARLY_BYTES, memory / 4);
-    this.wallMillis = context.wallMillis();
-    this.retryNanos = retryNanos;
-    this.shelf = new Shelf(
-        disk,
-        options,
-        new RetentionPolicy(options.keepFor(), wallMillis, nanoTime),
-        context.network(),
-        context.random(),
-        new FailureLog(disk.toString(), nanoTime));
+    store = new SegmentStore(disk, options, context);
+    index = store.index;
+    reader = new BatchReader(store);
+    reader.expire();
+    writer = new JournalWriter(store, reader, retryNanos, listener == null ? () -> {} : listener);
     long free = disk.freeBytes();
-    if (options.keepBytes() - shelf.bytes() > free) {
+    if (options.keepBytes() - bytes() > free) {
       LOG.warn(
           "{}: gossip.keep is {} MiB, but the volume has space for {} MiB. Lower it, or the disk"
               + " will be full before old messages are deleted",
           disk,
           options.keepBytes() >> 20,
-          (free + shelf.bytes()) >> 20);
+          (free + bytes()) >> 20);
     }
-    if (shelf.damaged() > 0) {
-      LOG.warn(
-          "{}: {} bytes are damaged, and were left out; the rest is used", disk, shelf.damaged());
+    if (damaged() > 0) {
+      LOG.warn("{}: {} bytes are damaged, and were left out; the rest is used", disk, damaged());
     }
-    files = new OpenFiles(disk, shelf, options, wallMillis);
-    writer = new Thread(this::write, "fencewire-journal");
-    writer.setDaemon(true);
-    if (stepListener == null) {
-      writer.start();
+    thread = listener == null ? new Thread(writer::run, "fencewire-journal") : null;
+    if (thread != null) {
+      thread.setDaemon(true);
+      thread.start();
     }
   }
 
-  // What is to be written. May be called from any thread.
+  /** Milliseconds until {@link #step} is due; {@code Long.MAX_VALUE} if it never is. */
+  public long millisUntilStep() {
+    return writer.millisUntilStep();
+  }
 
-  /**
-   * Keeps a batch that has just come; it is on disk within a second. A disk that is slower than the
-   * peers does not get all.
-   */
+  /** Does the work that is due, unless the journal has a thread for that. */
+  public void step() {
+    if (thread == null && millisUntilStep() == 0) {
+      writer.step();
+    }
+  }
+
+  private long now() {
+    return store.context.wallMillis().getAsLong();
+  }
+
+  // For callers that do not use BatchStore.
+
+  /** Opens a journal without own batches. */
+  public static DiskJournal open(
+      Disk disk,
+      JournalOptions options,
+      NetworkFilter network,
+      long memory,
+      LongSupplier wallMillis,
+      LongSupplier nanoTime)
+      throws IOException {
+    return open(
+        disk,
+        options,
+        new JournalContext(network, null, memory, wallMillis, nanoTime, new Random()));
+  }
+
   public void add(Batch batch, Row row) {
-    if (!isBehind()) {
-      add(new Item(row, wallMillis.getAsLong(), batch, "", Bytes.EMPTY));
-    }
+    addLive(batch, now() * ORDER_PER_MILLI, row, false);
   }
 
-  /** Keeps a batch of this node, whose applications wait until it is on disk. */
   public void addOwn(Batch batch, Row row) {
-    add(new Item(row, wallMillis.getAsLong(), batch, "", Bytes.EMPTY));
+    addLive(batch, now() * ORDER_PER_MILLI, row, true);
   }
 
-  private synchronized boolean isBehind() {
-    boolean isBehind = trouble.isEmpty() && waitingBytes > waitingMax;
-    dropped += isBehind ? 1 : 0;
-    return isBehind;
-  }
-
-  /** Whether old messages of other nodes may be kept: they must not push out newer ones. */
   public boolean hasRoom() {
-    return bytes() < options.keepBytes() / 2;
+    return fetchAgeMax(Row.WANTED) >= 0;
   }
 
-  /** Keeps an old message that was fetched from another node, and was published then. */
   public void addFetched(Batch batch, long time) {
-    if (!isBehind()) {
-      add(new Item(Row.FETCHED, time, batch, "", Bytes.EMPTY));
-    }
+    addFetched(new StoredBatch(batch, now() - time, time * ORDER_PER_MILLI), Row.WANTED);
   }
 
-  /** Keeps a word on a name, in place of the last one; an empty one if there is nothing to say. */
-  public void note(String name, Bytes note) {
-    shelf.note(name, note);
-    add(new Item(Row.WANTED, wallMillis.getAsLong(), null, name, note));
+  List<Stored> readTopic(String topic) throws IOException {
+    List<Stored> all = new ArrayList<>();
+    for (LogIndex log : index.logsOf(topic)) {
+      reader
+          .read(new LogRange(log.id, 1, LogIndex.NUMBER_MAX), Long.MAX_VALUE)
+          .forEach(one -> all.add(one.stored()));
+    }
+    all.sort(Comparator.comparingLong(Stored::order));
+    return all;
   }
 
-  private synchronized void add(Item item) {
-    if (waiting.isEmpty()) {
-      waitingSince = nanoTime.getAsLong();
-      wake();
+  // Writing.
+
+  @Override
+  public boolean addLive(Batch batch, long order, Row row, boolean isOwn) {
+    QueuedRecord record =
+        new QueuedRecord(SegmentKind.of(row, false), new Stored(batch, now(), order), false);
+    if (isOwn) {
+      writer.add(record);
+      return true;
     }
-    waiting.add(item);
-    waitingBytes += item.size();
-    while (!trouble.isEmpty() && waitingBytes > waitingMax && waiting.size() > 1) {
-      Item oldest = waiting.remove();
-      waitingBytes -= oldest.size();
-      Batch batch = oldest.batch();
-      if (batch != null) {
-        lastDropped.merge(batch.log(), batch.first() + batch.count() - 1, Math::max);
+    return writer.offer(record);
+  }
+
+  @Override
+  public AddResult addFetched(StoredBatch fetched, Row row) {
+    long age = Math.max(0, Math.min(AGE_MAX, fetched.age()));
+    QueuedRecord record = new QueuedRecord(
+        SegmentKind.of(row, true),
+        new Stored(fetched.batch().aged(0), now() - age, fetched.order()),
+        true);
+    synchronized (writer) {
+      synchronized (index) {
+        if (index.has(fetched.batch())) {
+          return AddResult.STORED;
+        }
+        EvictionPolicy.Plan plan = store.eviction.plan(row, record.diskBytes());
+        if (age > plan.ageMax()) {
+          return AddResult.TOO_OLD;
+        }
+        if (plan.isBlocked() || !writer.isBackfillBelow(JournalWriter.BACKFILL_MAX)) {
+          return AddResult.LATER;
+        }
+        writer.add(record);
+        plan.victims().forEach(one -> store.remove(one, BatchIndex.Removal.DISCARDED));
+        return AddResult.STORED;
       }
-      dropped++;
     }
-    if (waitingBytes > earlyBytes) {
-      wake();
+  }
+
+  @Override
+  public long fetchAgeMax(Row row) {
+    if (!writer.isBackfillBelow(JournalWriter.BACKFILL_MAX / 4)) {
+      return -1;
     }
+    synchronized (index) {
+      EvictionPolicy.Plan plan = store.eviction.plan(row);
+      return plan.isBlocked() ? -1 : plan.ageMax();
+    }
+  }
+
+  @Override
+  public void markReplicated(LogId log, Ranges batches) {
+    index.markReplicated(log, batches);
+  }
+
+  @Override
+  public void raiseFloor(LogId log, long number) {
+    store.state.raiseFloor(log, Math.min(number, LogIndex.NUMBER_MAX));
+    writer.markDirty();
+  }
+
+  @Override
+  public void addRefused(RefusedBatch batch) {
+    store.state.addRefused(batch);
+    writer.markDirty();
+  }
+
+  /** Stores a note in place of the last one of its name. An empty one deletes that. */
+  public void note(String name, Bytes note) {
+    store.note(name, note);
+    writer.add(new QueuedRecord(now(), name, note));
   }
 
   /** Runs this, on another thread, when all is on disk that was added so far, or can't be. */
-  public synchronized void whenKept(Runnable kept) {
-    if (ended) {
-      kept.run();
-      return;
-    }
-    asked.add(kept);
-    wake();
+  public void whenKept(Runnable kept) {
+    writer.whenKept(kept);
   }
 
   /**
@@ -276,28 +252,14 @@ public final class DiskJournal implements Closeable {
    * on disk; an empty text once they are.
    */
   public void whenStored(MessageId first, Consumer<String> failure) {
-    whenKept(() -> failure.accept(failureOf(first)));
-  }
-
-  private synchronized String failureOf(MessageId first) {
-    if (!trouble.isEmpty()) {
-      return trouble;
-    }
-    if (ended && !waiting.isEmpty()) {
-      return "the journal is closed";
-    }
-    return lastDropped.getOrDefault(first.log(), 0L) >= first.number()
-        ? "the write queue overflowed while the disk failed"
-        : "";
+    whenKept(() -> failure.accept(writer.failureOf(first)));
   }
 
   /** Waits until all is on disk that was added so far, or can't be. Not for an event loop. */
   public void awaitKept() throws IOException {
     CountDownLatch kept = new CountDownLatch(1);
     whenKept(kept::countDown);
-    if (stepListener != null) {
-      step();
-    }
+    step();
     try {
       kept.await();
     } catch (InterruptedException problem) {
@@ -306,266 +268,139 @@ public final class DiskJournal implements Closeable {
     }
   }
 
-  /** A topic has come into use: what there is of it among the others gets a place with the wanted. */
+  /** Copies the batches of a topic that has come into use to the wanted row, and counts them. */
   public long want(String topic) throws IOException {
-    synchronized (rewriting) {
-      return copyToWanted(topic);
-    }
-  }
-
-  private long copyToWanted(String topic) throws IOException {
-    List<Volume> others =
-        shelf.volumes(topic).stream().filter(one -> one.row == Row.OTHERS).toList();
     long count = 0;
-    long bytes = 0;
-    try (TopicReader reader = new TopicReader(shelf, topic, others)) {
-      Stored next = reader.next();
-      while (next != null) {
-        add(new Item(Row.WANTED, next.time(), next.batch(), "", Bytes.EMPTY));
-        count++;
-        bytes += next.batch().size();
-        if (bytes > earlyBytes) {
-          awaitKept();
-          bytes = 0;
+    synchronized (rewriting) {
+      for (LogIndex log : index.logsOf(topic)) {
+        Ranges left = index.batches(log, kind -> kind.row == Row.OTHERS);
+        left.removeAll(index.batches(log, kind -> kind.row == Row.WANTED));
+        while (!left.isEmpty()) {
+          long from = left.next(1);
+          long to = left.nextAbsent(from) - 1;
+          for (BatchReader.Found one : reader.read(new LogRange(log.id, from, to), COPY_BYTES)) {
+            count += copyToWanted(one) ? 1 : 0;
+            to = one.stored().batch().number();
+          }
+          left.remove(from, to);
+          if (!writer.isBackfillBelow(COPY_BYTES)) {
+            awaitKept();
+          }
         }
-        next = reader.next();
       }
     }
     return count;
   }
 
-  /** Deletes a topic. */
+  private boolean copyToWanted(BatchReader.Found one) {
+    synchronized (writer) {
+      synchronized (index) {
+        boolean isStored = index.has(one.stored().batch()); // else it was reported as removed
+        if (isStored) {
+          writer.add(
+              new QueuedRecord(SegmentKind.of(Row.WANTED, one.isFetched()), one.stored(), true));
+        }
+        return isStored;
+      }
+    }
+  }
+
+  /** Deletes a topic, and raises the floors of its logs. */
   public void delete(String topic) throws IOException {
     synchronized (rewriting) {
-      synchronized (this) {
-        toDelete = topic;
-      }
+      writer.prepareDelete(topic);
       awaitKept();
-      synchronized (this) {
-        if (ended) {
-          throw new IOException("the journal is closed");
-        }
+      if (writer.hasEnded()) {
+        throw new IOException("the journal is closed");
       }
-      shelf.delete(topic);
+      new TopicPurger(store, topic).run();
     }
   }
 
-  // The thread.
+  // Reading.
 
-  private void write() {
-    boolean isOpen = true;
-    while (isOpen) {
-      isOpen = writeGroup();
-    }
+  @Override
+  public Inventory inventory() throws IOException {
+    return new StartupReader(store).inventory(reader);
   }
 
-  /** Does the work that is due, if any. Only for a journal without a thread. */
-  public void step() {
-    if (millisUntilStep() == 0) {
-      writeGroup();
-    }
-  }
-
-  private boolean writeGroup() {
-    List<Item> group = new ArrayList<>();
-    List<Runnable> kept = new ArrayList<>();
-    if (take(group, kept)) {
-      try {
-        if (!group.isEmpty()) {
-          files.put(group);
-          works();
-        }
-      } catch (IOException | RuntimeException problem) {
-        fails(problem, group);
-      }
-      prepareDelete();
-      expireIfDue();
-      kept.forEach(Runnable::run);
-      return true;
-    }
-    kept.forEach(Runnable::run);
-    files.close();
-    return false;
-  }
-
-  /** Waits until there is something to do; false at the end. */
-  private synchronized boolean take(List<Item> group, List<Runnable> kept) {
-    while (!closing && !isDue()) {
-      try {
-        wait(Math.max(1, Math.min(restMillis(), untilExpiryMillis())));
-      } catch (InterruptedException nobodyDoesThat) {
-        LOG.debug("interrupted", nobodyDoesThat);
-      }
-    }
-    kept.addAll(asked);
-    asked.clear();
-    deleting = toDelete;
-    toDelete = null;
-    ended = hasTriedLast;
-    hasTriedLast = closing;
-    long delay = kept.isEmpty() ? retryNanos : retryNanos / 10;
-    boolean rests = !trouble.isEmpty() && nanoTime.getAsLong() - troubleAt < delay && !closing;
-    if (!rests && !ended) {
-      group.addAll(waiting);
-      waiting.clear();
-      waitingBytes = 0;
-    }
-    return !ended;
-  }
-
-  private boolean isDue() {
-    return !asked.isEmpty() || restMillis() <= 0 || untilExpiryMillis() <= 0;
-  }
-
-  private long restMillis() {
-    long now = nanoTime.getAsLong();
-    if (waiting.isEmpty()) {
-      return Long.MAX_VALUE;
-    }
-    if (!trouble.isEmpty()) {
-      return (troubleAt + retryNanos - now) / 1_000_000;
-    }
-    return waitingBytes > earlyBytes ? 0 : (waitingSince + SECOND_NANOS - now) / 1_000_000;
-  }
-
-  private long untilExpiryMillis() {
-    return options.expiryIntervalMillis() - (nanoTime.getAsLong() - expiredAt) / 1_000_000;
-  }
-
-  private void expireIfDue() {
-    if (untilExpiryMillis() <= 0) {
-      expiredAt = nanoTime.getAsLong();
-      try {
-        files.expire();
-      } catch (IOException | RuntimeException problem) {
-        failures().report("expire old messages", problem);
-        files.close();
-      }
-    }
-  }
-
-  /** Closes the segments so that they can be rewritten. A retry must not bring the topic back. */
-  private void prepareDelete() {
-    String topic = deleting;
-    if (topic == null) {
-      return;
-    }
-    files.close();
-    synchronized (this) {
-      if (!trouble.isEmpty()) {
-        waiting.removeIf(item -> item.batch() != null && item.batch().topic().equals(topic));
-        waitingBytes = waiting.stream().mapToLong(Item::size).sum();
-      }
-    }
-  }
-
-  private void works() {
-    String before;
-    synchronized (this) {
-      before = trouble;
-      trouble = "";
-    }
-    if (!before.isEmpty()) {
-      LOG.info("{}: messages are kept on disk again", disk);
-    }
-  }
-
-  private void fails(Exception problem, List<Item> group) {
-    String why = reason(problem);
-    failures().report("write messages", problem);
-    boolean isNew;
-    synchronized (this) {
-      isNew = trouble.isEmpty();
-      trouble = why;
-      troubleAt = nanoTime.getAsLong();
-      for (int i = group.size() - 1; i >= 0; i--) {
-        waiting.addFirst(group.get(i));
-        waitingBytes += group.get(i).size();
-      }
-      waitingSince = nanoTime.getAsLong();
-    }
-    if (isNew) {
-      LOG.error(
-          "{} can't be written: {}. Messages are kept in memory alone until that is mended",
-          disk,
-          why,
-          problem);
-    }
-    files.close();
-    shelf.look();
-  }
-
-  /** The message of a file system's exception may be a path alone; its class names the cause. */
-  private static String reason(Exception problem) {
-    String text = problem.getMessage();
-    return text == null || text.isEmpty() || problem instanceof FileSystemException
-        ? problem.toString()
-        : text;
-  }
-
-  // What there is. May be called from any thread.
-
-  /** Reads as many of the newest batches as fit into so many bytes, and some more. */
+  /** Reads as many of the newest live batches as fit into so many bytes, and some more. */
   public Recovery recover(long bytes) throws IOException {
-    List<Volume> all = shelf.volumes(null);
-    List<Volume> chosen = new ArrayList<>();
-    Contents known = new Contents();
-    Map<Row, Long> had = new EnumMap<>(Row.class);
-    for (int i = all.size() - 1; i >= 0; i--) {
-      Volume volume = all.get(i);
-      if (volume.row != Row.FETCHED && had.getOrDefault(volume.row, 0L) < bytes) {
-        had.merge(volume.row, volume.bytes, Long::sum);
-        chosen.add(0, volume);
-      }
-      if (known.logs().size() < LOGS_MAX) {
-        known.add(shelf.contents(volume), null);
-      }
-    }
-    List<Stored> newest = new ArrayList<>();
-    try (TopicReader reader = new TopicReader(shelf, null, chosen)) {
-      Stored next = reader.next();
-      while (next != null) {
-        newest.add(next);
-        next = reader.next();
+    return new StartupReader(store).recover(bytes);
+  }
+
+  @Override
+  public List<StoredBatch> read(List<LogRange> ranges, int bytesMax) throws IOException {
+    List<StoredBatch> all = new ArrayList<>();
+    long left = bytesMax;
+    for (int i = 0; i < ranges.size() && (left > 0 || all.isEmpty()); i++) {
+      for (BatchReader.Found one : reader.read(ranges.get(i), left / (ranges.size() - i))) {
+        all.add(new StoredBatch(one.stored().batch(), one.age(), one.stored().order()));
+        left -= one.stored().batch().size();
       }
     }
-    return new Recovery(newest, known);
+    return all;
+  }
+
+  @Override
+  public @Nullable BatchMark find(MessageId message) throws IOException {
+    return reader.find(message);
+  }
+
+  @Override
+  public @Nullable BatchMark lastBefore(LogId log, long order) throws IOException {
+    return order <= 0 ? null : reader.lastUpTo(log, order - 1);
+  }
+
+  @Override
+  public List<LogRange> takeRemoved() {
+    return index.takeRemoved();
+  }
+
+  @Override
+  public void onRemoved(Runnable listener) {
+    index.onRemoved(listener);
+  }
+
+  @Override
+  public long floor(LogId log) {
+    return store.state.floor(log);
   }
 
   /** What keeps the journal from being written; empty if nothing does. */
-  public synchronized String trouble() {
-    return trouble;
+  public String trouble() {
+    return writer.trouble();
   }
 
   /** How many batches were dropped because the disk did not take them in time. */
-  public synchronized long dropped() {
-    return dropped;
+  public long dropped() {
+    return writer.dropped();
   }
 
-  /** How many bytes were damaged at the start. */
+  /** How many damaged bytes were found since the start. */
   public long damaged() {
-    return shelf.damaged();
+    return store.damaged();
   }
 
-  /** How many bytes there are. */
+  /** The size of all segments. */
   public long bytes() {
-    return shelf.bytes();
+    return bytes(Row.WANTED) + bytes(Row.OTHERS);
   }
 
-  /** How many bytes there are of one row. */
+  /** The size of one row's segments, live and fetched. */
   public long bytes(Row row) {
-    return shelf.bytes(row);
+    return index.bytes(row);
   }
 
   /** Tells the topics of which there is something, and each new one, on any thread. */
   public void onTopic(Consumer<String> listener) {
-    shelf.onTopic(listener);
+    index.onTopic(listener);
   }
 
   /** The notes whose names begin so. */
   public Map<String, Bytes> notes(String prefix) {
     Map<String, Bytes> some = new LinkedHashMap<>();
-    shelf.notes().forEach((name, note) -> {
+    store.notes().forEach((name, note) -> {
       if (name.startsWith(prefix)) {
         some.put(name.substring(prefix.length()), note);
       }
@@ -575,41 +410,35 @@ public final class DiskJournal implements Closeable {
 
   /** The folder, which also holds offset and table files. */
   public Disk disk() {
-    return disk;
+    return store.disk;
   }
 
   public JournalOptions options() {
-    return options;
+    return store.options;
   }
 
   public NetworkFilter network() {
-    return shelf.network();
+    return store.context.network();
   }
 
   /** Where failed operations on the folder are reported. */
   public FailureLog failures() {
-    return shelf.failures();
-  }
-
-  Shelf shelf() {
-    return shelf;
+    return store.failures;
   }
 
   /** Writes what waits, and gives the folder back. */
   @Override
   public void close() throws IOException {
-    synchronized (this) {
-      closing = true;
-      wake();
-    }
-    if (stepListener != null) {
-      write();
-    }
+    writer.close();
     try {
-      writer.join();
+      if (thread == null) {
+        writer.run();
+      } else {
+        thread.join();
+      }
     } catch (InterruptedException problem) {
       Thread.currentThread().interrupt();
     }
-    disk.close();
+    store.disk.close();
   }
 }

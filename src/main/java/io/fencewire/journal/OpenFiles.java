@@ -1,5 +1,6 @@
 package io.fencewire.journal;
 
+import io.fencewire.wire.ByteWriter;
 import io.fencewire.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The files that are being written, one for each row. They belong to the thread that writes. */
+/** The files that are being written, one for each kind. They belong to the thread that writes. */
 final class OpenFiles {
   private static final long FILE_MAX = 16L << 20;
 
@@ -20,38 +21,49 @@ final class OpenFiles {
   private static final int FILES_MIN = 16;
 
   private final Disk disk;
-  private final Shelf shelf;
+  private final SegmentStore store;
   private final JournalOptions options;
   private final LongSupplier wallMillis;
-  private final Map<Row, Open> open = new EnumMap<>(Row.class);
+  private final Map<SegmentKind, Open> open = new EnumMap<>(SegmentKind.class);
 
   // Open segments without a stored item. A failure deletes them, or each retry would leave one.
-  private final Set<Volume> empty = new HashSet<>();
+  private final Set<SegmentInfo> empty = new HashSet<>();
 
   // The items that were fsynced during the current put.
-  private final List<Item> stored = new ArrayList<>();
+  private final List<QueuedRecord> stored = new ArrayList<>();
 
-  OpenFiles(Disk disk, Shelf shelf, JournalOptions options, LongSupplier wallMillis) {
-    this.disk = disk;
-    this.shelf = shelf;
-    this.options = options;
-    this.wallMillis = wallMillis;
+  OpenFiles(SegmentStore store) {
+    this.disk = store.disk;
+    this.store = store;
+    this.options = store.options;
+    this.wallMillis = store.context.wallMillis();
   }
 
   private record Open(
-      Volume volume, Segment segment, long begun, long begunUptime, List<Item> unforced) {
-    private void put(Item item) throws IOException {
-      item.putInto(segment);
+      SegmentInfo info,
+      SegmentIndex entries,
+      Segment segment,
+      long begun,
+      long begunUptime,
+      List<QueuedRecord> unforced) {
+    private void put(QueuedRecord item) throws IOException {
+      if (item.batch != null) {
+        item.offset = segment.putBatch(item.batch, item.time, item.order);
+      } else {
+        ByteWriter out = new ByteWriter(item.size());
+        SegmentSummary.encodeNote(item.name, item.note, out);
+        segment.put(Segment.NOTE, item.time, out.size(), body -> body.put(out.toArray()));
+      }
       unforced.add(item);
     }
   }
 
   /** Writes and fsyncs these. After a failure, the list holds only those that need a retry. */
-  void put(List<Item> group) throws IOException {
+  void put(List<QueuedRecord> group) throws IOException {
     try {
       write(group);
     } catch (IOException | RuntimeException problem) {
-      Set<Item> done = Collections.newSetFromMap(new IdentityHashMap<>());
+      Set<QueuedRecord> done = Collections.newSetFromMap(new IdentityHashMap<>());
       done.addAll(stored);
       group.removeIf(done::contains);
       throw problem;
@@ -60,16 +72,16 @@ final class OpenFiles {
     }
   }
 
-  private void write(List<Item> group) throws IOException {
+  private void write(List<QueuedRecord> group) throws IOException {
     for (Open file : open.values()) {
-      if (!disk.has(file.volume.name())) {
+      if (!disk.has(file.info.name())) {
         throw new IOException("its files were deleted");
       }
     }
     rollOld();
     long fileMax = Math.min(FILE_MAX, options.keepBytes() / FILES_MIN);
-    for (Item item : group) {
-      Open file = open(item.row());
+    for (QueuedRecord item : group) {
+      Open file = open(item.kind);
       file.put(item);
       if (file.segment.size() >= fileMax) {
         roll(file);
@@ -82,7 +94,7 @@ final class OpenFiles {
 
   private void rollOld() throws IOException {
     for (Open file : List.copyOf(open.values())) {
-      if (shelf.retention().isToRoll(file.begun, file.begunUptime)) {
+      if (store.retention.isToRoll(file.begun, file.begunUptime)) {
         roll(file);
       }
     }
@@ -91,31 +103,40 @@ final class OpenFiles {
   /** Deletes expired segments, also while nothing is written. */
   void expire() throws IOException {
     rollOld();
-    shelf.tidy();
-    if (shelf.notesBlockExpiry()) {
-      roll(open(Row.WANTED));
+    store.tidy();
+    if (store.notesBlockExpiry()) {
+      roll(open(SegmentKind.WANTED));
     }
   }
 
-  /** The file that is being written of a row. A new one begins with all notes. */
-  private Open open(Row row) throws IOException {
-    Open known = open.get(row);
+  /** The file that is being written of a kind. A new one begins with all notes. */
+  private Open open(SegmentKind kind) throws IOException {
+    Open known = open.get(kind);
     if (known != null) {
       return known;
     }
-    Volume volume = new Volume(shelf.next(), row);
-    Segment segment = new Segment(disk.create(volume.name()), volume.number, shelf.mark());
+    SegmentInfo info = new SegmentInfo(store.nextNumber(), kind);
+    SegmentIndex entries = new SegmentIndex();
+    entries.summary.mark = store.newMark();
+    entries.summary.isFetchedOthers = kind == SegmentKind.FETCHED_OTHERS;
+    info.openIndex = entries;
+    info.logs = entries.logs();
+    Segment segment = new Segment(disk.create(info.name()), info.number, entries.summary.mark);
     long now = wallMillis.getAsLong();
-    Open file = new Open(volume, segment, now, shelf.retention().uptimeMillis(), new ArrayList<>());
-    open.put(row, file);
-    empty.add(volume);
-    byte[] network = shelf.network().id().toArray();
+    Open file =
+        new Open(info, entries, segment, now, store.retention.uptimeMillis(), new ArrayList<>());
+    open.put(kind, file);
+    empty.add(info);
+    byte[] network = store.context.network().id().toArray();
     if (network.length > 0) {
       segment.put(Segment.NETWORK, now, network.length, out -> out.put(network));
     }
-    if (row == Row.WANTED) {
-      for (Map.Entry<String, Bytes> note : shelf.notes().entrySet()) {
-        file.put(new Item(row, now, null, note.getKey(), note.getValue()));
+    if (entries.summary.isFetchedOthers) {
+      segment.put(Segment.FETCHED_OTHERS, now, 1, out -> out.put((byte) 0));
+    }
+    if (kind == SegmentKind.WANTED) {
+      for (Map.Entry<String, Bytes> note : store.notes().entrySet()) {
+        file.put(new QueuedRecord(now, note.getKey(), note.getValue()));
       }
     }
     force(file);
@@ -125,12 +146,15 @@ final class OpenFiles {
 
   /** From now on readers find what was put there. */
   private void force(Open file) throws IOException {
-    if (!file.unforced.isEmpty() || file.volume.bytes == 0) {
+    if (!file.unforced.isEmpty() || file.info.bytes == 0) {
       file.segment.force();
-      if (file.volume.bytes > 0) {
-        empty.remove(file.volume);
+      if (file.info.bytes > 0) {
+        empty.remove(file.info);
       }
-      shelf.has(file.volume, file.unforced, file.segment.size());
+      store.retention.written(file.info);
+      file.unforced.forEach(item -> store.index.written(file.info, file.entries, item));
+      file.entries.summary.bytes = file.segment.size();
+      store.index.update(file.info, file.entries.summary);
       stored.addAll(file.unforced);
       file.unforced.clear();
     }
@@ -138,10 +162,10 @@ final class OpenFiles {
 
   private void roll(Open file) throws IOException {
     force(file);
-    open.remove(file.volume.row);
-    empty.remove(file.volume);
+    open.remove(file.info.kind);
+    empty.remove(file.info);
     close(file);
-    shelf.tidy();
+    store.tidy();
   }
 
   /**
@@ -158,16 +182,15 @@ final class OpenFiles {
     try {
       file.segment.close();
     } catch (IOException problem) {
-      file.volume.isTorn = true;
-      shelf.failures().report("close a segment", problem);
+      file.info.isTorn = true;
+      store.failures.report("close a segment", problem);
     }
-    shelf.close(file.volume);
-    if (empty.remove(file.volume)) {
-      try {
-        shelf.remove(file.volume);
-      } catch (IOException problem) {
-        shelf.failures().report("delete an empty segment", problem);
-      }
+    if (empty.remove(file.info)) {
+      store.remove(file.info, BatchIndex.Removal.LOST);
+      store.tryDeleteRemoved();
+    } else {
+      file.entries.finish(file.info);
+      store.replaceIndex(file.info, file.entries);
     }
   }
 }

@@ -42,23 +42,23 @@ final class RetentionPolicy {
   }
 
   /** Examines the segments found at the start, oldest first. True if the clock hides them all. */
-  boolean start(Collection<Volume> segments) {
-    Map<Row, Long> ends = new EnumMap<>(Row.class);
+  boolean start(Collection<SegmentInfo> segments) {
+    Map<SegmentKind, Long> ends = new EnumMap<>(SegmentKind.class);
     long begun = EARLIEST_MILLIS;
     long newest = 0;
     long beforeGap = 0;
     long afterGap = 0;
-    for (Volume one : segments) {
-      if (one.row == Row.FETCHED || one.to - startMillis > JUMP_MILLIS) {
+    for (SegmentInfo one : segments) {
+      if (one.kind.isFetched || one.to - startMillis > JUMP_MILLIS) {
         continue;
       }
-      one.isBackdated = Math.max(begun, ends.getOrDefault(one.row, 0L)) - one.to > JUMP_MILLIS;
+      one.isBackdated = Math.max(begun, ends.getOrDefault(one.kind, 0L)) - one.to > JUMP_MILLIS;
       if (newest > 0 && one.to - newest > Math.max(keepMillis, JUMP_MILLIS)) {
         beforeGap = newest;
         afterGap = one.to;
       }
       begun = Math.max(begun, one.from);
-      ends.merge(one.row, one.to, Math::max);
+      ends.merge(one.kind, one.to, Math::max);
       newest = Math.max(newest, one.to);
     }
     if (newest > 0) { // several starts with the same wrong clock don't confirm it
@@ -86,32 +86,54 @@ final class RetentionPolicy {
   }
 
   /** Notes a write to a segment. */
-  void written(Volume segment) {
+  void written(SegmentInfo segment) {
     segment.writtenUptimeMillis = uptimeMillis();
+    segment.writtenMillis = wallMillis.getAsLong();
     segment.isBackdated |= startMillis + uptimeMillis() - wallMillis.getAsLong() > JUMP_MILLIS;
   }
 
+  long keepMillis() {
+    return keepMillis;
+  }
+
+  /** The time since a record's timestamp, without the jumps of the clock that are known. */
+  long age(SegmentInfo segment, long time) {
+    long sinceWrite = uptimeMillis() - segment.writtenUptimeMillis;
+    Long written = segment.writtenMillis;
+    if (written != null) {
+      return sinceWrite + Math.max(0, written - time);
+    }
+    long age = now(startMillis) - time;
+    return segment.isBackdated && age > keepMillis ? sinceWrite : Math.max(sinceWrite, age);
+  }
+
+  long age(QueuedRecord record) {
+    return uptimeMillis()
+        - record.queuedUptimeMillis
+        + Math.max(0, record.queuedMillis - record.time);
+  }
+
   /** Whether a record with this timestamp is no longer delivered. */
-  boolean isExpired(Volume segment, long time) {
+  boolean isExpired(SegmentInfo segment, long time) {
     return keepMillis != Long.MAX_VALUE && isExpired(segment, time, now(startMillis));
   }
 
-  private boolean isExpired(Volume segment, long time, long now) {
+  private boolean isExpired(SegmentInfo segment, long time, long now) {
     return uptimeMillis() - segment.writtenUptimeMillis > keepMillis
         || (!segment.isBackdated && now - time > keepMillis);
   }
 
   /** The segments to delete. One with future timestamps goes with the next one of its row. */
-  List<Volume> deletable(Collection<Volume> newestFirst) {
+  List<SegmentInfo> deletable(Collection<SegmentInfo> newestFirst) {
     long now = Math.min(now(startMillis), now(confirmedMillis));
-    Set<Row> rows = EnumSet.noneOf(Row.class);
-    List<Volume> expired = new ArrayList<>();
-    for (Volume one : newestFirst) {
-      if (one.contents == null
-          && ((one.to > now && rows.contains(one.row)) || isExpired(one, one.to, now))) {
+    Set<SegmentKind> kinds = EnumSet.noneOf(SegmentKind.class);
+    List<SegmentInfo> expired = new ArrayList<>();
+    for (SegmentInfo one : newestFirst) {
+      if (!one.isOpen()
+          && ((one.to > now && kinds.contains(one.kind)) || isExpired(one, one.to, now))) {
         expired.add(one);
-        if (one.row != Row.FETCHED && one.hasMessages()) {
-          rows.add(one.row);
+        if (!one.kind.isFetched && one.hasMessages()) {
+          kinds.add(one.kind);
         }
       }
     }

@@ -1,16 +1,11 @@
 package io.fencewire.journal;
 
-import io.fencewire.basics.Word;
-import java.util.Locale;
-
 /** Which messages share a part of the room. */
 public enum Row {
   /** Those of topics that applications of this node use. */
   WANTED,
   /** All others. */
-  OTHERS,
-  /** Old ones of topics in use, which other nodes had: on disk they go first. */
-  FETCHED;
+  OTHERS;
 
   /**
    * From which row the oldest has to go when there is no room: topics in use have three quarters of
@@ -21,13 +16,5 @@ public enum Row {
    */
   public static Row tooLarge(long others, long max) {
     return others > max / 4 ? OTHERS : WANTED;
-  }
-
-  String word() {
-    return Word.of(this);
-  }
-
-  static Row of(String word) {
-    return valueOf(word.toUpperCase(Locale.ROOT));
   }
 }

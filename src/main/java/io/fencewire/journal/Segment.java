@@ -1,5 +1,6 @@
 package io.fencewire.journal;
 
+import io.fencewire.wire.Batch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,13 +25,19 @@ final class Segment implements Closeable {
   /** A record with the id of the network to which the batches of the file belong. */
   static final int NETWORK = 3;
 
+  /** A record with the order key of the batch directly after it. */
+  static final int ORDER = 4;
+
+  /** A record that says that the fetched batches of the file are of topics not in use. */
+  static final int FETCHED_OTHERS = 5;
+
   /** How many bytes the head has. */
   static final int HEAD = 28;
 
   /** How many bytes a record has in front of its body. */
   static final int RECORD = 21;
 
-  /** Records are written and read in pieces of so many bytes; a long one makes a longer piece. */
+  /** Records are written and read in pieces of up to so many bytes, unless one is longer. */
   static final int PIECE = 256 * 1024;
 
   /** The longest body. */
@@ -40,6 +47,7 @@ final class Segment implements Closeable {
 
   private final Disk.Output out;
   private final int mark;
+  private final OrderKeys keys = new OrderKeys();
   private ByteBuffer piece;
 
   // Where the piece begins in the file: at a block, whose begin may have been written before.
@@ -56,7 +64,7 @@ final class Segment implements Closeable {
   Segment(Disk.Output out, long number, int mark) {
     this.out = out;
     this.mark = mark;
-    this.piece = piece(PIECE);
+    this.piece = piece(PIECE / 64);
     piece.putLong(MAGIC).putInt(FORMAT).putInt(mark).putLong(number);
     piece.putInt(crc(piece, 0, piece.position()));
   }
@@ -109,18 +117,29 @@ final class Segment implements Closeable {
       throw new IllegalArgumentException(
           "a record has at most " + BODY_MAX + " bytes, not " + length);
     }
-    if (piece.remaining() < RECORD + length) {
+    if (piece.remaining() < RECORD + length && piece.capacity() >= PIECE) {
       flush();
     }
     if (piece.remaining() < RECORD + length) {
       ByteBuffer before = piece.flip();
-      piece = piece(before.remaining() + RECORD + length).put(before);
+      int grown = Math.min(PIECE, 4 * before.capacity());
+      piece = piece(Math.max(grown, before.remaining() + RECORD + length)).put(before);
     }
     int at = piece.position();
     piece.putInt(mark).putInt(length).putInt(0).putLong(time).put((byte) kind);
     body.accept(piece);
     isWritten = false;
     piece.putInt(at + 8, crc(base + at, piece, at, length));
+  }
+
+  /** Writes a batch, and its order key unless a reader can derive it. Returns the batch's offset. */
+  long putBatch(Batch batch, long time, long order) throws IOException {
+    if (order != keys.next(batch.topic(), time)) {
+      put(ORDER, time, Long.BYTES, body -> body.putLong(order));
+    }
+    long offset = size();
+    put(BATCH, time, batch.size(), batch::encode);
+    return offset;
   }
 
   /** Writes whole blocks. The last one is filled with zeros, and is written again with more. */

@@ -1,7 +1,9 @@
 package io.fencewire.journal;
 
+import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteReader;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.WireException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,8 +22,8 @@ final class SegmentReader implements Closeable {
   private final Disk.Input in;
   private final long end;
   private final int mark;
-  private byte[] bytes = new byte[Segment.PIECE / 4]; // a long record makes it longer
-  private ByteBuffer view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  private byte[] bytes; // a long record makes it longer
+  private ByteBuffer view;
   private long base; // the place in the file at which the bytes begin
   private int at;
   private int limit;
@@ -32,12 +34,18 @@ final class SegmentReader implements Closeable {
   private boolean isEmpty = true;
   private boolean over;
   private @Nullable Bytes network;
+  private final OrderKeys keys = new OrderKeys();
+  private @Nullable Batch batch;
+  private long order;
+  private long orderFor; // the offset of the batch whose key the last order record had
 
   /** Reads a file up to its present end. */
   SegmentReader(Disk.Input in) throws IOException {
     this.in = in;
     try {
       this.end = in.size();
+      bytes = new byte[(int) Math.min(end, Segment.PIECE / 4)];
+      view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
       fill(Segment.HEAD);
     } catch (IOException problem) {
       in.close();
@@ -71,9 +79,7 @@ final class SegmentReader implements Closeable {
         at = body + size;
         good = base + at;
         isEmpty = true;
-        if (kind() == Segment.NETWORK) {
-          network = Bytes.wrap(Arrays.copyOfRange(bytes, body, at));
-        }
+        decode();
         return true;
       }
       isEmpty &= bytes[at] == 0;
@@ -110,6 +116,61 @@ final class SegmentReader implements Closeable {
     return read > 0;
   }
 
+  private void decode() {
+    batch = kind() == Segment.BATCH ? decode(body()) : null;
+    if (batch != null) {
+      long derived = keys.next(batch.topic(), time());
+      order = orderFor == offset() ? order : derived;
+    } else if (kind() == Segment.ORDER && length == Long.BYTES) {
+      order = view.getLong(body);
+      orderFor = good;
+    } else if (kind() == Segment.NETWORK) {
+      network = Bytes.wrap(Arrays.copyOfRange(bytes, body, at));
+    }
+  }
+
+  private static @Nullable Batch decode(ByteReader body) {
+    try {
+      return Batch.decode(body);
+    } catch (WireException later) {
+      return null; // a later version wrote it
+    }
+  }
+
+  /** The batch of an entry, whose record should be at this index; null if it is damaged. */
+  static @Nullable Batch batchAt(ByteBuffer bytes, int at, IndexEntry entry, int mark) {
+    int body = at + Segment.RECORD;
+    boolean isIntact = body + entry.size() <= bytes.limit()
+        && bytes.getInt(at) == mark
+        && bytes.getInt(at + 4) == entry.size()
+        && bytes.getInt(at + 8) == Segment.crc(entry.offset(), bytes, at, entry.size());
+    return isIntact ? decode(new ByteReader(bytes.array(), body, body + entry.size())) : null;
+  }
+
+  /** The record's batch; null if it has none. */
+  @Nullable
+  Batch batch() {
+    return batch;
+  }
+
+  /** The order key of that batch. */
+  long order() {
+    return order;
+  }
+
+  /** The record's offset in the file. */
+  long offset() {
+    return base + body - Segment.RECORD;
+  }
+
+  int mark() {
+    return mark;
+  }
+
+  long size() {
+    return end;
+  }
+
   /** The network that the file has named so far, or null. */
   @Nullable
   Bytes network() {
@@ -131,10 +192,9 @@ final class SegmentReader implements Closeable {
     return new ByteReader(bytes, body, body + length);
   }
 
-  /** Whether it is a batch on this topic, in UTF-8; of no topic in particular if that is null. */
-  boolean isBatch(byte @Nullable [] topic) {
-    return kind() == Segment.BATCH
-        && (topic == null || io.fencewire.wire.Batch.isOn(topic, bytes, body, length));
+  /** Whether it is a batch on this topic, in UTF-8. */
+  boolean isBatch(byte[] topic) {
+    return kind() == Segment.BATCH && Batch.isOn(topic, bytes, body, length);
   }
 
   /** How many bytes so far were no records; 0 if the file is whole. */

@@ -2,5 +2,5 @@ package io.fencewire.journal;
 
 import io.fencewire.wire.Batch;
 
-/** A batch, and when it came, in milliseconds since 1970. */
-public record Stored(Batch batch, long time) {}
+/** A batch, when it came in milliseconds since 1970, and its order key. */
+public record Stored(Batch batch, long time, long order) {}

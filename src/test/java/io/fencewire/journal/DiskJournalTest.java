@@ -8,6 +8,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.storm.Patience;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,9 +42,7 @@ class DiskJournalTest {
   private volatile long wall = 1_800_000_000_000L;
 
   private Batch next(String topic, int author, int size) {
-    byte[] name = new byte[PeerId.SIZE];
-    name[0] = (byte) author;
-    LogId log = new LogId(PeerId.of(name), topic.hashCode());
+    LogId log = log(topic, author);
     long number = numbers.merge(topic + author, 1L, Long::sum);
     Bytes body = Bytes.wrap(new byte[size]);
     return Batch.signed(
@@ -57,10 +56,24 @@ class DiskJournalTest {
         digest -> Bytes.wrap(new byte[64]));
   }
 
+  private JournalContext context(long memory) {
+    return new JournalContext(
+        NetworkFilter.any(), null, memory, () -> wall, () -> nanos, new Random());
+  }
+
+  private void add(DiskJournal journal, Batch batch, Row row) {
+    journal.addLive(batch, wall * BatchStore.ORDER_PER_MILLI + batch.number() - 1, row, false);
+  }
+
+  private static LogId log(String topic, int author) {
+    byte[] name = new byte[PeerId.SIZE];
+    name[0] = (byte) author;
+    return new LogId(PeerId.of(name), topic.hashCode());
+  }
+
   private DiskJournal open(JournalOptions options) {
     try {
-      return new DiskJournal(
-          disk, options, NetworkFilter.any(), MEMORY, () -> wall, () -> nanos, 1);
+      return new DiskJournal(disk, options, context(MEMORY), 1, null);
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }
@@ -68,10 +81,10 @@ class DiskJournalTest {
 
   @Test
   void whatThisNodePublishesIsThereHoweverSlowTheDisk() throws Exception {
-    try (DiskJournal journal = new DiskJournal(
-        disk, JournalOptions.NONE, NetworkFilter.any(), 1_000, () -> wall, () -> nanos, 1)) {
+    try (DiskJournal journal =
+        new DiskJournal(disk, JournalOptions.NONE, context(1_000), 1, null)) {
       for (int i = 0; i < 1_000; i++) {
-        journal.addOwn(next("prices", 1, 900), Row.WANTED);
+        journal.addLive(next("prices", 1, 900), i + 1, Row.WANTED, true);
       }
       settle(journal);
       assertThat(read(journal, "prices")).isEqualTo(upTo(1_000));
@@ -95,15 +108,11 @@ class DiskJournalTest {
   }
 
   private static List<Long> read(DiskJournal journal, String topic) throws IOException {
-    List<Long> found = new ArrayList<>();
-    try (TopicReader reader = new TopicReader(journal, topic, 0, some -> true)) {
-      Stored next = reader.next();
-      while (next != null) {
-        found.add(next.batch().number());
-        next = reader.next();
-      }
-    }
-    return found;
+    return journal
+        .read(List.of(new LogRange(log(topic, 1), 1, LogIndex.NUMBER_MAX)), Integer.MAX_VALUE)
+        .stream()
+        .map(one -> one.batch().number())
+        .toList();
   }
 
   private static List<Long> upTo(long last) {
@@ -119,8 +128,8 @@ class DiskJournalTest {
     for (int day = 0; day < 3; day++) {
       try (DiskJournal journal = open(OPTIONS)) {
         for (int i = 0; i < 100; i++) {
-          journal.add(next("prices", 1, 100), Row.WANTED);
-          journal.add(next("others", 1, 100), Row.OTHERS);
+          add(journal, next("prices", 1, 100), Row.WANTED);
+          add(journal, next("others", 1, 100), Row.OTHERS);
         }
       }
     }
@@ -139,12 +148,12 @@ class DiskJournalTest {
     for (int round = 0; round < rounds; round++) {
       DiskJournal journal = open(OPTIONS.keeping(1 << 24));
       for (int i = random.nextInt(20); i > 0; i--) {
-        journal.add(next("prices", 1, random.nextInt(3_000)), Row.WANTED);
+        add(journal, next("prices", 1, random.nextInt(3_000)), Row.WANTED);
       }
       settle(journal);
       kept = numbers.getOrDefault("prices1", 0L);
       for (int i = random.nextInt(20); i > 0; i--) {
-        journal.add(next("prices", 1, random.nextInt(3_000)), Row.WANTED);
+        add(journal, next("prices", 1, random.nextInt(3_000)), Row.WANTED);
       }
       ForgetfulDisk after = disk.afterPowerCut(random);
       journal.close();
@@ -170,7 +179,7 @@ class DiskJournalTest {
   void aDamagedFileLosesOnlyWhatIsDamaged() throws Exception {
     try (DiskJournal journal = open(OPTIONS)) {
       for (int i = 0; i < 12; i++) {
-        journal.add(next("t", 1, i), Row.WANTED);
+        add(journal, next("t", 1, i), Row.WANTED);
       }
     }
     String name =
@@ -243,16 +252,16 @@ class DiskJournalTest {
   @Test
   void whileTheDiskIsFullMessagesGoOnAndLaterTheyAreWritten() throws Exception {
     DiskJournal journal = open(OPTIONS);
-    journal.add(next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), Row.WANTED);
     settle(journal);
     disk.leave(0);
-    journal.add(next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), Row.WANTED);
     settle(journal); // nobody has to wait for a disk that takes nothing
     while (journal.trouble().isEmpty()) {
       settle(journal);
     }
     assertThat(journal.trouble()).contains("No space left");
-    journal.add(next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), Row.WANTED);
     disk.leave(Long.MAX_VALUE);
     while (!journal.trouble().isEmpty()) {
       settle(journal);
@@ -265,13 +274,13 @@ class DiskJournalTest {
   @Test
   void aFolderThatWasDeletedIsMadeAnew() throws Exception {
     DiskJournal journal = open(OPTIONS);
-    journal.add(next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), Row.WANTED);
     settle(journal);
     disk.clear();
-    journal.add(next("prices", 1, 100), Row.WANTED);
-    while (!read(journal, "prices").contains(2L)) {
-      settle(journal);
-    }
+    add(journal, next("prices", 1, 100), Row.WANTED);
+    settle(journal); // fails
+    settle(journal);
+    assertThat(journal.trouble()).isEmpty();
     assertThat(read(journal, "prices")).containsExactly(2L);
     journal.close();
   }
@@ -281,11 +290,11 @@ class DiskJournalTest {
     long room = 1 << 20;
     try (DiskJournal journal = open(OPTIONS.keeping(room))) {
       for (int i = 0; i < 500; i++) {
-        journal.add(next("prices", 1, 1_000), Row.WANTED);
+        add(journal, next("prices", 1, 1_000), Row.WANTED);
       }
       for (int i = 0; i < 100; i++) {
         for (int k = 0; k < 100; k++) {
-          journal.add(next("loud", 2, 1_000), Row.OTHERS);
+          add(journal, next("loud", 2, 1_000), Row.OTHERS);
         }
         settle(journal);
       }
@@ -293,7 +302,7 @@ class DiskJournalTest {
       assertThat(journal.bytes(Row.WANTED) + journal.bytes(Row.OTHERS)).isLessThan(room * 9 / 8);
       for (int i = 0; i < 10; i++) {
         for (int k = 0; k < 200; k++) {
-          journal.add(next("prices", 1, 1_000), Row.WANTED);
+          add(journal, next("prices", 1, 1_000), Row.WANTED);
         }
         settle(journal);
       }
@@ -307,13 +316,13 @@ class DiskJournalTest {
   void aTopicThatComesIntoUseKeepsWhatThereIsOfIt() throws Exception {
     try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
       for (int i = 0; i < 50; i++) {
-        journal.add(next("prices", 1, 1_000), Row.OTHERS);
+        add(journal, next("prices", 1, 1_000), Row.OTHERS);
       }
       settle(journal);
       assertThat(journal.want("prices")).isEqualTo(50);
       for (int i = 0; i < 50; i++) {
         for (int k = 0; k < 100; k++) {
-          journal.add(next("loud", 2, 1_000), Row.OTHERS);
+          add(journal, next("loud", 2, 1_000), Row.OTHERS);
         }
         settle(journal);
       }
@@ -325,14 +334,14 @@ class DiskJournalTest {
   void aTopicCanBeDeletedAndTheOthersStay() throws Exception {
     try (DiskJournal journal = open(OPTIONS)) {
       for (int i = 0; i < 50; i++) {
-        journal.add(next("prices", 1, 1_000), Row.WANTED);
-        journal.add(next("secrets", 1, 1_000), Row.WANTED);
+        add(journal, next("prices", 1, 1_000), Row.WANTED);
+        add(journal, next("secrets", 1, 1_000), Row.WANTED);
       }
       long before = journal.bytes(Row.WANTED);
       journal.delete("secrets");
       assertThat(read(journal, "secrets")).isEmpty();
       assertThat(read(journal, "prices")).isEqualTo(upTo(50));
-      journal.add(next("prices", 1, 1_000), Row.WANTED);
+      add(journal, next("prices", 1, 1_000), Row.WANTED);
       settle(journal);
       assertThat(before).isZero();
     }
@@ -353,7 +362,7 @@ class DiskJournalTest {
     JournalOptions aDay = new JournalOptions(null, 1 << 24, Duration.ofDays(1), 1, 1, true);
     try (DiskJournal journal = open(aDay)) {
       for (int hour = 0; hour < 100; hour++) {
-        journal.add(next("prices", 1, 100), Row.WANTED);
+        add(journal, next("prices", 1, 100), Row.WANTED);
         settle(journal);
         pass(Duration.ofHours(1));
       }
@@ -369,7 +378,7 @@ class DiskJournalTest {
         journal.note("reader a", Bytes.wrap(new byte[] {(byte) i}));
         journal.note("gone", Bytes.wrap(new byte[] {1}));
         for (int k = 0; k < 1_000; k++) { // several files
-          journal.add(next("prices", 1, 1_000), Row.WANTED);
+          add(journal, next("prices", 1, 1_000), Row.WANTED);
         }
         settle(journal);
         journal.note("gone", Bytes.EMPTY);
@@ -392,14 +401,13 @@ class DiskJournalTest {
       }
       settle(journal);
       for (int k = 0; k < 500; k++) {
-        journal.add(next("prices", 1, 1_000), Row.WANTED);
+        add(journal, next("prices", 1, 1_000), Row.WANTED);
       }
       settle(journal);
       assertThat(journal.notes("used ")).hasSizeLessThan(1_000).containsKey("19999");
     }
-    try (DiskJournal journal = open(OPTIONS.keeping(1 << 20));
-        TopicReader reader = new TopicReader(journal, "prices", 0, some -> true)) {
-      assertThat(reader.contents().messages()).isEqualTo(500);
+    try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
+      assertThat(read(journal, "prices")).hasSize(500);
     }
   }
 
@@ -411,7 +419,7 @@ class DiskJournalTest {
           .isInstanceOf(IOException.class)
           .hasMessageContaining("another node");
       assertThat(Files.getPosixFilePermissions(path)).hasSize(3);
-      journal.add(next("prices", 1, 10), Row.WANTED);
+      add(journal, next("prices", 1, 10), Row.WANTED);
     }
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
       assertThat(read(journal, "prices")).containsExactly(1L);
@@ -424,7 +432,7 @@ class DiskJournalTest {
 
   private void runWithOneMessage(JournalOptions options) throws IOException {
     try (DiskJournal journal = open(options)) {
-      journal.add(next("prices", 1, 100), Row.WANTED);
+      add(journal, next("prices", 1, 100), Row.WANTED);
     }
   }
 
@@ -432,7 +440,7 @@ class DiskJournalTest {
   void anIdleJournalDeletesExpiredMessagesAndKeepsItsNotes() throws Exception {
     try (DiskJournal journal = open(keepFor(Duration.ofSeconds(1)))) {
       journal.note("note", Bytes.wrap(new byte[1]));
-      journal.add(next("prices", 1, 100), Row.WANTED);
+      add(journal, next("prices", 1, 100), Row.WANTED);
       settle(journal);
       String segment = disk.names().get(0);
       pass(Duration.ofSeconds(2));
@@ -465,7 +473,7 @@ class DiskJournalTest {
     try (DiskJournal journal = open(keepFor(Duration.ofDays(1)))) {
       for (int jump : new int[] {0, days, -days}) {
         jumpDays(jump);
-        journal.add(next("prices", 1, 100), Row.WANTED);
+        add(journal, next("prices", 1, 100), Row.WANTED);
         settle(journal);
         assertThat(read(journal, "prices")).isEqualTo(upTo(numbers.get("prices1")));
       }
@@ -478,12 +486,12 @@ class DiskJournalTest {
       runWithOneMessage(OPTIONS);
       pass(Duration.ofSeconds(1));
     }
-    String first = new Volume(1, Row.WANTED).name();
+    String first = new SegmentInfo(1, SegmentKind.WANTED).name();
     disk.rename(first, String.format(Locale.forLanguageTag("ar-EG"), "%019d-wanted.log", 2));
     disk.rename(
-        new Volume(2, Row.WANTED).name(),
+        new SegmentInfo(2, SegmentKind.WANTED).name(),
         String.format(Locale.forLanguageTag("fa"), "%019d-wanted.log", 1));
-    disk.rename(new Volume(3, Row.WANTED).name(), first + Volume.DRAFT);
+    disk.rename(new SegmentInfo(3, SegmentKind.WANTED).name(), first + SegmentInfo.DRAFT);
     try (DiskJournal journal = open(OPTIONS)) {
       assertThat(read(journal, "prices")).isEqualTo(upTo(3));
     }
@@ -493,21 +501,22 @@ class DiskJournalTest {
   void anExistingFolderKeepsItsModeAndItsFilesArePrivate(@TempDir Path path) throws Exception {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwx---"));
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
-      journal.add(next("prices", 1, 10), Row.WANTED);
+      add(journal, next("prices", 1, 10), Row.WANTED);
     }
     assertThat(Files.getPosixFilePermissions(path)).hasSize(6);
-    assertThat(Files.getPosixFilePermissions(path.resolve(new Volume(1, Row.WANTED).name())))
+    assertThat(Files.getPosixFilePermissions(
+            path.resolve(new SegmentInfo(1, SegmentKind.WANTED).name())))
         .hasSize(2);
   }
 
   @Test
   void deletingATopicOnAFullDiskBeginsWithTheSmallestCopy() throws Exception {
     try (DiskJournal journal = open(OPTIONS)) {
-      journal.add(next("prices", 1, 20_000), Row.WANTED);
-      journal.add(next("films", 1, 100), Row.WANTED);
+      add(journal, next("prices", 1, 20_000), Row.WANTED);
+      add(journal, next("films", 1, 100), Row.WANTED);
     }
     try (DiskJournal journal = open(OPTIONS)) {
-      journal.add(next("films", 1, 50_000), Row.WANTED);
+      add(journal, next("films", 1, 50_000), Row.WANTED);
       settle(journal);
       disk.leave(2_000); // this disk does not reuse freed space
       assertThatThrownBy(() -> journal.delete("films")).hasMessageContaining("No space");

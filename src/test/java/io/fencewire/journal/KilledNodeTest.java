@@ -63,17 +63,13 @@ class KilledNodeTest {
       throws IOException {
     Map<LogId, Long> next = new HashMap<>();
     try (DiskJournal journal =
-            DiskJournal.open(JournalOptions.NONE.in(messages), 1 << 20, () -> 1L);
-        TopicReader reader =
-            new TopicReader(journal.shelf(), null, journal.shelf().volumes(null))) {
-      Stored stored = reader.next();
-      while (stored != null) {
+        DiskJournal.open(JournalOptions.NONE.in(messages), 1 << 20, () -> 1L)) {
+      for (Stored stored : journal.recover(Long.MAX_VALUE).newest()) {
         long first = stored.batch().first();
         assertThat(first)
             .as("%s: the order of %s", when, stored.batch())
             .isEqualTo(next.getOrDefault(stored.batch().log(), 1L));
         next.put(stored.batch().log(), first + stored.batch().count());
-        stored = reader.next();
       }
     }
     published.forEach((log, last) -> assertThat(next.getOrDefault(log, 1L) - 1)

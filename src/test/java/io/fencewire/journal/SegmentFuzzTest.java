@@ -28,8 +28,7 @@ class SegmentFuzzTest {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.write(NAME, input);
     Allocation.held(CONSTANT + TIMES * input.length, () -> {
-      new DiskJournal(
-              disk, JournalOptions.NONE, NetworkFilter.any(), 1 << 20, () -> 1L, () -> 0L, 1)
+      DiskJournal.open(disk, JournalOptions.NONE, JournalContext.standalone(1 << 20, () -> 1L))
           .close();
       return true;
     });

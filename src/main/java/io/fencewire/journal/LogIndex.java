@@ -1,0 +1,184 @@
+package io.fencewire.journal;
+
+import io.fencewire.basics.Ranges;
+import io.fencewire.peer.LogId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Where the batches of one log are: in segments, possibly twice, and in the write queue. */
+final class LogIndex {
+  static final long NUMBER_MAX = Long.MAX_VALUE / 2;
+
+  /** A part of an extent, or one queued batch. */
+  record Location(
+      long from, long to, @Nullable Extent extent, @Nullable QueuedRecord queued) {}
+
+  final LogId id;
+  final String topic;
+
+  /** Its position among the logs of its topic. */
+  int position;
+
+  /** The lowest batch that was ever indexed, and its author's time. */
+  long firstNumber = Long.MAX_VALUE;
+
+  long firstTime;
+
+  @Nullable
+  Ranges replicated;
+
+  // Sorted by first batch. They may overlap, so a search starts earlier by the longest one.
+  private final List<Extent> extents = new ArrayList<>(1);
+  private int longest;
+  private @Nullable TreeMap<Long, QueuedRecord> queued;
+
+  LogIndex(LogId id, String topic) {
+    this.id = id;
+    this.topic = topic;
+  }
+
+  boolean isEmpty() {
+    return extents.isEmpty() && queued == null;
+  }
+
+  void enqueue(long number, QueuedRecord record) {
+    if (queued == null) {
+      queued = new TreeMap<>();
+    }
+    queued.put(number, record);
+  }
+
+  void dequeue(long number, QueuedRecord record) {
+    if (queued != null && queued.remove(number, record) && queued.isEmpty()) {
+      queued = null;
+    }
+  }
+
+  private int countBelow(long number) {
+    int low = 0;
+    int high = extents.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (extents.get(middle).from() < number) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** All extents that overlap a range, and some before it. */
+  private List<Extent> near(long from, long to) {
+    return extents.subList(countBelow(from - longest + 1), countBelow(to + 1));
+  }
+
+  void add(Extent extent) {
+    extents.add(countBelow(extent.from() + 1), extent);
+    longest = Math.max(longest, extent.count());
+  }
+
+  boolean remove(Extent extent) {
+    return extents
+        .subList(countBelow(extent.from()), countBelow(extent.from() + 1))
+        .remove(extent);
+  }
+
+  /** Adds a batch of an open segment, and joins it with its neighbours there. */
+  void append(SegmentInfo segment, SegmentIndex entries, IndexEntry entry) {
+    long number = entry.number();
+    Extent joined = Extent.of(segment, entry, Extent.UNSAVED);
+    Extent copy = extentAt(segment, number);
+    if (copy != null) {
+      remove(copy);
+      add(Extent.of(
+              segment, entries.entries(id, copy.from(), copy.to()), Extent.UNSAVED, all -> true)
+          .get(0));
+      return;
+    }
+    Extent before = extentAt(segment, number - 1);
+    if (before != null && remove(before)) {
+      joined = before.join(joined);
+    }
+    Extent after = extentAt(segment, number + 1);
+    if (after != null && remove(after)) {
+      joined = joined.join(after);
+    }
+    add(joined);
+  }
+
+  @Nullable
+  Extent extentAt(SegmentInfo segment, long number) {
+    for (int i = countBelow(number + 1) - 1; i >= 0; i--) {
+      Extent one = extents.get(i);
+      if (one.segment().equals(segment) || one.from() + longest <= number) {
+        return one.to() >= number ? one : null; // those of one segment don't overlap
+      }
+    }
+    return null;
+  }
+
+  List<Extent> extents() {
+    return extents;
+  }
+
+  List<Extent> extents(SegmentInfo segment) {
+    return extents.stream().filter(one -> one.segment().equals(segment)).toList();
+  }
+
+  /** Removes the extents of a segment, and returns their batches. */
+  Ranges removeAll(SegmentInfo segment) {
+    Ranges numbers = new Ranges();
+    extents(segment).forEach(one -> numbers.add(one.from(), one.to()));
+    extents.removeIf(one -> one.segment().equals(segment));
+    return numbers;
+  }
+
+  /** The batches of a range that have a copy of such a kind. */
+  Ranges batches(long from, long to, Predicate<SegmentKind> kinds) {
+    Ranges numbers = new Ranges();
+    for (Extent one : near(from, to)) {
+      if (one.to() >= from && kinds.test(one.segment().kind)) {
+        numbers.add(Math.max(from, one.from()), Math.min(to, one.to()));
+      }
+    }
+    if (queued != null) {
+      queued.subMap(from, true, to, true).forEach((number, record) -> {
+        if (kinds.test(record.kind)) {
+          numbers.add(number);
+        }
+      });
+    }
+    return numbers;
+  }
+
+  /** The first batches from this number on, in their latest copy; null if there are none. */
+  @Nullable
+  Location locate(long number) {
+    Map.Entry<Long, QueuedRecord> waiting = queued == null ? null : queued.ceilingEntry(number);
+    long end = waiting == null ? Long.MAX_VALUE : waiting.getKey();
+    long from = number;
+    Extent best = null;
+    for (int i = countBelow(number - longest + 1); i < extents.size(); i++) {
+      Extent one = extents.get(i);
+      if (best != null && one.from() > from) {
+        end = Math.min(end, one.from());
+        break;
+      }
+      if (one.to() >= from && (best == null || one.segment().number > best.segment().number)) {
+        best = one;
+        from = Math.max(from, one.from());
+      }
+    }
+    if (best != null && from < end) {
+      return new Location(from, Math.min(best.to(), end - 1), best, null);
+    }
+    return waiting == null
+        ? null
+        : new Location(waiting.getKey(), waiting.getKey(), null, waiting.getValue());
+  }
+}
