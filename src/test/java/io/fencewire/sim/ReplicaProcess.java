@@ -74,7 +74,7 @@ final class ReplicaProcess implements SimServers.Deployer {
         .compose(done -> deploy(
             "history",
             actor ->
-                new HistoryVerticle(node, identity, gossip.network(), true, host.journal, journal)))
+                new HistoryVerticle(node, identity.peerId(), true, host.journal, journal)))
         .compose(done -> deploy(
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
