@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.journal.BatchStore.StoredBatch;
 import io.fencewire.journal.Row;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Message;
@@ -25,6 +26,7 @@ final class Entry {
   private final List<Message> items;
   private final int cost;
   private Row row;
+  private long order;
   private Batch passed;
   private boolean handedOver;
 
@@ -96,6 +98,16 @@ final class Entry {
   /** When it was published, as far as those know who have passed it on. */
   long publishedAt() {
     return acceptedAt - batch.age() * 1_000_000;
+  }
+
+  /** Sets its key in the topic's arrival order. */
+  void setOrder(long key) {
+    order = key;
+  }
+
+  /** The batch as the local store gives it out. */
+  StoredBatch stored(long now) {
+    return new StoredBatch(batch, (now - publishedAt()) / 1_000_000, order);
   }
 
   Row row() {

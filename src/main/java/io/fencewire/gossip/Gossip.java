@@ -1,8 +1,11 @@
 package io.fencewire.gossip;
 
 import io.fencewire.basics.BoundedMap;
+import io.fencewire.basics.Ranges;
+import io.fencewire.journal.BatchStore.StoredBatch;
 import io.fencewire.journal.Contents;
 import io.fencewire.journal.Recovery;
+import io.fencewire.journal.Row;
 import io.fencewire.journal.Stored;
 import io.fencewire.message.GossipCommand.Publish;
 import io.fencewire.message.GossipCommand.Subscribe;
@@ -17,6 +20,8 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.replica.GossipView;
+import io.fencewire.replica.ReplicationEngine;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Frame;
 import io.fencewire.wire.Gone;
@@ -26,11 +31,9 @@ import io.fencewire.wire.Message;
 import io.fencewire.wire.Stop;
 import io.fencewire.wire.TopicMessage;
 import io.fencewire.wire.Want;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +42,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link Sources} sees to it that each log comes by one link, and {@link Repair} fetches what
  *       has not come.
  *   <li>{@link Subscriptions} give what is in the journal to applications.
+ *   <li>{@link ReplicationEngine} stores it, fetches what gossip has missed, and serves replays.
  * </ol>
  *
  * <p>Every call that tells of something that has happened is one {@link #turn}.
@@ -85,27 +90,58 @@ final class Gossip {
   private final Publishing publishing;
   private final PlainItems plain;
   private final Subscriptions subscriptions;
+  private final BatchValidator validator;
+  private final ReplicationEngine replication;
+  private long turnAt;
   private boolean parting;
 
   /**
    * A gossip without peers.
    *
+   * @param engine creates the replication that runs in its turns
    * @param wall the wall clock, in milliseconds since 1970
    */
-  Gossip(GossipOptions options, Author author, GossipPort port, long wall, long now) {
+  Gossip(
+      GossipOptions options,
+      Author author,
+      GossipPort port,
+      Function<GossipView, ReplicationEngine> engine,
+      long wall,
+      long now) {
     ItemForm form = options.form();
     this.port = port;
     this.author = author;
     this.interest = new Interest(this::comesIntoUse);
-    this.journal = new Journal(options.journalBytes(), form, logs, joining, interest, port, tally);
+    this.turnAt = now;
+    this.validator = new BatchValidator(port, tally);
+    this.replication = engine.apply(new View());
+    this.journal = new Journal(
+        options.journalBytes(),
+        form,
+        logs,
+        joining,
+        interest,
+        port,
+        replication.store(),
+        this::isSubscribed,
+        tally);
     this.items = new Items(form);
-    this.judging = new Judging(form, port, logs, journal, items, tally);
+    this.judging = new Judging(form, validator, logs, journal, items, tally);
     this.sources = new Sources(links);
     this.repair = new Repair(new Lacking(), links, tally);
     this.publishing =
         new Publishing(form, author, port, logs, journal, items, links, interest, tally);
     this.plain = new PlainItems(form, author.self(), port, items, publishing, tally, wall, now);
-    this.subscriptions = new Subscriptions(logs, journal, repair, joining, interest, port);
+    this.subscriptions =
+        new Subscriptions(logs, journal, repair, joining, interest, port, replication);
+  }
+
+  private boolean isSubscribed(String topic) {
+    return subscriptions.has(topic);
+  }
+
+  ReplicationEngine replication() {
+    return replication;
   }
 
   private void comesIntoUse(String topic) {
@@ -131,7 +167,7 @@ final class Gossip {
       if (log != null && log.held(stored.batch().number()) == null) {
         long at = past(stored.time(), wall, now);
         last = last == Long.MIN_VALUE || at - last > 0 ? at : last; // clocks may have been set back
-        journal.restore(log, stored.batch(), items.use(stored.batch()), last, now);
+        journal.restore(log, stored, items.use(stored.batch()), last, now);
       }
     }
   }
@@ -143,12 +179,15 @@ final class Gossip {
 
   /** Everything that happens is a turn: what follows from it is done at its end, once. */
   void turn(Runnable event, long now) {
+    turnAt = now;
+    replication.setTime(now);
     event.run();
     judging.turn();
     publishing.turn(instances.size(), now);
     sources.turn(now);
     links.forEach(link -> link.turn(now));
     subscriptions.turn(journal.takeAdvanced(), now);
+    replication.run();
   }
 
   // Links.
@@ -179,9 +218,7 @@ final class Gossip {
     } else {
       link.tell(logs.held(), now);
     }
-    if (!link.isOurs()) {
-      subscriptions.met();
-    }
+    replication.connected(link.replica(author.self()), author.signs() && !link.isPlain());
   }
 
   /** A connection is over. */
@@ -194,7 +231,9 @@ final class Gossip {
 
   private void end(Link link, long now) {
     link.end();
-    links.remove(link);
+    if (links.remove(link)) {
+      replication.disconnected(link.replica(author.self()));
+    }
     repair.left(link, now);
     sources.left(link, logs.all(), now);
   }
@@ -395,10 +434,10 @@ final class Gossip {
     return (log != null && log.isSettled(number)) || judging.isJudged(id, number);
   }
 
-  /** See {@link Repair.Missing#offset}. A disk is read in the order of arrival: it gets the oldest first. */
+  /** See {@link Repair.Missing#offset}. */
   private long offset(LogId id) {
     Log log = logs.get(id);
-    long needed = port.keeps() ? 1 : subscriptions.neededFrom(id);
+    long needed = subscriptions.neededFrom(id);
     return log == null || needed > Math.max(log.settled() + 1, log.backlogEnd()) ? needed : 1;
   }
 
@@ -476,6 +515,74 @@ final class Gossip {
     }
   }
 
+  /** What replication asks. */
+  private final class View implements GossipView {
+    @Override
+    public @Nullable StoredBatch heldFrom(LogId id, long number) {
+      Log log = logs.get(id);
+      Entry entry = log == null ? null : log.heldFrom(number);
+      return entry == null ? null : entry.stored(turnAt);
+    }
+
+    @Override
+    public long fetchingFrom(LogId id, long number) {
+      return Math.min(
+          Objects.requireNonNullElse(judging.firstJudged(id, number), Ranges.NONE),
+          repair.firstOffered(id, number));
+    }
+
+    @Override
+    public boolean isPending(LogId id, long number) {
+      Log log = logs.get(id);
+      return (log == null || !log.isSettled(number))
+          && (repair.isSearching(id) || judging.isJudged(id, number));
+    }
+
+    @Override
+    public boolean awaitsEarlierRun(LogId id) {
+      Log log = logs.get(id);
+      Log before = log == null ? null : logs.before(log);
+      return joining.isGathering(turnAt)
+          || (log != null && before != null && repair.isAwaited(before, log, turnAt));
+    }
+
+    @Override
+    public boolean isCatchingUp(long ageMillis) {
+      return joining.isGathering(turnAt) || repair.hasBegunBy(turnAt - (ageMillis - 1) * 1_000_000);
+    }
+
+    @Override
+    public boolean isMuted(LogId id) {
+      Log log = logs.get(id);
+      return log != null && log.isMuted();
+    }
+
+    @Override
+    public Row row(String topic) {
+      return interest.row(topic, turnAt);
+    }
+
+    @Override
+    public void use(String topic) {
+      interest.use(topic, turnAt);
+    }
+
+    @Override
+    public void validate(Batch batch, PeerId from, Consumer<Validity> result) {
+      validator.validateFetched(batch, from, from.equals(author.self()), validity -> {
+        if (validity != Validity.FORGED) {
+          author.observe(batch.log());
+        }
+        result.accept(validity);
+      });
+    }
+
+    @Override
+    public void stored(LogId id) {
+      subscriptions.stored(id);
+    }
+  }
+
   // Applications.
 
   /**
@@ -496,26 +603,34 @@ final class Gossip {
 
   /** An application subscribes, or says again that it does. */
   void subscribe(Subscribe asked, long now) {
-    subscriptions.subscribe(asked, now);
+    if (asked.all()) {
+      replication.subscribe(asked);
+    } else {
+      subscriptions.subscribe(asked, now);
+    }
   }
 
   /** A subscriber has taken some; false if there is no such subscriber. */
   boolean taken(Took took, long now) {
-    return subscriptions.taken(took, now);
+    return subscriptions.taken(took, now) || replication.taken(took);
   }
 
   void unsubscribe(long subscriber) {
     subscriptions.unsubscribe(subscriber);
+    replication.unsubscribe(subscriber);
   }
 
   /** Subscribers of other JVMs than these are gone. */
   void unsubscribeAllBut(Collection<String> jvms) {
     subscriptions.unsubscribeAllBut(jvms);
+    replication.unsubscribeAllBut(jvms);
   }
 
   /** Drops the messages of a topic from memory. */
   void forget(String topic) {
     journal.forget(topic);
+    subscriptions.forget(topic);
+    replication.forget(topic);
   }
 
   /** Drops the messages that were accepted before this time from memory. */
@@ -536,6 +651,7 @@ final class Gossip {
     next = earlier(next, publishing.deadline());
     next = earlier(next, sources.deadline());
     next = earlier(next, subscriptions.deadline());
+    next = earlier(next, replication.deadline());
     for (Link link : links) {
       next = earlier(next, link.deadline());
     }
@@ -549,24 +665,6 @@ final class Gossip {
   }
 
   // What there is.
-
-  /** What of a topic is in memory, in the order in which it came, but each author's in the order written. */
-  List<Batch> held(String topic, long now) {
-    List<Entry> entries = logs.of(topic).stream()
-        .flatMap(Log::all)
-        .filter(entry -> entry.use().isForSubscribers())
-        .toList();
-    Map<PeerId, ArrayDeque<Entry>> byAuthor = new LinkedHashMap<>();
-    entries.forEach(entry -> byAuthor
-        .computeIfAbsent(entry.log().id().author(), none -> new ArrayDeque<>())
-        .add(entry));
-    return entries.stream()
-        .sorted(Comparator.comparingLong(Entry::position))
-        .map(slot ->
-            Objects.requireNonNull(byAuthor.get(slot.log().id().author())).remove())
-        .map(entry -> entry.passedOn(now))
-        .toList();
-  }
 
   /** The start number of the logs that this instance writes. */
   long startNumber() {
@@ -594,7 +692,9 @@ final class Gossip {
     gauges.put("logs", (long) logs.size());
     gauges.put("missing", (long) repair.size());
     gauges.put("pending", (long) judging.size() + items.pending());
-    gauges.put("subscriptions", (long) subscriptions.size());
+    gauges.put("subscriptions", (long) subscriptions.size() + replication.cursors());
+    gauges.put("cursors", (long) replication.cursors());
+    gauges.put("cursors_waiting", replication.waitingCursors());
     gauges.put("waiting", publishing.waiting());
     return gauges;
   }

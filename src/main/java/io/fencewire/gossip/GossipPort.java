@@ -1,11 +1,7 @@
 package io.fencewire.gossip;
 
-import io.fencewire.journal.Row;
 import io.fencewire.message.ApplicationQuestion.Judge;
 import io.fencewire.message.Delivery;
-import io.fencewire.message.HistoryMessage.Enough;
-import io.fencewire.message.HistoryMessage.Recall;
-import io.fencewire.message.HistoryMessage.Recalled;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Message;
 
@@ -31,20 +27,11 @@ interface GossipPort {
   /** Gives a subscriber in this JVM what there is for it. */
   void deliver(String jvm, Delivery delivery);
 
-  /** An accepted batch is to be kept beyond this run of the node, if there is a place for it. */
-  void keep(Batch batch, Row row);
+  /** A batch was accepted. */
+  void accepted(Batch batch);
 
   /** This topic is in use now, and was not lately: it is to have its share of the room there. */
   void use(String topic);
-
-  /** Whether what memory has no more may be there. */
-  boolean keeps();
-
-  /** Asks for messages that memory does not have. */
-  void recall(Recall question, Answer<Recalled> answer);
-
-  /** A subscriber that may have asked for such messages wants no more. */
-  void hasEnough(Enough subscriber);
 
   /** Takes an answer, in a turn of its own. */
   interface Answer<T> {

@@ -5,7 +5,10 @@ import io.fencewire.bus.Presence;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.identity.Identity;
+import io.fencewire.journal.BatchStore.Inventory;
 import io.fencewire.journal.DiskJournal;
+import io.fencewire.journal.FailureLog;
+import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.Recovery;
 import io.fencewire.journal.Row;
 import io.fencewire.message.ApplicationQuestion.Judge;
@@ -17,21 +20,23 @@ import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
 import io.fencewire.message.GossipCommand.Unsubscribe;
 import io.fencewire.message.HistoryMessage;
-import io.fencewire.message.HistoryMessage.Enough;
-import io.fencewire.message.HistoryMessage.Others;
-import io.fencewire.message.HistoryMessage.Recall;
-import io.fencewire.message.HistoryMessage.Recalled;
 import io.fencewire.message.RoleAnswer;
 import io.fencewire.message.RoleMessage;
 import io.fencewire.message.RoleQuestion;
 import io.fencewire.message.RoleQuestion.AskServers;
+import io.fencewire.message.ServerAnswer.Answer;
 import io.fencewire.message.ServerCommand.Write;
+import io.fencewire.message.SyncMessage;
+import io.fencewire.message.SyncMessage.AskStatus;
+import io.fencewire.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Histogram;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.replica.ReplicationEngine;
+import io.fencewire.replica.ReplicationPort;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteWriter;
 import io.fencewire.wire.Bytes;
@@ -75,12 +80,6 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private static final long PARTING_NANOS = 3_000_000_000L;
 
   private static final long LOOK_MILLIS = 10;
-
-  /** How long old messages may take to be found. */
-  private static final long RECALL_MILLIS = 20_000;
-
-  /** A replay is retried this long after a read error. */
-  private static final long RETRY_MILLIS = 500;
 
   private final String node;
   private final GossipOptions options;
@@ -186,24 +185,45 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   public Future<?> start() {
     DiskJournal disk = journal;
     return disk == null
-        ? begin(Recovery.NONE)
-        : vertx.executeBlocking(() -> disk.recover(options.journalBytes())).compose(this::begin);
+        ? begin(Recovery.NONE, null)
+        : vertx
+            .executeBlocking(disk::inventory)
+            .compose(inventory -> vertx
+                .executeBlocking(() -> disk.recover(options.journalBytes()))
+                .compose(before -> begin(before, inventory)));
   }
 
-  private Future<?> begin(Recovery before) {
+  private Future<?> begin(Recovery before, @Nullable Inventory inventory) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
     timer = new TimerSet<>(vertx, nanoTime);
     workers = vertx.createSharedWorkerExecutor("fencewire-signatures", THREADS);
     Batch.Signer signer = options.signs() ? identity::sign : null;
+    Author author = new Author(options.network(), identity.peerId(), signer, start, random);
+    long instance = random.nextLong();
+    ReplicationPort port = new ReplicationAdapter(
+        vertx,
+        bus,
+        journal == null ? new FailureLog(node, nanoTime) : journal.failures(),
+        wallMillis,
+        this::inTurn);
+    long givePerSecond =
+        (journal == null ? JournalOptions.NONE : journal.options()).givePerSecond();
     gossip = new Gossip(
         options,
-        new Author(options.network(), identity.peerId(), signer, start, random),
+        author,
         this,
+        view -> new ReplicationEngine(
+            identity.peerId(), instance | 1, givePerSecond, view, port, nanoTime.getAsLong()),
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
+    if (journal != null && inventory != null) {
+      gossip.replication().open(journal, inventory);
+      inventory.logs().forEach(log -> author.observe(log.log()));
+      journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
+    }
     gossip.restore(before, lastUses(), wallMillis.getAsLong(), nanoTime.getAsLong());
-    var presenceStart = new Presence.Start(Role.GOSSIP, random.nextLong(), nanoTime);
+    var presenceStart = new Presence.Start(Role.GOSSIP, instance, nanoTime);
     presence = new Presence(vertx, bus, presenceStart, message -> {
       long now = nanoTime.getAsLong();
       turn(
@@ -323,8 +343,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       gossip.forget(forget.topic());
       return new RoleAnswer.Taken();
     }
-    if (record instanceof HistoryMessage.AskHeld asked) {
-      return new HistoryMessage.Held(gossip.held(asked.topic(), now));
+    if (record instanceof AskStatus) {
+      return new NodeStatus(bus.jvm(), gossip.replication().status());
+    }
+    if (record instanceof SyncMessage sync) {
+      gossip.replication().handle(sync, reply -> NodeBus.answer(message, reply));
+      return null;
     }
     if (record instanceof Subscribe asked) {
       String problem = options.form().problem(asked.topic(), List.of());
@@ -452,17 +476,10 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private static final String USED = "used ";
 
   @Override
-  public void keep(Batch batch, Row row) {
+  public void accepted(Batch batch) {
     String wrong = clocks.compare(batch, wallMillis.getAsLong());
     if (wrong != null) {
       LOG.warn("{}: {}", node, wrong);
-    }
-    if (journal != null && !batch.topic().startsWith(TopicMessage.OF_NODES)) {
-      if (batch.log().author().equals(identity.peerId())) {
-        journal.addOwn(batch, row);
-      } else {
-        journal.add(batch, row);
-      }
     }
   }
 
@@ -490,31 +507,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     return uses;
   }
 
-  @Override
-  public boolean keeps() {
-    return journal != null;
-  }
-
-  @Override
-  public void recall(Recall question, Answer<Recalled> answer) {
-    bus.askHere(bus.addresses().history(bus.jvm()), question, RECALL_MILLIS, Recalled.class)
-        .onComplete(done -> {
-          if (done.succeeded() && done.result().error() != null) {
-            vertx.setTimer(RETRY_MILLIS, due -> later(answer, done.result()));
-            return;
-          }
-          boolean isSlow = done.failed() && !NodeBus.isAbsence(done.cause()); // it is asked again
-          later(
-              answer,
-              done.succeeded()
-                  ? done.result()
-                  : new Recalled(List.of(), List.of(), !isSlow, Others.ASKED));
-        });
-  }
-
-  @Override
-  public void hasEnough(Enough subscriber) {
-    bus.tell(new NodeBus.RemoteListener(bus.jvm(), bus.addresses().history(bus.jvm())), subscriber);
+  private void inTurn(Runnable event) {
+    bus.run(context, () -> turn(event, nanoTime.getAsLong()));
   }
 
   private <T> void later(Answer<T> answer, T result) {

@@ -1,6 +1,8 @@
 package io.fencewire.gossip;
 
 import io.fencewire.journal.Row;
+import io.fencewire.journal.Stored;
+import io.fencewire.replica.LocalStore;
 import io.fencewire.wire.Batch;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -10,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,8 @@ final class Journal {
   private final Joining joining;
   private final Interest interest;
   private final GossipPort port;
+  private final LocalStore store;
+  private final Predicate<String> isSubscribed;
   private final Tally tally;
   private final Set<Log> advanced = new LinkedHashSet<>();
 
@@ -44,7 +49,11 @@ final class Journal {
       Joining joining,
       Interest interest,
       GossipPort port,
+      LocalStore store,
+      Predicate<String> isSubscribed,
       Tally tally) {
+    this.store = store;
+    this.isSubscribed = isSubscribed;
     this.bytesMax = bytesMax;
     this.form = form;
     this.logs = logs;
@@ -67,12 +76,22 @@ final class Journal {
     joining.accepted(entry);
     advanced(log);
     tally.accepted(batch, use);
-    port.keep(batch, entry.row());
+    port.accepted(batch);
+    entry.setOrder(store.addLive(
+        batch, entry.row(), log.introducer() == null || isSubscribed.test(log.topic())));
+  }
+
+  /** The validator has refused a correctly signed batch. */
+  void refuse(Log log, Batch batch, boolean isRejected) {
+    log.refuse(batch, isRejected);
+    store.refuse(batch);
   }
 
   /** Takes a batch that this node has had before it started. */
-  void restore(Log log, Batch batch, Entry.Use use, long acceptedAt, long now) {
-    hold(log, batch, List.of(), use, acceptedAt, now).handOver();
+  void restore(Log log, Stored stored, Entry.Use use, long acceptedAt, long now) {
+    Entry entry = hold(log, stored.batch(), List.of(), use, acceptedAt, now);
+    entry.handOver();
+    entry.setOrder(stored.order());
   }
 
   private Entry hold(
@@ -253,6 +272,7 @@ final class Journal {
     size--;
     bytes[oldest.row().ordinal()] -= oldest.cost();
     oldest.log().drop(oldest);
+    store.evict(oldest.log().id(), oldest.number());
     if (!oldest.log().isHeld()) {
       logs.emptied(oldest.log());
     }

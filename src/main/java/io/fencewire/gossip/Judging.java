@@ -1,6 +1,5 @@
 package io.fencewire.gossip;
 
-import io.fencewire.message.ApplicationQuestion.Judge;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Judging {
   private final ItemForm form;
-  private final GossipPort port;
+  private final BatchValidator validator;
   private final Logs logs;
   private final Journal journal;
   private final Items items;
@@ -27,9 +26,15 @@ final class Judging {
   // does not have to wait for the others.
   private final TreeMap<Place, List<Candidate>> candidates = new TreeMap<>();
 
-  Judging(ItemForm form, GossipPort port, Logs logs, Journal journal, Items items, Tally tally) {
+  Judging(
+      ItemForm form,
+      BatchValidator validator,
+      Logs logs,
+      Journal journal,
+      Items items,
+      Tally tally) {
     this.form = form;
-    this.port = port;
+    this.validator = validator;
     this.logs = logs;
     this.journal = journal;
     this.items = items;
@@ -105,12 +110,11 @@ final class Judging {
   }
 
   private void check(Candidate candidate, Arrivals arrivals) {
-    port.verify(candidate.batch, (genuine, now) -> {
+    validator.verify(candidate.batch, (genuine, now) -> {
       unchecked.done();
       if (genuine) {
         judge(candidate, arrivals, now);
       } else {
-        tally.add(Count.FORGED);
         withdraw(candidate);
         arrivals.isForged(candidate.first(), candidate.batch, now);
       }
@@ -127,23 +131,12 @@ final class Judging {
     if (candidate.first().isOurs() && !form.needsJudgement(log.topic())) {
       decide(candidate, Ruling.ACCEPT, now); // the other instance has judged it for all of us
     } else {
-      ask(candidate, false);
+      validator.judge(
+          candidate.batch,
+          candidate.first().peer(),
+          (ruling, then) -> decide(candidate, ruling, then),
+          now);
     }
-  }
-
-  /** A validator that does not answer is asked once more: the question may have been lost. */
-  private void ask(Candidate candidate, boolean again) {
-    Batch batch = candidate.batch;
-    PeerId from = candidate.first().peer();
-    Judge question =
-        new Judge(batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
-    port.judge(question, (ruling, now) -> {
-      if (ruling == Ruling.EXPIRED && !again) {
-        ask(candidate, true);
-      } else {
-        decide(candidate, ruling, now);
-      }
-    });
   }
 
   private void decide(Candidate candidate, Ruling ruling, long now) {
@@ -158,11 +151,11 @@ final class Judging {
       case UNJUDGED -> journal.accept(log, batch, candidate.holders, Entry.Use.SUBSCRIBERS, now);
       case REJECT -> {
         tally.add(Count.REJECTED);
-        log.refuse(batch, true);
+        journal.refuse(log, batch, true);
       }
       case IGNORE -> {
         tally.add(Count.IGNORED);
-        log.refuse(batch, false);
+        journal.refuse(log, batch, false);
       }
       case EXPIRED -> {
         tally.add(Count.UNJUDGED);

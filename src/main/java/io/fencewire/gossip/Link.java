@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.message.Holding.Traffic;
 import io.fencewire.message.ServerCommand.Target;
+import io.fencewire.message.SyncMessage.ReplicaAddress;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.LogId;
@@ -124,6 +125,12 @@ final class Link {
   @Nullable
   RoleInstance instance() {
     return instance;
+  }
+
+  /** Where the other end's store is reached. */
+  ReplicaAddress replica(PeerId self) {
+    return new ReplicaAddress(
+        Objects.requireNonNullElse(peer(), self), instance == null ? "" : instance.jvm());
   }
 
   /** Whether the other end knows transactions and solutions alone. */

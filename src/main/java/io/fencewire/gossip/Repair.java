@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.basics.Ranges;
 import io.fencewire.peer.LogId;
 import io.fencewire.wire.LogRange;
 import io.fencewire.wire.Want;
@@ -310,6 +311,21 @@ final class Repair {
     return missing.isJudged(log, offset)
         || (lacksSome && isSearched)
         || ((lacksSome || isSearched) && now - since < LOST_NANOS);
+  }
+
+  /** Whether something of this log is being looked for. */
+  boolean isSearching(LogId log) {
+    return searches.containsKey(log);
+  }
+
+  /** The first missing batch from this one on that a link offers, and will be asked for. */
+  long firstOffered(LogId log, long from) {
+    long first = Ranges.NONE;
+    for (Link link : isSearching(log) ? links : List.<Link>of()) {
+      LogRange offer = link.offers(log, from, missing);
+      first = offer == null ? first : Math.min(first, offer.from());
+    }
+    return first;
   }
 
   /** Whether something has been looked for since that time or longer. */

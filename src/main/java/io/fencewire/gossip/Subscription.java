@@ -1,56 +1,40 @@
 package io.fencewire.gossip;
 
 import io.fencewire.basics.BoundedMap;
-import io.fencewire.message.Delivery;
+import io.fencewire.basics.Ranges;
+import io.fencewire.journal.BatchStore.StoredBatch;
 import io.fencewire.message.Delivery.Part;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.GossipCommand.Subscribe;
-import io.fencewire.message.HistoryMessage.Others;
-import io.fencewire.message.HistoryMessage.Recall;
-import io.fencewire.message.HistoryMessage.Recalled;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
+import io.fencewire.replica.DeliveryQueue;
+import io.fencewire.replica.LocalStore;
+import io.fencewire.replica.ReadBuffer;
+import io.fencewire.replica.ReplicationEngine;
 import io.fencewire.wire.Batch;
-import java.util.ArrayList;
+import io.fencewire.wire.LogRange;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * One subscriber of a topic. It gets each log in its author's order, reads at its own pace, and is
+ * One subscriber of live messages. It gets each log in its author's order, reads at its own pace, and is
  * told of what it has missed.
  */
 final class Subscription {
-  /** Bytes that it may have been given and not taken. */
-  static final long CREDIT = 1024 * 1024;
-
-  /** For so long a replay is not over because the node has no peer yet. */
-  private static final long PEERS_NANOS = 12_000_000_000L;
-
   /** Logs in which its place is remembered: more than there are at a time. */
   private static final int PLACES_MAX = 2 * Logs.IDLE_MAX;
 
   private final Subscribe asked;
-  private final GossipPort port;
+  private final DeliveryQueue out;
+  private final LocalStore store;
+  private final ReadBuffer disk;
   private final long since;
   private final Joining joining;
   private final Map<LogId, Place> places = new BoundedMap<>(PLACES_MAX, true);
-  private final List<Part> parts = new ArrayList<>();
-  private long given;
-  private long taken;
-  private long sequence;
   private boolean waiting;
-
-  // Whether it reads what memory does not have, and waits for an answer about that.
-  private boolean recalls;
-  private boolean isAsking;
-  private @Nullable Long recalledAt;
-  private Others others = Others.ASKED;
-  private boolean hasAll;
-  private boolean hasMet; // a peer, since it asked
-  private boolean isLate; // it asks others that were not there at first
 
   /**
    * It begins with what was published since it asked first, and in logs that it has read before, where
@@ -60,30 +44,35 @@ final class Subscription {
    * @param present the logs of its topic
    */
   Subscription(
-      Subscribe asked, Journal journal, Iterable<Log> present, GossipPort port, Joining joining) {
+      Subscribe asked,
+      Journal journal,
+      Iterable<Log> present,
+      GossipPort port,
+      Joining joining,
+      ReplicationEngine replication,
+      Consumer<LogId> loaded) {
     this.asked = asked;
-    this.port = port;
+    this.out = new DeliveryQueue(asked, port::deliver);
+    this.store = replication.store();
+    this.disk = replication.newBuffer(loaded, error -> out.add(new Part(null, null, error)));
     this.since = asked.since();
     this.joining = joining;
-    this.recalls = asked.all();
     for (Position position : asked.positions()) {
       places.put(position.log(), new Place(position.batch(), position.message()));
     }
-    if (!asked.all()) {
-      Map<LogId, Long> first = new HashMap<>();
-      present.forEach(log -> first.put(log.id(), log.settled() + 1));
-      Entry since = journal.from(journal.since(asked.since()));
-      while (since != null) {
-        long number = since.number();
-        first.computeIfPresent(since.log().id(), (log, next) -> Math.min(next, number));
-        since = journal.from(since.position() + 1);
-      }
-      for (Log log : present) {
-        long next = Objects.requireNonNull(first.get(log.id()));
-        Place place = new Place(next, 0);
-        place.skipped = next > log.settled() ? log.nextMessage() : 0;
-        places.putIfAbsent(log.id(), place);
-      }
+    Map<LogId, Long> first = new HashMap<>();
+    present.forEach(log -> first.put(log.id(), log.settled() + 1));
+    Entry since = journal.from(journal.since(asked.since()));
+    while (since != null) {
+      long number = since.number();
+      first.computeIfPresent(since.log().id(), (log, next) -> Math.min(next, number));
+      since = journal.from(since.position() + 1);
+    }
+    for (Log log : present) {
+      long next = Objects.requireNonNull(first.get(log.id()));
+      Place place = new Place(next, 0);
+      place.skipped = next > log.settled() ? log.nextMessage() : 0;
+      places.putIfAbsent(log.id(), place);
     }
   }
 
@@ -91,10 +80,6 @@ final class Subscription {
   private static final class Place {
     private long batch;
     private long message;
-
-    // Up to this batch it was looked for what memory has no more.
-    private long sought;
-    private long seeks;
 
     // Before it begins: the number behind the last message that was too old for it, if known.
     private long skipped;
@@ -116,7 +101,7 @@ final class Subscription {
 
   /** Whether what the author has said before this log is too old for this subscriber. */
   boolean isFresh(Log log) {
-    return !asked.all() && log.begunAt() - since <= 0;
+    return log.begunAt() - since <= 0;
   }
 
   /** Whether it has read all of this log that is settled. */
@@ -126,10 +111,10 @@ final class Subscription {
     return next > log.settledFrom(next);
   }
 
-  /** The first batch of a log that it may need. A replay ends only when the node has all. */
+  /** The first batch of a log that it may need. */
   long neededFrom(LogId log) {
     Place place = places.get(log);
-    return place == null || asked.all() ? 1 : place.batch;
+    return place == null ? 1 : place.batch;
   }
 
   /** Some log has to wait for what its author said before it; or none any more. */
@@ -147,132 +132,39 @@ final class Subscription {
 
   /** It has taken so many bytes, in all. */
   void taken(long bytes) {
-    taken = Math.max(taken, bytes);
+    out.taken(bytes);
   }
 
   boolean hasCredit() {
-    return given - taken < CREDIT;
+    return out.hasCredit();
   }
 
-  // What memory does not have.
-
-  /** Whether it has to be asked for old messages now; memory waits until there are no more. */
-  boolean isToAsk() {
-    return recalls && !isAsking && hasCredit();
-  }
-
-  boolean recalls() {
-    return recalls;
-  }
-
-  /** What to ask for. */
-  Recall ask(Iterable<Log> present) {
-    isAsking = true;
-    List<Position> positions = new ArrayList<>();
-    places.forEach((log, place) -> positions.add(new Position(log, place.batch, place.message)));
-    for (Log log : present) {
-      Place place = places.get(log.id());
-      if (place != null) {
-        place.seeks = log.dropped();
-      }
-    }
-    boolean isFirst = asked.all() && (recalledAt == null || isLate);
-    return new Recall(
-        asked.id(),
-        asked.attempt(),
-        asked.topic(),
-        positions,
-        isFirst,
-        isFirst ? asked.newest() : 0,
-        isFirst ? asked.after() : null,
-        isLate);
-  }
-
-  /** There is a new peer. */
-  void met() {
-    hasMet = true;
-    askLate();
-  }
-
-  /**
-   * If there was nobody to ask, and now there is: asks. Only what is to come in the order of its
-   * arrival can come so late.
-   */
-  private void askLate() {
-    if (hasMet && others != Others.ASKED && asked.newest() == 0) {
-      others = Others.ASKED;
-      isLate = true;
-      recalls = true;
-    }
-  }
-
-  /** Whether the node may soon have somebody to ask. */
-  boolean expectsOthers(long now) {
-    return others == Others.EXPECTED
-        && asked.newest() == 0
-        && recalledAt != null
-        && now - recalledAt < PEERS_NANOS;
-  }
-
-  /** Some old messages are here. */
-  void recalled(Recalled some, long now) {
-    isAsking = false;
-    if (some.error() != null) {
-      parts.add(new Part(null, null, some.error()));
-    }
-    for (Position begin : some.skipped()) {
-      places.putIfAbsent(begin.log(), new Place(begin.batch(), begin.message()));
-    }
-    for (Batch batch : some.batches()) {
-      Place place = places.computeIfAbsent(batch.log(), none -> new Place(1, 0));
-      if (batch.number() >= place.batch && batch.first() + batch.count() > place.message) {
-        tellGap(batch.log(), batch.first(), place, recalledAt != null);
-        place.batch = batch.number() + 1;
-        place.message = batch.first() + batch.count();
-        parts.add(new Part(batch, null));
-        given += batch.size();
-      }
-    }
-    if (some.isLast()) {
-      recalls = false;
-      recalledAt = now;
-      others = some.others();
-      isLate = false;
-      places.values().forEach(place -> place.sought = place.seeks);
-      askLate();
-      hasMet = false;
-    }
-  }
-
-  /**
-   * Whether it has yet to be told that it has all there was; then since when it reads memory again.
-   */
-  @Nullable
-  Long lacksAll() {
-    return asked.all() && !hasAll && !recalls ? recalledAt : null;
-  }
-
-  void hasAll() {
-    hasAll = true;
-    parts.add(new Part(null, null));
+  /** What it has read ahead from disk. */
+  ReadBuffer disk() {
+    return disk;
   }
 
   /** Reads on in a log, as far as that is settled and there is credit. */
   void read(Log log) {
     Place place = places.computeIfAbsent(log.id(), none -> new Place(1, 0));
     long settled = log.settledFrom(place.batch);
-    while (place.batch <= settled && hasCredit()) {
+    while (hasCredit()) {
       Entry entry = log.heldFrom(place.batch);
-      long next = entry == null ? settled + 1 : Math.min(entry.number(), settled + 1);
+      long held = entry == null ? Ranges.NONE : entry.number();
+      long stored = held == place.batch || place.message == 0
+          ? Ranges.NONE
+          : store.nextOnDisk(log.id(), place.batch);
       boolean late = log.wasDropped(place.batch);
-      if (late
-          && next > place.batch
-          && place.batch > place.sought
-          && place.message != 0
-          && port.keeps()) {
-        recalls = true;
+      if (stored == place.batch) {
+        if (!giveFromDisk(log, place, held - 1)) {
+          return;
+        }
+        continue;
+      }
+      if (place.batch > settled) {
         return;
       }
+      long next = Math.min(Math.min(held, stored), settled + 1);
       for (Log.Refused bad : log.refused(place.batch, next)) {
         if (place.message != 0) { // bad ones are stepped over in silence
           tellGap(log.id(), bad.first(), place, late);
@@ -291,6 +183,23 @@ final class Subscription {
     }
   }
 
+  /** Gives the next batch, or has it read and returns false. */
+  private boolean giveFromDisk(Log log, Place place, long last) {
+    StoredBatch stored = disk.get(log.id(), place.batch);
+    if (stored == null) {
+      disk.load(new LogRange(log.id(), place.batch, Math.min(last, Ranges.NONE / 2)));
+      return false;
+    }
+    Batch batch = stored.batch();
+    if (batch.first() + batch.count() > place.message) {
+      tellGap(log.id(), batch.first(), place, log.wasDropped(place.batch - 1));
+      out.add(new Part(batch, null));
+      place.message = batch.first() + batch.count();
+    }
+    disk.release(log.id(), place.batch++);
+    return true;
+  }
+
   private void give(Log log, Entry entry, Place place, boolean late) {
     Batch batch = entry.batch();
     tellGap(log.id(), batch.first(), place, late);
@@ -298,7 +207,7 @@ final class Subscription {
     if (batch.first() + batch.count() <= place.message) {
       return; // another instance has said that it is lost
     }
-    boolean begins = place.message == 0 && !asked.all();
+    boolean begins = place.message == 0;
     if (begins && joining.isOld(entry, since)) {
       place.skipped = batch.first() + batch.count();
       return;
@@ -308,8 +217,7 @@ final class Subscription {
       tellGap(log.id(), batch.first(), place, late);
     }
     if (entry.use().isForSubscribers()) {
-      parts.add(new Part(batch, null));
-      given += batch.size();
+      out.add(new Part(batch, null));
     }
     place.message = batch.first() + batch.count();
   }
@@ -318,16 +226,12 @@ final class Subscription {
   private void tellGap(LogId log, long first, Place place, boolean late) {
     if (place.message != 0 && first > place.message) {
       Gap.Reason why = late ? Gap.Reason.TOO_LATE : Gap.Reason.LOST;
-      parts.add(new Part(null, new Gap(log, place.message, first - 1, why)));
+      out.add(new Part(null, new Gap(log, place.message, first - 1, why)));
     }
   }
 
   /** The turn is over: gives it what was read. */
   void flush() {
-    if (!parts.isEmpty()) {
-      port.deliver(
-          asked.jvm(), new Delivery(asked.id(), asked.attempt(), ++sequence, List.copyOf(parts)));
-      parts.clear();
-    }
+    out.flush();
   }
 }

@@ -2,10 +2,8 @@ package io.fencewire.gossip;
 
 import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
-import io.fencewire.message.HistoryMessage.Enough;
-import io.fencewire.message.HistoryMessage.Recalled;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Run;
+import io.fencewire.replica.ReplicationEngine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +26,7 @@ final class Subscriptions {
   private final Joining joining;
   private final Interest interest;
   private final GossipPort port;
+  private final ReplicationEngine replication;
   private final Map<Long, Subscription> all = new LinkedHashMap<>();
   private final Map<String, List<Subscription>> byTopic = new HashMap<>();
   private @Nullable Long lookAt;
@@ -38,7 +37,9 @@ final class Subscriptions {
       Repair repair,
       Joining joining,
       Interest interest,
-      GossipPort port) {
+      GossipPort port,
+      ReplicationEngine replication) {
+    this.replication = replication;
     this.logs = logs;
     this.journal = journal;
     this.repair = repair;
@@ -55,7 +56,8 @@ final class Subscriptions {
     }
     unsubscribe(asked.id());
     interest.use(asked.topic(), now);
-    Subscription one = new Subscription(asked, journal, logs.of(asked.topic()), port, joining);
+    Subscription one = new Subscription(
+        asked, journal, logs.of(asked.topic()), port, joining, replication, this::stored);
     all.put(asked.id(), one);
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);
@@ -64,17 +66,27 @@ final class Subscriptions {
   void unsubscribe(long id) {
     Subscription gone = all.remove(id);
     if (gone != null) {
-      if (gone.recalls()) {
-        port.hasEnough(new Enough(id, gone.asked().attempt()));
-      }
+      gone.disk().close();
       byTopic.computeIfPresent(
           gone.topic(), (topic, some) -> some.remove(gone) && some.isEmpty() ? null : some);
     }
   }
 
-  /** There is a peer: those that had nobody to ask for old messages do so before they read on. */
-  void met() {
-    all.values().forEach(Subscription::met);
+  /** More of a log can be read from disk. */
+  void stored(LogId id) {
+    Log log = logs.get(id);
+    if (log != null) {
+      journal.advanced(log);
+    }
+  }
+
+  boolean has(String topic) {
+    return byTopic.containsKey(topic);
+  }
+
+  /** What was read ahead of a purged topic is not delivered. */
+  void forget(String topic) {
+    byTopic.getOrDefault(topic, List.of()).forEach(one -> one.disk().clear());
   }
 
   /** Subscribers of other JVMs than these are gone. */
@@ -100,7 +112,7 @@ final class Subscriptions {
 
   private void readAll(Subscription one, long now) {
     for (Log log : logs.of(one.topic())) {
-      if (!one.recalls() && isDue(one, log, now)) {
+      if (isDue(one, log, now)) {
         one.read(log);
       }
     }
@@ -111,9 +123,7 @@ final class Subscriptions {
     for (Log log : advanced) {
       for (Subscription one : byTopic.getOrDefault(log.topic(), List.of())) {
         interest.use(log.topic(), now);
-        if (!one.recalls()) {
-          readOn(one, log, now);
-        }
+        readOn(one, log, now);
       }
     }
     if (lookAt != null && now - lookAt >= 0) {
@@ -123,36 +133,7 @@ final class Subscriptions {
         readAll(one, now);
       });
     }
-    for (Subscription one : all.values()) {
-      if (one.isToAsk()) {
-        port.recall(one.ask(logs.of(one.topic())), (some, then) -> recalled(one, some, then));
-      }
-      if (one.lacksAll() != null) {
-        lookForEnd(one, now);
-      }
-      one.flush();
-    }
-  }
-
-  private void recalled(Subscription one, Recalled some, long now) {
-    if (all.get(one.asked().id()) == one) {
-      one.recalled(some, now);
-      readAll(one, now);
-    }
-  }
-
-  /** Whether it has all that there was when it began; peers may still be bringing some. */
-  private void lookForEnd(Subscription one, long now) {
-    Long since = one.lacksAll();
-    boolean mayCome = joining.isGathering(now)
-        || one.expectsOthers(now)
-        || (since != null && repair.hasBegunBy(since));
-    if (mayCome || one.isWaiting()) {
-      one.waits(true);
-      lookAt = lookAt == null ? Long.valueOf(now + LOOK_NANOS) : lookAt;
-    } else if (logs.of(one.topic()).stream().allMatch(one::isAtEnd)) {
-      one.hasAll();
-    }
+    all.values().forEach(Subscription::flush);
   }
 
   /** Reads a log, but first what is left of those before it, and at its end those after it. */
@@ -175,8 +156,7 @@ final class Subscriptions {
       return true;
     }
     Log before = one.isFresh(log) ? null : logs.before(log);
-    boolean gathers = one.asked().all() && !Run.isFirst(log.id()) && joining.isGathering(now);
-    if (gathers || (before != null && repair.isAwaited(before, log, now))) {
+    if (before != null && repair.isAwaited(before, log, now)) {
       one.waits(true);
       lookAt = lookAt == null ? Long.valueOf(now + LOOK_NANOS) : lookAt;
       return false;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
-import io.fencewire.wire.Batch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -165,9 +164,6 @@ class ClusterSplitTest {
 
       assertThat(peer.gauge("journal")).as("seed %d", seed).isEqualTo(hub.gauge("journal"));
       assertThat(peer.gauge("missing")).as("seed %d", seed).isZero();
-      assertThat(peer.held(TOPIC + 0).stream().map(Batch::number))
-          .as("seed %d", seed)
-          .isSorted();
       assertThat(readers)
           .as("seed %d", seed)
           .allMatch(reader -> reader.isInOrder() && reader.gaps.isEmpty());

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
-import io.fencewire.message.HistoryMessage.Others;
-import io.fencewire.message.HistoryMessage.Recall;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.wire.Batch;
@@ -39,18 +37,6 @@ class GossipTest {
     world.connect(alice, bob);
     world.connect(bob, carol);
     world.run(1_000);
-  }
-
-  @Test
-  void aPeerThatComesWhileANodeStillLooksForOneIsAskedForOldMessages() {
-    bob.others = Others.EXPECTED;
-    bob.recallNanos = 3_000_000_000L;
-    bob.subscribe(TOPIC, true);
-    world.run(1_000);
-    world.connect(alice, bob);
-    world.run(10_000);
-
-    assertThat(bob.recalls).extracting(Recall::hasPeers).containsExactly(false, true);
   }
 
   @Test

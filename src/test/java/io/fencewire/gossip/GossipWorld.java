@@ -1,21 +1,24 @@
 package io.fencewire.gossip;
 
 import io.fencewire.basics.Word;
+import io.fencewire.journal.Disk;
 import io.fencewire.journal.DiskJournal;
-import io.fencewire.journal.Row;
+import io.fencewire.journal.ForgetfulDisk;
+import io.fencewire.journal.JournalContext;
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.NetworkFilter;
 import io.fencewire.message.ApplicationQuestion.Judge;
+import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.GossipCommand.Publish;
 import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
-import io.fencewire.message.HistoryMessage.Enough;
-import io.fencewire.message.HistoryMessage.Others;
-import io.fencewire.message.HistoryMessage.Recall;
-import io.fencewire.message.HistoryMessage.Recalled;
 import io.fencewire.message.Holding;
 import io.fencewire.message.RoleAnswer.Published;
 import io.fencewire.message.RoleMessage.Refused;
+import io.fencewire.message.ServerAnswer.Answer;
+import io.fencewire.message.SyncMessage.ReplicaAddress;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
@@ -23,6 +26,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -30,6 +34,7 @@ import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.replica.ReplicationEngine;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.Frame;
@@ -296,8 +301,7 @@ final class GossipWorld {
     int batches;
     long bytes;
 
-    /** What it is told without a peer when it has asked for old messages, and after how long. */
-    Others others = Others.ASKED;
+    final SimReplicationPort sync = new SimReplicationPort(GossipWorld.this, this);
 
     /** Whether the bus loses what this instance sends to its server and its siblings. */
     boolean losesOutput;
@@ -306,19 +310,19 @@ final class GossipWorld {
     boolean losesInput;
 
     private long lease = 1;
-    long recallNanos = MILLI;
-    final List<Recall> recalls = new ArrayList<>();
     long starts;
     private boolean plain;
     private ItemForm form = ItemForm.PRIVATE;
     private final int journalBytes;
     private final Map<ConnectionToken, End> ends = new LinkedHashMap<>();
     private final Map<Long, Reader> readers = new HashMap<>();
-    private RoleInstance instance = new RoleInstance(Role.GOSSIP, ++instances, "");
+    private RoleInstance instance = new RoleInstance(Role.GOSSIP, ++instances, "jvm" + instances);
     private Gossip gossip;
     private OptionalLong armedFor = OptionalLong.empty();
     private boolean isTurnLost;
     private @Nullable DiskJournal journal;
+    private @Nullable Disk folder;
+    private long keepBytes;
 
     private Node(PeerId id, int journalBytes) {
       this.id = id;
@@ -331,7 +335,13 @@ final class GossipWorld {
           new GossipOptions(journalBytes, GossipOptions.VALIDATE, form, NETWORK);
       Batch.Signer signer = form == ItemForm.PRIVATE ? digest -> signature(id, digest) : null;
       Author author = new Author(NETWORK, id, signer, starts++, random);
-      return new Gossip(options, author, this, wall + now / MILLI, now);
+      return new Gossip(
+          options,
+          author,
+          this,
+          view -> new ReplicationEngine(id, instances, 8 << 20, view, sync, now),
+          wall + now / MILLI,
+          now);
     }
 
     /** A peer that knows transactions and solutions alone, as those of snarkOS. */
@@ -351,10 +361,60 @@ final class GossipWorld {
       return ends.values().stream().map(end -> end.wire);
     }
 
-    /** Its messages go to disk from now on, and it has them after a restart. */
-    Node keeping(DiskJournal disk) {
-      journal = disk;
+    ReplicationEngine replication() {
+      return gossip.replication();
+    }
+
+    String jvm() {
+      return instance.jvm();
+    }
+
+    /** The peer or other instance at an address; null if there is none. */
+    @Nullable
+    Node reach(ReplicaAddress address) {
+      return (address.jvm().isEmpty()
+              ? wires()
+                  .map(wire -> wire.other(this))
+                  .filter(other -> other.id.equals(address.peer()))
+              : nodes.stream().filter(other -> other.jvm().equals(address.jvm())))
+          .findFirst()
+          .orElse(null);
+    }
+
+    /** Gives a new node a folder of so many bytes. */
+    Node storing(long keepBytes) {
+      folder = new ForgetfulDisk();
+      this.keepBytes = keepBytes;
+      open(folder);
       return this;
+    }
+
+    private void open(Disk disk) {
+      try {
+        if (journal != null) {
+          journal.close();
+        }
+        DiskJournal opened = DiskJournal.openStepped(
+            disk,
+            JournalOptions.NONE.keeping(keepBytes),
+            new JournalContext(
+                NetworkFilter.any(), id, 64 << 20, this::wallMillis, () -> now, random),
+            () -> {});
+        journal = opened;
+        replication().open(opened, opened.inventory());
+        gossip.restore(opened.recover(journalBytes), Map.of(), wallMillis(), now);
+        step(opened);
+      } catch (IOException problem) {
+        throw new UncheckedIOException(problem);
+      }
+    }
+
+    private void step(DiskJournal opened) {
+      if (journal == opened) {
+        opened.step();
+        turn(replication().store()::applyRemovals);
+        after(100 * MILLI, () -> step(opened));
+      }
     }
 
     /** The wall clock, in milliseconds since 1970. */
@@ -366,15 +426,10 @@ final class GossipWorld {
     void restart() {
       List.copyOf(ends.values()).forEach(end -> end.wire.cut());
       readers.clear();
-      instance = new RoleInstance(Role.GOSSIP, ++instances, "");
+      instance = new RoleInstance(Role.GOSSIP, ++instances, "jvm" + instances);
       gossip = begin();
-      if (journal != null) {
-        try {
-          journal.awaitKept();
-          gossip.restore(journal.recover(journalBytes), Map.of(), wallMillis(), now);
-        } catch (IOException problem) {
-          throw new UncheckedIOException(problem);
-        }
+      if (folder != null) {
+        open(folder);
       }
     }
 
@@ -425,6 +480,14 @@ final class GossipWorld {
       return reader;
     }
 
+    /** A replay of {@link #TOPIC} that is set up before it subscribes. */
+    Reader replay(Consumer<Reader> setup) {
+      Reader reader = new Reader(this, ++subscribers, TOPIC, true);
+      setup.accept(reader);
+      reader.attach();
+      return reader;
+    }
+
     /** Publishes; what became of it is in the list when it is known. */
     List<Published> publish(String topic, String... texts) {
       return publish(
@@ -440,10 +503,6 @@ final class GossipWorld {
       turn(() ->
           gossip.publish(new Publish(topic, messages, now + 5_000 * MILLI), time, answers::add));
       return answers;
-    }
-
-    List<Batch> held(String topic) {
-      return gossip.held(topic, now);
     }
 
     long unheard() {
@@ -486,32 +545,10 @@ final class GossipWorld {
     }
 
     @Override
-    public void keep(Batch batch, Row row) {
-      if (journal != null) {
-        journal.add(batch, row);
-      }
-    }
+    public void accepted(Batch batch) {}
 
     @Override
     public void use(String topic) {}
-
-    @Override
-    public boolean keeps() {
-      return false;
-    }
-
-    /** There is no disk: what memory has is read there. */
-    @Override
-    public void hasEnough(Enough subscriber) {}
-
-    @Override
-    public void recall(Recall question, Answer<Recalled> answer) {
-      recalls.add(question);
-      Others told = question.hasPeers() ? Others.ASKED : others;
-      after(
-          recallNanos,
-          () -> turn(() -> answer.take(new Recalled(List.of(), List.of(), true, told), now)));
-    }
 
     /** A message comes by a connection, as if the other end had sent it. */
     void receives(Wire wire, Message message) {
@@ -569,7 +606,20 @@ final class GossipWorld {
     final List<String> texts = new ArrayList<>();
     final List<Gap> gaps = new ArrayList<>();
     final List<Long> delays = new ArrayList<>();
+    final List<String> errors = new ArrayList<>();
     int strays;
+
+    /** How many messages it had when it was caught up; -1 before that. */
+    int caughtUpAt = -1;
+
+    long newest;
+
+    @Nullable
+    MessageId after;
+
+    @Nullable
+    CursorOptions cursor;
+
     final Map<LogId, List<Long>> numbers = new HashMap<>();
     final List<Delivery.Part> parts = new ArrayList<>();
 
@@ -616,7 +666,7 @@ final class GossipWorld {
     private void subscribe(long which) {
       var places = List.copyOf(positions.values());
       node.turn(() -> node.gossip.subscribe(
-          new Subscribe(number, which, "", topic, all, begun, places, 0, null), now));
+          new Subscribe(number, which, "", topic, all, begun, places, newest, after, cursor), now));
     }
 
     void pause() {
@@ -636,9 +686,10 @@ final class GossipWorld {
       for (Delivery.Part part : delivery.parts()) {
         Batch batch = part.batch();
         if (part.gap() != null) {
-          positions.computeIfPresent(
+          positions.compute(
               part.gap().log(),
-              (log, place) -> new Position(log, place.batch(), part.gap().to() + 1));
+              (log, place) -> new Position(
+                  log, place == null ? 1 : place.batch(), part.gap().to() + 1));
         }
         Position before = batch == null ? null : positions.get(batch.log());
         if (before == null || batch.number() >= before.batch()) {
@@ -659,6 +710,11 @@ final class GossipWorld {
       for (Delivery.Part part : unread) {
         if (ear == null) {
           parts.add(part);
+        }
+        if (part.error() != null) {
+          errors.add(part.error());
+        } else if (part.equals(new Delivery.Part(null, null))) {
+          caughtUpAt = texts.size();
         }
         if (part.gap() != null) {
           gaps.add(part.gap());

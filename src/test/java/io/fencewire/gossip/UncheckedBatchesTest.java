@@ -69,6 +69,8 @@ class UncheckedBatchesTest {
             new Joining(),
             new Interest(topic -> {}),
             null,
+            null,
+            topic -> false,
             new Tally()),
         tally);
   }

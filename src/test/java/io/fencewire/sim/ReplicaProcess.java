@@ -73,8 +73,7 @@ final class ReplicaProcess implements SimServers.Deployer {
             deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor)))
         .compose(done -> deploy(
             "history",
-            actor ->
-                new HistoryVerticle(node, identity.peerId(), true, host.journal, journal)))
+            actor -> new HistoryVerticle(node, identity.peerId(), true, host.journal, journal)))
         .compose(done -> deploy(
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))

@@ -1,0 +1,131 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.journal.FailureLog;
+import io.fencewire.message.Delivery;
+import io.fencewire.message.SyncMessage;
+import io.fencewire.message.SyncMessage.FailureKind;
+import io.fencewire.message.SyncMessage.FindReplicas;
+import io.fencewire.message.SyncMessage.NodeStatus;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.ReadTable;
+import io.fencewire.message.SyncMessage.SearchResult;
+import io.fencewire.message.SyncMessage.SendRequest;
+import io.fencewire.message.SyncMessage.SyncFailure;
+import io.fencewire.message.SyncMessage.SyncReply;
+import io.fencewire.message.SyncMessage.TopicUse;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.replica.ReplicationPort;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out what replication decides: on the bus, and on worker threads. */
+final class ReplicationAdapter implements ReplicationPort {
+  /** The history verticle bounds each request itself. This covers only its own end. */
+  private static final long TIMEOUT_MILLIS = 3_600_000;
+
+  private static final long TABLE_TIMEOUT_MILLIS = 30_000;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final String history;
+  private final FailureLog failures;
+  private final LongSupplier wallMillis;
+  private final Consumer<Runnable> turns;
+
+  /** Each callback is handed to {@code turns}, which runs it in a later turn of gossip. */
+  ReplicationAdapter(
+      Vertx vertx,
+      NodeBus bus,
+      FailureLog failures,
+      LongSupplier wallMillis,
+      Consumer<Runnable> turns) {
+    this.vertx = vertx;
+    this.bus = bus;
+    this.history = bus.addresses().history(bus.jvm());
+    this.failures = failures;
+    this.wallMillis = wallMillis;
+    this.turns = turns;
+  }
+
+  @Override
+  public void send(SendRequest request, Consumer<SyncReply> reply) {
+    ask(request, TIMEOUT_MILLIS, reply);
+  }
+
+  @Override
+  public void readTable(PullRequest request, Consumer<SyncReply> reply) {
+    ask(new ReadTable(request), TABLE_TIMEOUT_MILLIS, reply);
+  }
+
+  /** A gossip verticle may be deployed without a history verticle. Then no replica is reachable. */
+  private void ask(SyncMessage request, long millis, Consumer<SyncReply> reply) {
+    bus.askHere(history, request, millis, SyncReply.class)
+        .onComplete(done -> turns.accept(() -> reply.accept(
+            done.succeeded()
+                ? done.result()
+                : new SyncFailure(
+                    NodeBus.isAbsence(done.cause())
+                        ? FailureKind.UNSUPPORTED
+                        : FailureKind.TEMPORARY,
+                    String.valueOf(done.cause())))));
+  }
+
+  @Override
+  public void search(FindReplicas request, Consumer<@Nullable SearchResult> result) {
+    bus.askHere(history, request, TIMEOUT_MILLIS, SyncMessage.class)
+        .onComplete(done -> turns.accept(() -> {
+          if (done.failed() && NodeBus.isAbsence(done.cause())) {
+            result.accept(new SearchResult(List.of(), false, false));
+          } else {
+            result.accept(done.result() instanceof SearchResult found ? found : null);
+          }
+        }));
+  }
+
+  @Override
+  public <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure) {
+    vertx
+        .executeBlocking(task, false)
+        .onComplete(done -> turns.accept(() -> {
+          if (done.succeeded()) {
+            result.accept(done.result());
+          } else {
+            failures.report("read stored messages", done.cause());
+            failure.accept(done.cause().toString());
+          }
+        }));
+  }
+
+  @Override
+  public void deliver(String jvm, Delivery delivery) {
+    bus.tell(
+        new NodeBus.RemoteListener(jvm, bus.addresses().subscriber(delivery.subscriber())),
+        delivery);
+  }
+
+  @Override
+  public void topicUse(TopicUse use) {
+    bus.tellHere(history, use);
+  }
+
+  @Override
+  public void statusChanged(SyncStatus status) {
+    bus.publish(bus.addresses().syncStatus(), new NodeStatus(bus.jvm(), status));
+  }
+
+  @Override
+  public void report(String action, String cause) {
+    failures.report(action, new IOException(cause));
+  }
+
+  @Override
+  public long wallMillis() {
+    return wallMillis.getAsLong();
+  }
+}

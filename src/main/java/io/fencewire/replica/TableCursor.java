@@ -1,0 +1,287 @@
+package io.fencewire.replica;
+
+import io.fencewire.basics.Ranges;
+import io.fencewire.journal.BatchStore.StoredBatch;
+import io.fencewire.message.CursorEvent.FromSnapshot;
+import io.fencewire.message.CursorEvent.RangeRefused;
+import io.fencewire.message.CursorOptions.TableState;
+import io.fencewire.message.Delivery;
+import io.fencewire.message.GossipCommand.Subscribe;
+import io.fencewire.message.SyncMessage;
+import io.fencewire.peer.LogId;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cursor of a last-value table. It delivers each batch once, also late. What no log has any
+ * more, it takes from the tables of the same name at all replicas.
+ */
+final class TableCursor extends StoreCursor {
+  private final String name;
+  private final boolean isServed;
+  private final Consumer<LogIndex> catalog;
+  private final Map<LogId, LogCoverage> logs = new LinkedHashMap<>();
+  private final Set<LogId> unreachable = new HashSet<>();
+
+  /** What the table has of one log. */
+  private static final class LogCoverage {
+    private final Ranges applied = new Ranges();
+
+    /** Applied, or stood in for by a snapshot. */
+    private final Ranges covered = new Ranges();
+
+    /** For each replica, the ranges that its table was asked for. */
+    private final Map<ReplicaState, LogIndex.Listing> merged = new HashMap<>();
+
+    private long revision;
+  }
+
+  /** The catalog is told of each log whose coverage has changed. */
+  TableCursor(CursorContext node, Subscribe asked, TableState state, Consumer<LogIndex> catalog) {
+    super(node, asked);
+    this.name = state.name();
+    this.isServed = state.isServed();
+    this.catalog = catalog;
+    state.covered().forEach(range -> of(range.log()).covered.add(range.from(), range.to()));
+    state.applied().forEach(range -> {
+      of(range.log()).applied.add(range.from(), range.to());
+      of(range.log()).covered.add(range.from(), range.to());
+    });
+  }
+
+  private LogCoverage of(LogId id) {
+    return logs.computeIfAbsent(id, none -> new LogCoverage());
+  }
+
+  @Override
+  void open() {
+    logs.forEach((id, coverage) -> {
+      coverage.revision = node.clock().tick();
+      catalog.accept(node.store().log(topic.name, id, 0));
+    });
+    super.open();
+  }
+
+  @Override
+  void forgotten(LogIndex log) {
+    logs.remove(log.id);
+    unreachable.remove(log.id);
+    super.forgotten(log);
+  }
+
+  String name() {
+    return name;
+  }
+
+  boolean isServed() {
+    return isServed;
+  }
+
+  Ranges coverage(LogId id) {
+    return of(id).covered;
+  }
+
+  long revision(LogId id) {
+    return of(id).revision;
+  }
+
+  @Override
+  SyncRound.Purpose purpose() {
+    return SyncRound.Purpose.START;
+  }
+
+  @Override
+  boolean isPositioned(boolean isCompared) {
+    return true;
+  }
+
+  @Override
+  boolean needs(LogIndex log, long number) {
+    return number >= 1 && !of(log.id).applied.has(number);
+  }
+
+  @Override
+  boolean lacksUnreachable() {
+    return !unreachable.isEmpty();
+  }
+
+  // Logs.
+
+  @Override
+  @Nullable
+  StoredBatch next(LogTrack track) {
+    LogIndex log = track.log;
+    LogCoverage has = of(log.id);
+    long number = nextNeeded(log);
+    long frontier = has.covered.last() + 1;
+    boolean wantsSnapshot = false;
+    boolean awaitsSnapshot = false;
+    for (LogIndex.Listing listing : log.listings) {
+      if (!snapshotRanges(log, listing, has.applied, 1).isEmpty()) {
+        wantsSnapshot |= !listing.replica().isDown();
+        awaitsSnapshot |= listing.replica().counts(log.id.author())
+            && !snapshotRanges(log, listing, has.covered, 1).isEmpty();
+      }
+    }
+    if (wantsSnapshot) {
+      node.pulls().demand(log);
+    }
+    track.isOvertaking = true;
+    if (awaitsSnapshot) {
+      markMissing(track);
+      await(track);
+    } else if (number == Ranges.NONE) {
+      noteUnreachable(log);
+      rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot);
+      return null;
+    } else if (number > frontier && node.gossip().isPending(log.id, frontier)) {
+      await(track);
+    } else {
+      StoredBatch stored = obtain(track, number, Ranges.NONE);
+      if (track.demand == null) {
+        track.isOvertaking = false;
+        return stored;
+      }
+    }
+    // Live updates don't wait for a range that comes late.
+    return log.stored.has(frontier) ? buffer.get(log.id, frontier) : null;
+  }
+
+  /** The first available batch that is not applied. Refused ones are passed on the way. */
+  private long nextNeeded(LogIndex log) {
+    Ranges applied = of(log.id).applied;
+    long number = nextAvailable(log, applied.nextAbsent(1));
+    while (number != Ranges.NONE) {
+      if (!applied.has(number)) {
+        if (log.stored.has(number) || !log.refused.containsKey(number)) {
+          break;
+        }
+        markApplied(log, number);
+        send(new RangeRefused(new LogRange(log.id, number, number)));
+      }
+      number = nextAvailable(log, applied.nextAbsent(number));
+    }
+    return number;
+  }
+
+  /** A transfer that was cut leaves the table incomplete, also after the grace period. */
+  private void noteUnreachable(LogIndex log) {
+    Ranges covered = of(log.id).covered;
+    unreachable.remove(log.id);
+    for (LogIndex.Listing listing : log.listings) {
+      ReplicaState replica = listing.replica();
+      if (replica.isDown()
+          && !replica.isReplaced
+          && replica.score.hasDelivered(log.id.author())
+          && (listing.table() == null || name.equals(listing.table()))
+          && listing.ranges().all().entrySet().stream()
+              .anyMatch(run -> covered.nextAbsent(run.getKey()) <= run.getValue())) {
+        unreachable.add(log.id);
+      }
+    }
+  }
+
+  @Override
+  void deliver(LogTrack track, StoredBatch stored) {
+    markApplied(track.log, stored.batch().number());
+    send(new Delivery.Part(stored.batch(), null));
+  }
+
+  private void markApplied(LogIndex log, long number) {
+    LogCoverage has = of(log.id);
+    if (has.covered.has(number)) {
+      has.revision = node.clock().tick();
+    }
+    has.applied.add(number);
+    has.covered.add(number);
+    catalog.accept(log);
+  }
+
+  // Snapshots.
+
+  @Override
+  List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
+    if (listing.table() == null) {
+      return super.wanted(log, listing);
+    }
+    return hasCredit()
+        ? snapshotRanges(log, listing, of(log.id).applied, SyncMessage.RANGES_MAX)
+        : List.of();
+  }
+
+  /** What a replica's table covers beyond these batches, that no log has and it was not asked for. */
+  private List<LogRange> snapshotRanges(
+      LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
+    if (!name.equals(listing.table())
+        || except.nextAbsent(1) > listing.ranges().last()
+        || node.gossip().isMuted(log.id)) {
+      return List.of();
+    }
+    Ranges merged = merged(log, listing);
+    Ranges inLogs = log.listed();
+    List<LogRange> ranges = new ArrayList<>(0);
+    long from = listing.ranges().next(1);
+    while (from != Ranges.NONE && ranges.size() < max) {
+      long next = inLogs.nextAbsent(log.nextLacking(except.nextAbsent(merged.nextAbsent(from))));
+      if (next == from) {
+        next = LongStream.of(
+                listing.ranges().nextAbsent(from),
+                merged.next(from),
+                except.next(from),
+                log.nextLocal(from),
+                inLogs.next(from))
+            .min()
+            .orElseThrow();
+        ranges.add(new LogRange(log.id, from, next - 1));
+      }
+      from = listing.ranges().next(next);
+    }
+    return ranges;
+  }
+
+  private Ranges merged(LogIndex log, LogIndex.Listing listing) {
+    Map<ReplicaState, LogIndex.Listing> all = of(log.id).merged;
+    LogIndex.Listing known = all.get(listing.replica());
+    if (known == null
+        || known.epoch() != listing.epoch()
+        || known.revision() != listing.revision()) {
+      known = listing.with(new Ranges());
+      all.keySet().removeIf(replica -> replica.isRemoved);
+      all.put(listing.replica(), known);
+    }
+    return known.ranges();
+  }
+
+  /** Takes a validated batch from another node's table. */
+  void merge(LogIndex log, Batch batch) {
+    if (needs(log, batch.number())) {
+      markApplied(log, batch.number());
+      send(new Delivery.Part(batch, null, null, new FromSnapshot()));
+      changed(log);
+    }
+  }
+
+  /** A replica's table has given all that it holds of a range. */
+  void cover(LogIndex log, LogIndex.Listing listing, LogRange range, boolean isCompacted) {
+    LogCoverage has = of(log.id);
+    // Applied batches on either side join it, so that the merged ranges stay few.
+    merged(log, listing).add(range.from(), has.applied.nextAbsent(range.to() + 1) - 1);
+    has.covered.add(range.from(), range.to());
+    // Coverage is unsigned, so it never closes batches that the author may have yet to write.
+    long proven = Math.min(range.to(), Math.max(log.highest, has.applied.last()));
+    if (isCompacted && proven >= range.from()) {
+      has.applied.add(range.from(), proven);
+    }
+    catalog.accept(log);
+  }
+}

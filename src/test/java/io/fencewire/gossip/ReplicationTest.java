@@ -1,0 +1,438 @@
+package io.fencewire.gossip;
+
+import static io.fencewire.gossip.GossipWorld.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.gossip.GossipWorld.Wire;
+import io.fencewire.journal.Row;
+import io.fencewire.message.CursorOptions;
+import io.fencewire.message.RoleAnswer.Published;
+import io.fencewire.message.SyncMessage.AgedBatch;
+import io.fencewire.message.SyncMessage.CatalogEntry;
+import io.fencewire.message.SyncMessage.CatalogPage;
+import io.fencewire.message.SyncMessage.CatalogRequest;
+import io.fencewire.message.SyncMessage.PullReply;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.StoreKind;
+import io.fencewire.message.SyncMessage.SyncReply;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of anti-entropy and of cursors, one scripted case each, in simulated time. */
+class ReplicationTest {
+  private static final int MIB = 1 << 20;
+  private static final String PADDING = " ".repeat(16 * 1024);
+
+  private final GossipWorld world = new GossipWorld(47);
+  private final Node author = world.node(MIB).storing(64 * MIB);
+  private final Node shop = world.node(MIB).storing(64 * MIB);
+  private int published;
+
+  private List<MessageId> publish(Node node, String topic, int count, String padding) {
+    List<MessageId> ids = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      List<Published> answers = node.publish(topic, ++published + padding);
+      world.run(5);
+      answers.forEach(
+          answer -> ids.add(new MessageId(answer.log(), answer.numbers().get(0))));
+    }
+    return ids;
+  }
+
+  /** Publishes messages that are then on the node's disk alone. */
+  private List<MessageId> store(Node node, int count, String padding) {
+    List<MessageId> ids = publish(node, TOPIC, count, padding);
+    for (int i = 0; i < 10; i++) {
+      node.publish("other", " ".repeat(120_000));
+      world.run(10);
+    }
+    return ids;
+  }
+
+  private Wire connect(Node one, Node other) {
+    return Objects.requireNonNull(world.connect(one, other));
+  }
+
+  private void runUntil(BooleanSupplier condition) {
+    for (int i = 0; i < 60_000 && !condition.getAsBoolean(); i++) {
+      world.run(1);
+    }
+    assertThat(condition.getAsBoolean()).isTrue();
+  }
+
+  private static void assertHas(Reader reader, int from, int to) {
+    assertThat(reader.gaps).isEmpty();
+    assertThat(reader.texts.stream().map(text -> Integer.valueOf(text.strip())).toList())
+        .isEqualTo(IntStream.rangeClosed(from, to).boxed().toList());
+  }
+
+  private static long pulled(Node node) {
+    return node.sync.replies.stream()
+        .flatMap(
+            reply -> reply instanceof PullReply pull ? pull.batches().stream() : Stream.empty())
+        .filter(one -> one.batch().topic().equals(TOPIC))
+        .count();
+  }
+
+  private static long listed(Node node) {
+    return node.sync.replies.stream()
+        .mapToLong(reply -> reply instanceof CatalogPage page ? page.entries().size() : 0)
+        .sum();
+  }
+
+  /** A node that lists a range, and answers each pull in the same way. */
+  private Node liar(LogRange range, @Nullable SyncReply toPulls) {
+    Node liar = world.node(MIB);
+    CatalogEntry entry = new CatalogEntry(TOPIC, range.log(), 0, null, 0, List.of(range));
+    liar.sync.answers = (request, reply) -> request instanceof PullRequest
+        ? toPulls
+        : request instanceof CatalogRequest
+            ? new CatalogPage(1, 1, 1, 0, StoreKind.FOLDER, List.of(entry))
+            : reply;
+    return liar;
+  }
+
+  @Test
+  void aPartitionLongerThanMemoryLosesNothing() {
+    Wire wire = connect(author, shop);
+    Reader reader = shop.subscribe(TOPIC, true);
+    publish(author, TOPIC, 1, "");
+    world.run(1_000);
+    wire.cut();
+    publish(author, TOPIC, 300, PADDING);
+    connect(author, shop);
+    world.run(20_000);
+
+    assertHas(reader, 1, 301);
+    assertThat(shop.sync.statuses)
+        .extracting(SyncStatus::state)
+        .containsSubsequence(
+            SyncStatus.State.IN_SYNC, SyncStatus.State.ALONE, SyncStatus.State.SYNCING);
+    assertThat(shop.replication().status())
+        .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
+  }
+
+  @Test
+  void aFolderIsAMailboxAndEachBatchIsPulledOnce() {
+    store(author, 300, PADDING);
+    Node second = world.node(MIB).storing(64 * MIB);
+    List<Wire> wires = List.of(connect(author, shop), connect(author, second));
+    world.run(20_000);
+    wires.forEach(Wire::cut);
+
+    Node billing = world.node(MIB).storing(64 * MIB);
+    connect(billing, shop);
+    connect(billing, second);
+    Reader reader = billing.subscribe(TOPIC, true);
+    world.run(20_000);
+
+    assertHas(reader, 1, 300);
+    assertThat(reader.caughtUpAt).isEqualTo(300);
+    assertThat(pulled(billing)).isEqualTo(300);
+  }
+
+  @Test
+  void aCutTransferHoldsBackCaughtUpAndTheGapForTheGracePeriod() {
+    publish(author, TOPIC, 2_000, PADDING);
+    Wire wire = connect(author, shop);
+    connect(shop, world.node(MIB));
+    Reader reader = shop.subscribe(TOPIC, true);
+    runUntil(() -> reader.texts.size() > 1_000);
+    wire.cut();
+
+    world.run(29_000);
+    assertThat(reader.caughtUpAt).isNegative();
+    assertThat(reader.gaps).isEmpty();
+
+    world.run(10_000);
+    assertThat(reader.gaps).hasSize(1);
+    assertThat(reader.caughtUpAt + reader.gaps.get(0).to() - reader.gaps.get(0).from() + 1)
+        .isEqualTo(2_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSlowReaderGetsAHistoryTenTimesItsStore(boolean hasFolder) {
+    store(author, 640, PADDING);
+    Node small = hasFolder ? world.node(MIB).storing(MIB) : world.node(MIB);
+    connect(author, small);
+    Reader reader = small.subscribe(TOPIC, true);
+    for (int i = 0; i < 20; i++) {
+      reader.pause();
+      world.run(5_000);
+      reader.resume();
+    }
+
+    assertHas(reader, 1, 640);
+    assertThat(pulled(small)).isLessThanOrEqualTo(hasFolder ? 2 * 640 : 640);
+  }
+
+  @Test
+  void idleNodesWithDifferentRetentionExchangeNothing() {
+    for (int topic = 0; topic < 10_000; topic++) {
+      publish(author, "topic " + topic, 1, " ".repeat(200));
+    }
+    Node small = world.node(MIB).storing(MIB);
+    connect(author, small);
+    world.run(120_000);
+    assertThat(listed(small)).isEqualTo(10_000);
+    assertThat(small.replication().status())
+        .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
+    author.sync.requests.clear();
+    small.sync.requests.clear();
+
+    world.run(600_000);
+
+    assertThat(author.sync.requests).isEmpty();
+    assertThat(small.sync.requests).isEmpty();
+  }
+
+  @Test
+  void aHundredThousandDeadLogsAreListedOnceUnderConstantPublishing() {
+    author.turn(() -> {
+      for (int run = 1; run <= 100_000; run++) {
+        author
+            .replication()
+            .store()
+            .addLive(signed(new LogId(author.id, run), "dead", author), Row.WANTED, false);
+      }
+    });
+    Node till = world.node(MIB);
+    Wire wire = connect(author, till);
+    Reader reader = till.subscribe(TOPIC, true);
+    publish(author, TOPIC, 1_000, "");
+    assertThat(reader.caughtUpAt).isPositive();
+    wire.cut();
+    connect(author, till);
+    world.run(10_000);
+
+    assertHas(reader, 1, 1_000);
+    assertThat(listed(till)).isBetween(100_001L, 100_020L);
+  }
+
+  private static Batch signed(LogId log, String topic, Node signer) {
+    return Batch.signed(
+        GossipWorld.NETWORK,
+        log,
+        1,
+        1,
+        0,
+        topic,
+        List.of(Bytes.wrap(new byte[] {'0'})),
+        digest -> GossipWorld.signature(signer.id, digest));
+  }
+
+  @Test
+  void aNodeThatNeitherStoresNorReadsSendsNothing() {
+    Node plain = world.node(MIB);
+    plain.subscribe(TOPIC);
+    connect(author, plain);
+    publish(plain, TOPIC, 100, "");
+    world.run(60_000);
+
+    assertThat(plain.sync.requests).isEmpty();
+    assertThat(plain.sync.searches).isZero();
+  }
+
+  @Test
+  void anExpiredStartIsAGapButOnlyAfterASearchHasSucceeded() {
+    Node small = world.node(MIB).storing(MIB);
+    publish(small, TOPIC, 200, PADDING);
+    world.run(2_000);
+    connect(small, shop);
+    world.run(1_000);
+    shop.sync.searchFails = true;
+    Reader reader = shop.subscribe(TOPIC, true);
+    world.run(300_000);
+    assertThat(reader.gaps).isEmpty();
+    assertThat(reader.errors).isNotEmpty();
+
+    shop.sync.searchFails = false;
+    world.run(15_000);
+
+    assertThat(reader.gaps).extracting(Gap::from).containsExactly(1L);
+    assertThat(reader.gaps.get(0).to() + reader.caughtUpAt).isEqualTo(200);
+  }
+
+  @Test
+  void aNewRunWaitsForTheEndOfTheOneBefore() {
+    Reader reader = shop.subscribe(TOPIC, true);
+    store(author, 10, "");
+    author.restart();
+    publish(author, TOPIC, 10, "");
+    connect(author, shop);
+    world.run(10_000);
+
+    assertHas(reader, 1, 20);
+  }
+
+  @Test
+  void aNodeThatIsDiallingWaitsForItsFirstPeerButNotForEver() {
+    store(author, 10, "");
+    Node offline = world.node(MIB);
+    offline.sync.isDialing = true;
+    shop.sync.isDialing = true;
+    Reader alone = offline.subscribe(TOPIC, true);
+    Reader reader = shop.subscribe(TOPIC, true);
+    world.run(10_000);
+    connect(author, shop);
+    world.run(5_500);
+
+    assertThat(reader.caughtUpAt).isEqualTo(10);
+    assertThat(alone.caughtUpAt).isZero();
+  }
+
+  @Test
+  void inventedBatchesMoveNoOffsetAndNewIdentitiesStopCounting() {
+    LogId log = publish(author, TOPIC, 1, "").get(0).log();
+    connect(author, shop);
+    Wire wire = connect(shop, liar(new LogRange(log, 2, 1_000_000), null));
+    Reader reader = shop.subscribe(TOPIC, true);
+    for (int i = 0; i < 20; i++) {
+      world.run(20_000);
+      wire.cut();
+      wire = connect(shop, liar(new LogRange(log, 2, 1_000_000), null));
+    }
+    assertThat(reader.caughtUpAt).isOne();
+
+    publish(author, TOPIC, 2, "");
+    world.run(1_000);
+
+    assertHas(reader, 1, 3);
+  }
+
+  @Test
+  void aWrongSignatureExcludesOnlyItsSource() {
+    LogId log = store(author, 10, "").get(0).log();
+    Batch forged = signed(log, TOPIC, shop);
+    connect(
+        shop,
+        liar(
+            new LogRange(log, 1, 10),
+            new PullReply(List.of(new AgedBatch(forged, 0)), List.of(), List.of(), false)));
+    Reader reader = shop.subscribe(TOPIC, true);
+    world.run(5_000);
+    connect(author, shop);
+    world.run(5_000);
+
+    assertHas(reader, 1, 10);
+    assertThat(shop.count(Count.FORGED)).isPositive();
+  }
+
+  @Test
+  void aTimeoutIsRetriedAndAVerdictIsRememberedAsNoGap() {
+    store(author, 5, "");
+    shop.validator = question -> Ruling.EXPIRED;
+    connect(author, shop);
+    Reader first = shop.subscribe(TOPIC, true);
+    world.run(200_000);
+    assertThat(first.errors).isNotEmpty();
+    assertThat(first.caughtUpAt).isNegative();
+
+    shop.validator = question -> question.first() == 3 ? Ruling.REJECT : Ruling.ACCEPT;
+    world.run(40_000);
+    shop.restart();
+    shop.sync.replies.clear();
+    connect(author, shop);
+    Reader second = shop.subscribe(TOPIC, true);
+    world.run(20_000);
+
+    for (Reader reader : List.of(first, second)) {
+      assertThat(reader.texts).containsExactly("1", "2", "4", "5");
+      assertThat(reader.gaps).isEmpty();
+    }
+    assertThat(pulled(shop)).isZero();
+  }
+
+  @Test
+  void theFoldersOfTwoJvmsConverge() {
+    store(author, 50, "");
+    Reader reader = world.sibling(author).storing(64 * MIB).subscribe(TOPIC, true);
+    world.run(10_000);
+
+    assertHas(reader, 1, 50);
+  }
+
+  @Test
+  void fromNowGoesByAgeAndDoesNotFetchTheHistory() {
+    author.wall += 3_600_000;
+    store(author, 1_000, "");
+    world.run(1_000);
+    Node till = world.node(MIB);
+    Reader reader = till.replay(one -> one.cursor = new CursorOptions(0, List.of(), null));
+    world.run(1_000);
+    store(author, 10, "");
+    connect(author, till);
+    world.run(10_000);
+
+    assertHas(reader, 1_001, 1_010);
+    assertThat(pulled(till)).isLessThan(30);
+  }
+
+  @Test
+  void fromLastFetchesOnlyTheEndAndLaterBackfillIsNotDelivered() {
+    store(shop, 5, "");
+    world.run(1_000);
+    store(author, 1_000, "");
+    Node till = world.node(MIB);
+    connect(author, till);
+    Reader reader = till.replay(one -> one.newest = 10);
+    world.run(5_000);
+    connect(shop, till);
+    world.run(10_000);
+
+    assertHas(reader, 996, 1_005);
+    assertThat(pulled(till)).isLessThan(15);
+  }
+
+  @Test
+  void pagesOfFromAfterHaveEachMessageOnceAlsoWithBackfillAndARestart() {
+    Node late = world.node(MIB).storing(64 * MIB);
+    Map<String, MessageId> ids = new HashMap<>();
+    Consumer<Node> publishOne = node -> {
+      MessageId id = publish(node, TOPIC, 1, "").get(0);
+      ids.put(String.valueOf(published), id);
+    };
+    connect(author, shop);
+    world.lossy = 0.2; // so that batches arrive out of order
+    for (int i = 0; i < 30; i++) {
+      List.of(late, author, shop).forEach(publishOne);
+    }
+    world.lossy = 0;
+    List<String> read = new ArrayList<>();
+    for (int page = 0; page < 15; page++) {
+      if (page == 3) {
+        connect(late, shop);
+      } else if (page == 5) {
+        shop.restart();
+      }
+      world.run(10_000);
+      Reader reader = shop.replay(
+          one -> one.after = read.isEmpty() ? null : ids.get(read.get(read.size() - 1)));
+      world.run(1_000);
+      reader.texts.stream().limit(7).forEach(read::add);
+    }
+
+    assertThat(read).containsExactlyInAnyOrderElementsOf(ids.keySet());
+  }
+}

@@ -1,0 +1,134 @@
+package io.fencewire.gossip;
+
+import io.fencewire.message.Delivery;
+import io.fencewire.message.SyncMessage.FailureKind;
+import io.fencewire.message.SyncMessage.FindReplicas;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.ReplicaAddress;
+import io.fencewire.message.SyncMessage.SearchResult;
+import io.fencewire.message.SyncMessage.SendRequest;
+import io.fencewire.message.SyncMessage.ServeRequest;
+import io.fencewire.message.SyncMessage.SyncFailure;
+import io.fencewire.message.SyncMessage.SyncReply;
+import io.fencewire.message.SyncMessage.SyncRequest;
+import io.fencewire.message.SyncMessage.TopicUse;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.replica.ReplicationEngine;
+import io.fencewire.replica.ReplicationPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Carries one node's sync requests in a {@link GossipWorld}: to its peers and its other instances. */
+final class SimReplicationPort implements ReplicationPort {
+  private static final long MILLI = 1_000_000;
+
+  final List<SendRequest> requests = new ArrayList<>();
+  final List<SyncReply> replies = new ArrayList<>();
+  final List<SyncStatus> statuses = new ArrayList<>();
+  final List<String> errors = new ArrayList<>();
+
+  /** Changes what this node answers. Null stands for silence, which is a timeout at the asker. */
+  BiFunction<SyncRequest, SyncReply, @Nullable SyncReply> answers = (request, reply) -> reply;
+
+  boolean isDialing;
+  boolean searchFails;
+  int searches;
+
+  private final GossipWorld world;
+  private final GossipWorld.Node node;
+
+  SimReplicationPort(GossipWorld world, GossipWorld.Node node) {
+    this.world = world;
+    this.node = node;
+  }
+
+  /** Runs a turn later, unless the node has restarted. */
+  private Consumer<Runnable> turnAfter(long millis) {
+    ReplicationEngine engine = node.replication();
+    return event -> world.after(millis * MILLI, () -> {
+      if (node.replication() == engine) {
+        node.turn(event);
+      }
+    });
+  }
+
+  @Override
+  public void send(SendRequest request, Consumer<SyncReply> reply) {
+    requests.add(request);
+    Consumer<Runnable> soon = turnAfter(5);
+    Consumer<Runnable> late = turnAfter(60_000);
+    SyncReply unreachable = new SyncFailure(FailureKind.UNREACHABLE, "no connection");
+    world.after(5 * MILLI, () -> {
+      GossipWorld.Node other = node.reach(request.to());
+      if (other == null) {
+        soon.accept(() -> reply.accept(unreachable));
+        return;
+      }
+      ReplicaAddress from = new ReplicaAddress(node.id, other.id.equals(node.id) ? node.jvm() : "");
+      other.turn(() -> other
+          .replication()
+          .handle(new ServeRequest(from, request.request()), honest -> {
+            SyncReply answer = other.sync.answers.apply(request.request(), (SyncReply) honest);
+            if (answer == null) {
+              late.accept(() -> reply.accept(new SyncFailure(FailureKind.TEMPORARY, "timeout")));
+            } else {
+              replies.add(answer);
+              soon.accept(
+                  () -> reply.accept(node.reach(request.to()) == null ? unreachable : answer));
+            }
+          }));
+    });
+  }
+
+  @Override
+  public void search(FindReplicas request, Consumer<@Nullable SearchResult> result) {
+    searches++;
+    turnAfter(1)
+        .accept(() -> result.accept(
+            searchFails
+                ? null
+                : new SearchResult(List.of(), node.wires().findAny().isPresent(), isDialing)));
+  }
+
+  @Override
+  public void readTable(PullRequest request, Consumer<SyncReply> reply) {
+    throw new UnsupportedOperationException("tables are simulated with whole nodes");
+  }
+
+  @Override
+  public <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure) {
+    try {
+      T value = task.call();
+      turnAfter(1).accept(() -> result.accept(value));
+    } catch (Exception problem) {
+      throw new AssertionError(problem);
+    }
+  }
+
+  @Override
+  public void deliver(String jvm, Delivery delivery) {
+    node.deliver(jvm, delivery);
+  }
+
+  @Override
+  public void topicUse(TopicUse use) {}
+
+  @Override
+  public void statusChanged(SyncStatus status) {
+    statuses.add(status);
+  }
+
+  @Override
+  public void report(String action, String cause) {
+    errors.add(action + ": " + cause);
+  }
+
+  @Override
+  public long wallMillis() {
+    return node.wallMillis();
+  }
+}
