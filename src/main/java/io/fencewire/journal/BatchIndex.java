@@ -125,9 +125,11 @@ final class BatchIndex {
     }
     IndexEntry entry = record.entry();
     entries.add(batch, entry);
-    LogIndex log = logFor(batch);
-    log.append(segment, entries, entry);
-    log.dequeue(batch.number(), record);
+    LogIndex log = logs.get(batch.log());
+    if (log != null && log.has(batch.number())) { // else it has expired in the queue
+      log.append(segment, entries, entry);
+      log.dequeue(batch.number(), record);
+    }
     queued.merge(record.kind.row, (long) -record.diskBytes(), Long::sum);
     segment.oldestIndexed = Math.min(segment.oldestIndexed, record.time);
     entries.summary.bytes = entry.end();
@@ -169,7 +171,7 @@ final class BatchIndex {
   synchronized void hide(QueuedRecord record, Removal why) {
     Batch batch = Objects.requireNonNull(record.batch);
     LogIndex log = logs.get(batch.log());
-    if (log != null) {
+    if (log != null && log.has(batch.number())) {
       log.dequeue(batch.number(), record);
       Ranges numbers = new Ranges();
       numbers.add(batch.number());
@@ -291,8 +293,8 @@ final class BatchIndex {
   }
 
   synchronized boolean has(Batch batch) {
-    LogIndex.Location found = locate(batch.log(), batch.number());
-    return found != null && found.from() == batch.number();
+    LogIndex log = logs.get(batch.log());
+    return log != null && log.has(batch.number());
   }
 
   synchronized @Nullable Extent extentAt(LogId id, SegmentInfo segment, long number) {

@@ -45,6 +45,14 @@ final class LogIndex {
     return extents.isEmpty() && queued == null;
   }
 
+  boolean has(long number) {
+    if (queued != null && queued.containsKey(number)) {
+      return true;
+    }
+    Location found = locate(number);
+    return found != null && found.from == number;
+  }
+
   void enqueue(long number, QueuedRecord record) {
     if (queued == null) {
       queued = new TreeMap<>();
