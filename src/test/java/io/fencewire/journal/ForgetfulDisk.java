@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -21,6 +22,8 @@ public final class ForgetfulDisk implements Disk {
   private final Map<String, Content> files = new TreeMap<>();
   private Map<String, Content> forcedNames = new HashMap<>();
   private long room = Long.MAX_VALUE;
+  private final AtomicLong bytesRead = new AtomicLong();
+  private volatile boolean failsReads;
 
   private static final class Content {
     private byte[] written = {};
@@ -36,6 +39,23 @@ public final class ForgetfulDisk implements Disk {
   /** From now on it takes no more than so many bytes. */
   synchronized void leave(long bytes) {
     room = bytes;
+  }
+
+  /** Changes one byte of a file. */
+  synchronized void damage(String name, int at) throws IOException {
+    Content content = content(name);
+    content.written[at]++;
+    if (at < content.forced.length) {
+      content.forced[at] = content.written[at];
+    }
+  }
+
+  void failReads(boolean fails) {
+    failsReads = fails;
+  }
+
+  long bytesRead() {
+    return bytesRead.get();
   }
 
   /** Somebody deletes everything. */
@@ -172,9 +192,13 @@ public final class ForgetfulDisk implements Disk {
     byte[] bytes = content(name).written;
     return new Input() {
       @Override
-      public int read(ByteBuffer into, long position) {
+      public int read(ByteBuffer into, long position) throws IOException {
+        if (failsReads) {
+          throw new IOException("Input/output error");
+        }
         int count = Math.min(into.remaining(), bytes.length - (int) position);
         if (count > 0) {
+          bytesRead.addAndGet(count);
           into.put(bytes, (int) position, count);
         }
         return count > 0 ? count : -1;
