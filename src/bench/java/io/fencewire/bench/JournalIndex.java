@@ -1,0 +1,125 @@
+package io.fencewire.bench;
+
+import io.fencewire.journal.BatchStore;
+import io.fencewire.journal.BatchStore.LogSummary;
+import io.fencewire.journal.BatchStore.StoredBatch;
+import io.fencewire.journal.DiskJournal;
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.Row;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Times the start and reads of a journal of 1 GiB, and measures its memory: {@code JournalIndex
+ * FOLDER MESSAGE_BYTES TOPICS [BATCHES_PER_LOG]}. The first run fills the folder, so that later ones
+ * start in a cold JVM.
+ */
+public final class JournalIndex {
+  private static final long GIB = 1L << 30;
+
+  private JournalIndex() {}
+
+  /** Fills the folder if it is missing, else measures it. */
+  public static void main(String[] args) throws IOException {
+    Path folder = Path.of(args[0]);
+    if (Files.exists(folder)) {
+      measure(folder);
+    } else {
+      fill(
+          folder,
+          Integer.parseInt(args[1]),
+          Integer.parseInt(args[2]),
+          args.length > 3 ? Long.parseLong(args[3]) : Long.MAX_VALUE);
+    }
+  }
+
+  private static DiskJournal open(Path folder) throws IOException {
+    return DiskJournal.open(
+        JournalOptions.NONE.in(folder).keeping(2 * GIB), 1 << 28, System::currentTimeMillis);
+  }
+
+  /** The topics take turns, with one message in each batch. That needs the largest index. */
+  static void fill(Path folder, int size, int topics, long batchesPerLog) throws IOException {
+    try (DiskJournal journal = open(folder)) {
+      for (long n = 0; journal.bytes() < GIB; n++) {
+        int topic = (int) (n % topics);
+        long number = n / topics % batchesPerLog + 1;
+        PeerId author = PeerId.of(ByteBuffer.allocate(PeerId.SIZE).putInt(topic).array());
+        long now = System.currentTimeMillis();
+        Batch batch = Batch.signed(
+            Bytes.EMPTY,
+            new LogId(author, n / topics / batchesPerLog * topics + topic),
+            number,
+            number,
+            now,
+            "topic " + topic,
+            List.of(Bytes.wrap(new byte[size])),
+            digest -> Bytes.wrap(new byte[64]));
+        journal.addLive(batch, now * BatchStore.ORDER_PER_MILLI, Row.WANTED, true);
+        if (n % 10_000 == 0) {
+          journal.awaitKept();
+        }
+      }
+    }
+  }
+
+  private static long heap() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  private static long cpuMillis() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis();
+  }
+
+  private interface Step<T> {
+    T run() throws IOException;
+  }
+
+  private static <T> T timed(String name, Step<T> step) throws IOException {
+    long cpu = cpuMillis();
+    long begun = System.nanoTime();
+    T result = step.run();
+    System.out.printf(
+        "%s: %,d ms, %,d ms of CPU%n",
+        name, (System.nanoTime() - begun) / 1_000_000, cpuMillis() - cpu);
+    return result;
+  }
+
+  private static void measure(Path folder) throws IOException {
+    LoggerFactory.getILoggerFactory(); // its start is not the journal's
+    long before = heap();
+    try (DiskJournal journal = timed("open", () -> open(folder))) {
+      long memory = heap() - before;
+      List<LogSummary> logs = timed("inventory", journal::inventory).logs();
+      timed("recover 64 MiB", () -> journal.recover(64 << 20));
+      long batches = timed("read each log", () -> readAll(journal, logs));
+      System.out.printf(
+          "%,d logs, %,d batches, %,d KiB of heap: %.2f %% of the segments%n",
+          logs.size(), batches, memory / 1024, 100.0 * memory / journal.bytes());
+    }
+  }
+
+  private static long readAll(DiskJournal journal, List<LogSummary> logs) throws IOException {
+    long count = 0;
+    for (LogSummary log : logs) {
+      long next = 1;
+      while (next <= log.batches().last()) {
+        List<StoredBatch> page =
+            journal.read(List.of(new LogRange(log.log(), next, log.batches().last())), 1 << 20);
+        next = page.get(page.size() - 1).batch().number() + 1;
+        count += page.size();
+      }
+    }
+    return count;
+  }
+}
