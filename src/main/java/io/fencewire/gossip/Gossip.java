@@ -558,6 +558,13 @@ final class Gossip {
     }
 
     @Override
+    public boolean isRepeat(Batch batch) {
+      Log log = logs.get(batch.log());
+      Entry entry = log == null ? null : log.held(batch.number());
+      return entry != null && !entry.use().isForSubscribers();
+    }
+
+    @Override
     public Row row(String topic) {
       return interest.row(topic, turnAt);
     }

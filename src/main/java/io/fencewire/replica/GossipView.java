@@ -38,6 +38,9 @@ public interface GossipView {
   /** Whether the validator has rejected so much of a log that it is ignored. */
   boolean isMuted(LogId log);
 
+  /** Whether a batch in memory only repeats transactions or solutions of another log. */
+  boolean isRepeat(Batch batch);
+
   /** The retention class of a topic. */
   Row row(String topic);
 

@@ -259,8 +259,10 @@ final class ReplayCursor extends StoreCursor {
     if (!skipIfOld(offset, stored) && next > offset.message) {
       long publishedAt = node.clock().now() - stored.age();
       reportGap(track.log, offset, batch.first());
-      send(new Delivery.Part(
-          batch, null, null, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
+      if (!node.gossip().isRepeat(batch)) {
+        send(new Delivery.Part(
+            batch, null, null, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
+      }
       offset.hasBegun = true;
       if (!isCaughtUp()) {
         deliveredMessages += batch.count();

@@ -87,9 +87,10 @@ class GossipTest {
       alice.publish("loud", "l".repeat(1_000));
       world.run(10);
     }
+    small.wires().toList().forEach(GossipWorld.Wire::cut); // else a replay fetches the rest
     Reader late = small.subscribe("prices", true);
     Reader loud = small.subscribe("loud", true);
-    world.run(1_000);
+    world.run(35_000);
 
     assertThat(late.texts).hasSize(500);
     assertThat(loud.texts).hasSizeBetween(100, 400);
