@@ -13,6 +13,7 @@ import io.fencewire.message.ServerCommand.Bye;
 import io.fencewire.message.ServerCommand.Hello;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.internal.ContextInternal;
@@ -28,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  * taken. When that one goes, or a delivery is lost, the next attempt begins where the stream is.
  */
 final class Feed {
+  /** The part that says that a cursor has caught up. */
+  static final Delivery.Part CAUGHT_UP = new Delivery.Part(null, null);
+
+  /** The status of a cursor until the node reports one. */
+  static final SyncStatus ATTACHING = new SyncStatus(SyncStatus.State.SYNCING, 0, 0);
+
   private static final long ANSWER_MILLIS = 2_000;
 
   /** An instance that is there answers at once. */
@@ -48,6 +55,7 @@ final class Feed {
   private final MessageConsumer<Delivery> deliveries;
   private final MessageConsumer<BusRecord> instances;
   private volatile @Nullable RoleInstance source;
+  private Runnable detachListener = () -> {};
   private long heardAt;
   private long toldAt;
   private long attempt;
@@ -56,7 +64,7 @@ final class Feed {
   private long told;
   private boolean begun;
   private boolean asking;
-  private volatile boolean isToAttach;
+  private boolean isToAttach;
   private volatile boolean over;
 
   /**
@@ -80,6 +88,16 @@ final class Feed {
     this.deliveries =
         bus.listen(bus.addresses().subscriber(id), Delivery.class, message -> take(message.body()));
     this.instances = bus.listen(bus.addresses().servers(), message -> heard(message.body()));
+  }
+
+  /** The status of a cursor whose node has stopped. */
+  static SyncStatus detached(SyncStatus last) {
+    return new SyncStatus(SyncStatus.State.ALONE, 0, last.missingBatches());
+  }
+
+  /** Is called when the instance stops; to be set before {@link #begin}. */
+  void onDetach(Runnable listener) {
+    detachListener = listener;
   }
 
   /** Begins as soon as it can be heard. Whoever made it must know it by then. */
@@ -112,6 +130,7 @@ final class Feed {
     } else if (record instanceof Bye bye && bye.instance().equals(source)) {
       source = null;
       attach();
+      detachListener.run();
     }
   }
 
@@ -205,12 +224,6 @@ final class Feed {
   void beginAgain() {
     isToAttach = true;
     attach();
-  }
-
-  /** Drops the deliveries that are in flight, and asks again. May be called on any thread. */
-  void discardInFlight() {
-    isToAttach = true;
-    bus.run(context, this::beginAgain);
   }
 
   /** Whether the rest of the current delivery must be dropped. */

@@ -98,18 +98,28 @@ public final class JsonCommands {
     request.end();
     Promise<JsonObject> answer = Promise.promise();
     JsonArray messages = new JsonArray();
+    JsonArray gaps = new JsonArray();
+    JsonObject page = new JsonObject().put("messages", messages).put("gaps", gaps);
     long[] bytes = {0};
     MessageStream<Buffer> stream = network.replay(topic, from);
     stream
         .exceptionHandler(answer::tryFail)
-        .caughtUpHandler(all ->
-            answer.tryComplete(new JsonObject().put("messages", messages).put("isAll", true)))
+        .caughtUpHandler(all -> {
+          if (!answer.future().isComplete()) {
+            answer.complete(page.put("isAll", true));
+          }
+        })
+        .gapHandler(gap -> {
+          if (!answer.future().isComplete()) {
+            gaps.add(gap(topic, gap));
+          }
+        })
         .handler(message -> {
           if (!answer.future().isComplete()) {
             messages.add(message(message));
             bytes[0] += message.body().length();
             if (messages.size() == most || bytes[0] >= READ_BYTES_MAX) {
-              answer.tryComplete(new JsonObject().put("messages", messages).put("isAll", false));
+              answer.tryComplete(page.put("isAll", false));
             }
           }
         });

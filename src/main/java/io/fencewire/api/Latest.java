@@ -6,9 +6,13 @@ import io.fencewire.bus.Tables;
 import io.fencewire.bus.Tables.Kept;
 import io.fencewire.bus.Tables.Mark;
 import io.fencewire.bus.Tables.Saved;
-import io.fencewire.message.Delivery.Position;
-import io.fencewire.peer.Gap;
+import io.fencewire.message.CursorEvent.StatusChanged;
+import io.fencewire.message.CursorOptions.TableState;
+import io.fencewire.message.Delivery;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.Batch;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -19,17 +23,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,13 +57,14 @@ public final class Latest<T> {
   /** So many values are looked at to see whether the function still finds the keys that were saved. */
   private static final int SAMPLES = 20;
 
-  private static final int REPLAY_ATTEMPTS = 3;
-  private static final long RETRY_MILLIS = 500;
+  /** A stale table is audited again after a pause, which doubles. */
+  private static final long AUDIT_PAUSE_MILLIS = 500;
+
   private static final long TIMER_MILLIS_MAX = 3_600_000;
 
   private final NodeBus bus;
   private final ContextInternal context;
-  private final PeerNetwork network;
+
   private final String topic;
   private final String name;
   private final Codec<T> codec;
@@ -65,25 +72,30 @@ public final class Latest<T> {
   private final Supplier<@Nullable Tables> localNode;
   private final UndeployHook hook;
   private final LongSupplier wallMillis;
-  private final Table table;
-  private final TableProgress progress = new TableProgress();
+  private final TableReplica replica;
   private final Map<String, T> decoded = new HashMap<>();
   private final Tables.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
   private final Promise<Void> readable = Promise.promise();
   private final ChangeListeners<Change<T>> listeners;
-  private final List<MessageStream<?>> streams = new CopyOnWriteArrayList<>();
+  private final ChangeListeners<SyncStatus> statusListeners;
+  private final List<Promise<Void>> rebuilds = new CopyOnWriteArrayList<>();
   // Raised by forget. What was read in an earlier epoch is not applied.
   private final AtomicInteger epoch = new AtomicInteger();
   // Not the table's lock: the node takes that while it holds its own.
   private final Object bindLock = new Object();
   private volatile @Nullable Tables node;
-  private volatile boolean hasRead; // all that is before the offsets
-  private volatile boolean hasCaughtUp; // and no error since
-  private volatile boolean isRereading; // what it had refused
+  private volatile @Nullable TableFeed feed;
+  private volatile @Nullable TableFeed auditFeed;
+  private volatile SyncStatus status = Feed.ATTACHING;
+  private boolean hasCaughtUp;
+  private boolean isServed;
+  private boolean hasDeniedPull; // that peer asks again only after a new listing
+  private long auditTimer = -1;
+  private long auditPauseMillis = AUDIT_PAUSE_MILLIS;
   private boolean isLoaded;
   private boolean hasLoggedFull;
-  private boolean hasLoggedGap;
+  private boolean hasLoggedStale;
   private long sinceSaved;
   private long timer = -1;
   private volatile boolean over;
@@ -98,7 +110,6 @@ public final class Latest<T> {
   Latest(
       NodeBus bus,
       ContextInternal context,
-      PeerNetwork network,
       String topic,
       String name,
       Codec<T> codec,
@@ -108,19 +119,22 @@ public final class Latest<T> {
       LongSupplier wallMillis) {
     this.bus = bus;
     this.context = context;
-    this.network = network;
+
     this.topic = topic;
     this.name = name;
     this.codec = codec;
     this.reader = reader;
     this.localNode = localNode;
-    this.hook = new UndeployHook(context, this::end);
+    this.hook = new UndeployHook(context, () -> {
+      Future<Void> ended = end();
+      stopFeeds(TableFeed::abandon);
+      return ended;
+    });
     this.listeners = new ChangeListeners<>(bus, context);
     this.wallMillis = wallMillis;
-    this.table = new Table(
-        REMOTE_BYTES_MAX,
-        rule == null ? Table.LATER : ofMessages(rule).thenComparing(Table.LATER),
-        progress);
+    this.statusListeners = new ChangeListeners<>(bus, context);
+    this.replica = new TableReplica(
+        REMOTE_BYTES_MAX, rule == null ? Table.LATER : ofMessages(rule).thenComparing(Table.LATER));
   }
 
   private Comparator<Version> ofMessages(Comparator<Message<T>> rule) {
@@ -141,14 +155,14 @@ public final class Latest<T> {
         codec.decode(Buffer.buffer(version.body())));
   }
 
-  /** What was saved is there at once; what has come since then is read from its places on. */
+  /** What was saved is there at once; what has come since then follows. */
   void begin() {
     hook.add();
     Tables.holders(context.owner(), bus.addresses().node()).put(holder, true);
     bind();
     inTurn(() -> {
       if (node == null) {
-        then(replay(List.of()), all -> hasAll());
+        subscribe();
       }
     });
   }
@@ -159,49 +173,59 @@ public final class Latest<T> {
       Tables tables = node == null && !over ? localNode.get() : null;
       if (tables != null) {
         node = tables;
-        inTurn(this::cancelStreams);
+        inTurn(() -> stopFeeds(TableFeed::stop));
         int readIn = epoch.get();
-        then(tables.open(topic, name, holder), saved -> opened(tables, saved, readIn));
+        tables
+            .open(topic, name, holder)
+            .onComplete(opened -> inTurn(() -> {
+              if (node != tables) {
+                return; // each start of the node begins again
+              }
+              if (opened.succeeded()) {
+                open(opened.result(), readIn, tables.bytesMax());
+              } else {
+                failOpen(opened.cause());
+              }
+            }));
       }
     }
   }
 
-  private void opened(Tables tables, @Nullable Saved saved, int readIn) {
+  private void open(@Nullable Saved saved, int readIn, long bytesMax) {
     boolean isRestored = saved != null && isSame(saved);
-    List<Position> offsets = restore(isRestored ? saved : null, readIn, tables.bytesMax());
-    if (isRestored || hasRead) {
-      if (readable.tryComplete()) {
-        tell(keys());
-      }
-    }
-    then(replay(offsets), all -> hasAll());
-  }
-
-  /** Continues on the table's context. A failure is the failure of {@link #complete}. */
-  private <R extends @Nullable Object> void then(Future<R> step, Consumer<R> next) {
-    Tables bound = node;
-    step.onComplete(result -> inTurn(() -> {
-      if (node != bound) {
-        return; // each start of the node begins again
-      }
-      if (result.succeeded()) {
-        next.accept(result.result());
-      } else {
+    Set<String> changed = keys();
+    synchronized (this) {
+      Table before = replica.table();
+      Map<String, @Nullable Version> values = new HashMap<>();
+      changed.forEach(key -> values.put(key, before.get(key)));
+      isRestored &= readIn == epoch.get();
+      if (isRestored && !isLoaded) {
+        replica.clear(); // what came before the file may lack the file's removals
         hasCaughtUp = false;
-        readable.tryFail(result.cause());
-        if (!complete.tryFail(result.cause())) {
-          context.reportException(result.cause());
-        }
       }
-    }));
+      replica.open(isRestored ? saved : null, bytesMax, wallMillis.getAsLong());
+      hasCaughtUp &= !replica.progress().hasRefused();
+      isLoaded = true;
+      decoded.clear();
+      changed.addAll(replica.table().keys());
+      changed.removeIf(key -> Objects.equals(values.get(key), replica.table().get(key)));
+    }
+    subscribe();
+    arm();
+    if (isRestored) {
+      readable.tryComplete();
+    }
+    tell(changed);
   }
 
-  private void hasAll() {
-    hasRead = true;
-    hasCaughtUp = true;
-    isRereading = false;
-    complete.tryComplete();
-    readable.tryComplete();
+  private void failOpen(Throwable problem) {
+    synchronized (this) {
+      hasCaughtUp = false;
+    }
+    readable.tryFail(problem);
+    if (!complete.tryFail(problem)) {
+      context.reportException(problem);
+    }
   }
 
   private void inTurn(Runnable task) {
@@ -212,55 +236,29 @@ public final class Latest<T> {
     });
   }
 
-  private void cancelStreams() {
-    streams.forEach(stream -> stream.cancel().onFailure(context::reportException));
-    streams.clear();
+  private void subscribe() {
+    int readIn = epoch.get();
+    stopFeeds(TableFeed::stop);
+    feed = newFeed(this::cursor, part -> take(part, readIn));
   }
 
-  private MessageStream<Buffer> stream(@Nullable From from) {
-    MessageStream<Buffer> stream = network.stream(topic, from, PeerNetwork.BYTES);
-    streams.add(stream);
-    return stream.inBatches(this::take).gapHandler(this::logGap);
+  private TableFeed newFeed(Supplier<TableState> state, Consumer<Delivery.Part> taker) {
+    return new TableFeed(bus, context, topic, state, taker, () -> setStatus(Feed.detached(status)));
   }
 
-  private void logGap(Gap gap) {
-    if (!hasLoggedGap) {
-      hasLoggedGap = true;
-      LOG.warn("table '{}' of '{}' may lack values; its first gap is {}", name, topic, gap);
-    }
+  private void stopFeeds(Consumer<TableFeed> stop) {
+    Stream.of(feed, auditFeed).filter(Objects::nonNull).forEach(stop);
+    feed = null;
+    auditFeed = null;
   }
 
-  private Future<Void> replay(Collection<Position> offsets) {
-    Promise<Void> all = Promise.promise();
-    replay(offsets, 1, all);
-    return all.future();
+  private synchronized TableState cursor() {
+    isServed = mayServe();
+    return replica.progress().cursor(name, isServed);
   }
 
-  /** Starts over after an error. The last attempt fails the promise, and stays open for news. */
-  private void replay(Collection<Position> offsets, int attempt, Promise<Void> all) {
-    Tables bound = node;
-    MessageStream<Buffer> stream = stream(From.beginning());
-    stream.goTo(offsets);
-    stream.caughtUpHandler(all::tryComplete).exceptionHandler(problem -> {
-      hasRead = false; // the offsets may have passed what is missing, so they are not saved
-      if (all.future().isComplete()) {
-        hasCaughtUp = false;
-      } else if (attempt == REPLAY_ATTEMPTS) {
-        all.fail(problem);
-      } else {
-        streams.remove(stream);
-        stream.cancel().onFailure(context::reportException);
-        context
-            .owner()
-            .setTimer(
-                RETRY_MILLIS,
-                due -> inTurn(() -> {
-                  if (node == bound) {
-                    replay(offsets, attempt + 1, all);
-                  }
-                }));
-      }
-    });
+  private synchronized boolean mayServe() {
+    return node != null && isLoaded && !replica.isStale();
   }
 
   /** Another function, or another codec, finds other keys: then the table is made anew. */
@@ -279,28 +277,6 @@ public final class Latest<T> {
     return true;
   }
 
-  /** Loads all that was saved, also beyond the limit; returns where the replay continues. */
-  private synchronized List<Position> restore(@Nullable Saved saved, int readIn, long bytesMax) {
-    if (saved != null && readIn == epoch.get()) {
-      long now = wallMillis.getAsLong();
-      table.limit(Long.MAX_VALUE);
-      for (Kept kept : saved.batches()) {
-        for (Mark mark : kept.marks()) {
-          table.apply(new Version(mark.key(), mark.isRemoved(), kept.batch(), mark.index()), now);
-        }
-      }
-      decoded.clear();
-      progress.restore(saved.places());
-      hasRead = true;
-      arm();
-    }
-    table.limit(bytesMax);
-    progress.reopen();
-    isRereading |= progress.hasRefused();
-    isLoaded = true;
-    return progress.offsets();
-  }
-
   private @Nullable Key key(Batch batch, int index) {
     try {
       return reader.apply(codec.decode(Buffer.buffer(batch.message(index))));
@@ -309,53 +285,162 @@ public final class Latest<T> {
     }
   }
 
-  /** A batch has come in its place; what other nodes have in their tables comes in any order. */
-  private void take(Batch batch) {
-    if (over) {
-      return;
-    }
-    apply(batch);
-    synchronized (this) {
-      progress.advance(
-          new Position(batch.log(), batch.number() + 1, batch.first() + batch.count()));
-    }
-  }
-
-  private void apply(Batch batch) {
-    int readIn = epoch.get();
-    List<String> changed = new ArrayList<>();
-    for (int i = 0; i < batch.count(); i++) {
+  /** Calls the application's function, so not under the lock. */
+  private List<Version> versions(@Nullable Batch batch) {
+    List<Version> versions = new ArrayList<>();
+    for (int i = 0; batch != null && i < batch.count(); i++) {
       Key key = key(batch, i);
       if (key != null) {
-        synchronized (this) {
-          Version version = new Version(key.text(), key.isRemoved(), batch, i);
-          if (readIn == epoch.get() && table.apply(version, wallMillis.getAsLong())) {
-            decoded.remove(key.text());
-            changed.add(key.text());
-          }
-        }
+        versions.add(new Version(key.text(), key.isRemoved(), batch, i));
       }
     }
-    applied(batch);
-    sinceSaved += batch.size();
+    return versions;
+  }
+
+  /** Changes the table in one step, unless it was closed or forgotten meanwhile. */
+  private void update(int readIn, LongFunction<Collection<String>> step) {
+    Collection<String> changed;
+    synchronized (this) {
+      if (over || readIn != epoch.get()) {
+        return;
+      }
+      changed = step.apply(wallMillis.getAsLong());
+      changed.forEach(decoded::remove);
+      if (replica.progress().isFull() && !hasLoggedFull) {
+        hasLoggedFull = true;
+        LOG.warn(
+            "table '{}' of '{}' is full and incomplete; raise gossip.tables and restart",
+            name,
+            topic);
+      }
+    }
     arm();
     tell(changed);
+  }
+
+  /** The node logs an error part, and retries. */
+  private void take(Delivery.Part part, int readIn) {
+    List<Version> versions = versions(part.batch());
+    update(readIn, wall -> {
+      hasCaughtUp |= part.equals(Feed.CAUGHT_UP);
+      return replica.take(part, versions, wall);
+    });
+    if (part.event() instanceof StatusChanged changed) {
+      setStatus(changed.status());
+    }
+    sinceSaved += part.batch() == null ? 0 : part.batch().size();
+    if (sinceSaved >= SAVED_BYTES && sinceSaved >= replica.table().bytes()) {
+      save(); // the node logs and counts a failure
+    }
+    settle();
+  }
+
+  private Future<Void> save() {
+    sinceSaved = 0;
     Tables tables = node;
-    if (tables != null && sinceSaved >= Math.max(SAVED_BYTES, table.bytes())) {
-      sinceSaved = 0;
-      tables.save(topic, name, holder); // the node logs and counts a failure
+    return tables == null ? Future.succeededFuture() : tables.save(topic, name, holder);
+  }
+
+  private void setStatus(SyncStatus next) {
+    if (next.replicas() > status.replicas()) {
+      endAuditPause();
+    }
+    if (!next.equals(status) && !over) {
+      status = next;
+      statusListeners.send(() -> List.of(next));
     }
   }
 
-  private synchronized void applied(Batch batch) {
-    progress.applied(batch);
-    if (progress.isFull() && !hasLoggedFull) {
-      hasLoggedFull = true;
-      LOG.warn(
-          "table '{}' of '{}' is full and incomplete; raise gossip.tables and restart",
-          name,
-          topic);
+  /** Once it has caught up: audits stale keys, tells the node whether to serve it, and completes. */
+  private void settle() {
+    TableFeed running = feed;
+    if (!hasCaughtUp || running == null || over) {
+      return;
     }
+    if (auditFeed == null && (!rebuilds.isEmpty() || (auditTimer < 0 && isStale()))) {
+      audit();
+    }
+    if (takeListingChange()) {
+      running.refresh();
+    }
+    if (auditFeed == null) {
+      complete.tryComplete();
+      readable.tryComplete();
+    }
+  }
+
+  private synchronized boolean takeListingChange() {
+    boolean hasChanged = isServed != mayServe() || (isServed && hasDeniedPull);
+    isServed = mayServe();
+    hasDeniedPull = false;
+    return hasChanged;
+  }
+
+  private synchronized boolean isStale() {
+    return replica.isStale();
+  }
+
+  private void audit() {
+    int readIn = epoch.get();
+    List<Promise<Void>> callers = List.copyOf(rebuilds);
+    TableAudit audit;
+    synchronized (this) {
+      audit = replica.audit();
+    }
+    auditFeed = newFeed(() -> audit.cursor(name), part -> {
+      List<Version> versions = versions(part.batch());
+      if (part.equals(Feed.CAUGHT_UP)) {
+        update(readIn, wall -> replica.finish(audit, !callers.isEmpty()));
+        audited(callers);
+      } else {
+        update(readIn, wall -> replica.recheck(audit, part, versions, wall));
+      }
+    });
+  }
+
+  private void audited(List<Promise<Void>> callers) {
+    TableFeed finished = auditFeed;
+    auditFeed = null;
+    if (finished != null) {
+      finished.stop();
+    }
+    int stale = staleKeys().size();
+    if (stale > 0 && !hasLoggedStale) {
+      LOG.warn(
+          "table '{}' of '{}' may have missed the removal of {} keys; see Latest.rebuild",
+          name,
+          topic,
+          stale);
+    }
+    hasLoggedStale = stale > 0;
+    auditPauseMillis =
+        stale == 0 ? AUDIT_PAUSE_MILLIS : Math.min(2 * auditPauseMillis, TIMER_MILLIS_MAX);
+    context.owner().cancelTimer(auditTimer);
+    auditTimer = context
+        .owner()
+        .setTimer(
+            auditPauseMillis,
+            due -> inTurn(() -> {
+              auditTimer = -1;
+              settle();
+            }));
+    if (!callers.isEmpty()) {
+      rebuilds.removeAll(callers);
+      Future<Void> result = save()
+          .compose(saved -> stale == 0
+              ? Future.succeededFuture()
+              : Future.failedFuture(
+                  new IllegalStateException("no reachable log or table decides on " + stale
+                      + " stale keys; publish their values or removals again")));
+      callers.forEach(caller -> result.onSuccess(caller::tryComplete).onFailure(caller::tryFail));
+    }
+    settle();
+  }
+
+  private void endAuditPause() {
+    context.owner().cancelTimer(auditTimer);
+    auditTimer = -1;
+    auditPauseMillis = AUDIT_PAUSE_MILLIS;
   }
 
   /** Messages that were ahead of their time count when that comes. */
@@ -363,6 +448,7 @@ public final class Latest<T> {
     long next;
     long now;
     synchronized (this) {
+      Table table = replica.table();
       if (table.nextDue().isEmpty() || over) {
         return;
       }
@@ -376,13 +462,8 @@ public final class Latest<T> {
         .setTimer(
             millis,
             due -> inTurn(() -> {
-              Collection<String> changed;
-              synchronized (this) {
-                changed = List.copyOf(table.wake(wallMillis.getAsLong()));
-                changed.forEach(decoded::remove);
-              }
-              arm();
-              tell(changed);
+              update(epoch.get(), replica::wake);
+              settle();
             }));
   }
 
@@ -398,7 +479,7 @@ public final class Latest<T> {
 
   /** The latest value of a key; null if there is none. */
   public synchronized @Nullable T get(String key) {
-    Version version = table.get(PeerNetwork.given(key, "key"));
+    Version version = replica.table().get(PeerNetwork.given(key, "key"));
     return version == null
         ? null
         : decoded.computeIfAbsent(key, none -> codec.decode(Buffer.buffer(version.body())));
@@ -406,23 +487,24 @@ public final class Latest<T> {
 
   /** The message that has the value of a key; null if there is none. */
   public synchronized @Nullable Message<T> message(String key) {
-    Version version = table.get(PeerNetwork.given(key, "key"));
+    Version version = replica.table().get(PeerNetwork.given(key, "key"));
     return version == null ? null : message(version);
   }
 
   /** The keys that have a value, in their order. */
   public synchronized Set<String> keys() {
-    return new TreeSet<>(table.keys());
+    return new TreeSet<>(replica.table().keys());
   }
 
   /** How many keys have a value. */
   public synchronized int size() {
-    return table.size();
+    return replica.table().size();
   }
 
   /**
-   * Done when the table has all that this node and the nodes that it has asked had. It fails if the
-   * table is closed before that, or the node, or if the table's file or messages can't be read.
+   * Done when the table has all that this node and the reachable replicas listed; {@link #status} says
+   * whether there were any. It fails if the table or the node is closed before that, or if the
+   * table's file can't be read.
    */
   public Future<Void> complete() {
     return complete.future();
@@ -433,9 +515,56 @@ public final class Latest<T> {
     return readable.future();
   }
 
-  /** Whether it has all there is: it does not yet, or has found no room for all. */
+  /** False until it has caught up, while a listed batch is missing, if it is full, or has stale keys. */
   public synchronized boolean isComplete() {
-    return hasCaughtUp && !isRereading && !progress.hasRefused();
+    return hasCaughtUp
+        && status.missingBatches() == 0
+        && !replica.progress().hasRefused()
+        && !replica.isStale();
+  }
+
+  /** How the table compares with the replicas. */
+  public SyncStatus status() {
+    return status;
+  }
+
+  /** Is called with the present {@link #status} and with each change, on the caller's context. */
+  public Latest<T> onStatus(Consumer<SyncStatus> listener) {
+    statusListeners.add(PeerNetwork.given(listener, "listener"), () -> List.of(status));
+    return this;
+  }
+
+  /** The batches that neither a log nor another node's table has supplied. They apply if they turn up. */
+  public synchronized List<BatchRange> uncovered() {
+    return replica.progress().uncovered();
+  }
+
+  /**
+   * The keys whose removal the table may have missed, because a tombstone was dropped for lack of
+   * space. While there are any, the table is incomplete, and other nodes can't copy it.
+   */
+  public synchronized Set<String> staleKeys() {
+    return new TreeSet<>(replica.staleKeys());
+  }
+
+  /**
+   * Removes the {@link #staleKeys} that another node's table of this name has dropped. That claim is
+   * unsigned, so call this only if you trust the reachable nodes.
+   *
+   * @return fails with an {@link IllegalStateException} if stale keys remain
+   */
+  public Future<Void> rebuild() {
+    return bus.call(() -> {
+      Promise<Void> rebuilt = Promise.promise();
+      synchronized (bindLock) {
+        if (over || complete.future().failed()) {
+          throw new IllegalStateException("the table is closed, or could not be opened");
+        }
+        rebuilds.add(rebuilt);
+      }
+      inTurn(this::settle);
+      return rebuilt.future();
+    });
   }
 
   /** Is told of each value that the table has, and then of each change, on the caller's context. */
@@ -449,12 +578,12 @@ public final class Latest<T> {
     hook.remove();
     bus.run(context, () -> {
       context.owner().cancelTimer(timer);
-      cancelStreams();
+      endAuditPause();
+      stopFeeds(TableFeed::stop);
     });
     return end();
   }
 
-  /** On undeploy, streams and timers end by themselves. */
   private Future<Void> end() {
     synchronized (bindLock) {
       over = true;
@@ -469,6 +598,10 @@ public final class Latest<T> {
     IllegalStateException problem = new IllegalStateException(why);
     complete.tryFail(problem);
     readable.tryFail(problem);
+    for (Promise<Void> rebuild : rebuilds) {
+      rebuilds.remove(rebuild);
+      rebuild.tryFail(problem);
+    }
   }
 
   /** What the node keeps of the table, and gives to other nodes. */
@@ -481,15 +614,7 @@ public final class Latest<T> {
     @Override
     public Saved save() {
       synchronized (Latest.this) {
-        Map<Batch, List<Mark>> marks = new LinkedHashMap<>();
-        for (Version version : table.versions()) {
-          marks
-              .computeIfAbsent(version.batch(), none -> new ArrayList<>())
-              .add(new Mark(version.index(), version.key(), version.isRemoved()));
-        }
-        List<Kept> kept = new ArrayList<>(marks.size());
-        marks.forEach((batch, some) -> kept.add(new Kept(batch, some)));
-        return new Saved(kept, progress.save(hasRead));
+        return replica.save();
       }
     }
 
@@ -501,22 +626,33 @@ public final class Latest<T> {
     }
 
     @Override
-    public boolean hasDroppedTombstones() {
+    public SyncReply read(PullRequest request) {
       synchronized (Latest.this) {
-        return progress.hasDroppedTombstones();
+        hasDeniedPull |= replica.isStale();
+        return replica.read(request);
+      }
+    }
+
+    @Override
+    public @Nullable List<Batch> snapshot() {
+      synchronized (Latest.this) {
+        return replica.snapshot();
       }
     }
 
     @Override
     public void forget() {
       synchronized (Latest.this) {
-        streams.forEach(MessageStream::discardInFlight);
         epoch.incrementAndGet();
-        Collection<String> removed = table.keys();
-        table.clear();
+        Collection<String> removed = replica.table().keys();
+        replica.forget();
         decoded.clear();
-        progress.forget();
-        inTurn(() -> tell(removed));
+        inTurn(() -> {
+          if (feed != null) {
+            subscribe();
+          }
+          tell(removed);
+        });
       }
     }
 

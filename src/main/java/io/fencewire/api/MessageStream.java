@@ -3,6 +3,10 @@ package io.fencewire.api;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.message.CursorEvent.PublishTime;
+import io.fencewire.message.CursorEvent.StartMoved;
+import io.fencewire.message.CursorEvent.StatusChanged;
+import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.GossipCommand.Subscribe;
@@ -10,6 +14,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.TopicMessage;
@@ -44,8 +49,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   /** What stands in line behind the last message of a replay. */
   private static final Object ALL = new Object();
 
-  /** Bytes of last messages that are collected; the oldest go first. */
-  private static final long COLLECTED_MAX = 64L * 1024 * 1024;
+  /** Logs whose offsets a replay remembers. One that it forgot would come again. */
+  private static final int REPLAY_LOGS_MAX = 1 << 20;
 
   /** Logs of which we know how far we have read, and items that we have heard. */
   private static final int REMEMBERED_MAX = 65_536;
@@ -59,7 +64,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final long begun;
   private final Feed feed;
   private final UndeployHook hook;
-  private final Map<LogId, Position> positions = new BoundedMap<>(REMEMBERED_MAX, true);
+  private final Map<LogId, Position> positions;
+  private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();
 
   // Transactions and solutions that were heard: several nodes may bring the same one, each in a log
@@ -71,7 +77,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable Handler<Throwable> exceptionHandler;
   private BiConsumer<MessageId, Throwable> decodeErrors = (message, problem) -> {};
   private @Nullable Handler<Void> caughtUpHandler;
-  private @Nullable Consumer<Batch> batchHandler;
+  private @Nullable Handler<SyncStatus> statusHandler;
+  private volatile SyncStatus status = Feed.ATTACHING;
+  private Consumer<Position> startListener = start -> {};
+  private long ageMax = -1;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
   private long batch;
@@ -82,8 +91,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private boolean hasCaughtUp;
 
   // Only the last messages are wanted: until it is known which these are, they are collected.
-  private boolean isCollecting;
-  private long collected;
+  private @Nullable LastMessages<Object> newest;
 
   /**
    * Begins with what is published from now on, or there.
@@ -115,7 +123,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.topic = topic;
     this.from = from;
-    this.isCollecting = from != null && from.last() > 0;
+    this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
+    this.newest = from != null && from.last() > 0 ? new LastMessages<>(from.last()) : null;
     this.codec = codec;
     this.items = TopicMessage.isItem(topic)
         ? Collections.newSetFromMap(new BoundedMap<>(REMEMBERED_MAX, true))
@@ -127,6 +136,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       return Future.succeededFuture();
     });
     hook.add();
+    feed.onDetach(() -> setStatus(Feed.detached(status)));
     feed.begin();
   }
 
@@ -139,6 +149,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   // From the node.
 
   private Subscribe wish(long attempt) {
+    if (from != null && newest != null) { // publish times of two attempts can't be compared
+      newest = new LastMessages<>(from.last());
+      positions.clear();
+      starts.clear();
+      if (items != null) {
+        items.clear();
+      }
+    }
     return new Subscribe(
         id,
         attempt,
@@ -148,101 +166,125 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         begun,
         List.copyOf(positions.values()),
         from == null ? 0 : from.last(),
-        from == null ? null : from.after());
+        from == null ? null : from.after(),
+        from == null ? null : new CursorOptions(ageMax, List.copyOf(starts.values()), null));
   }
 
   private void take(List<Delivery.Part> parts) {
-    parts.forEach(part -> {
-      if (over || feed.isDiscarding()) {
-        return;
+    for (Delivery.Part part : parts) {
+      if (!over && !feed.isDiscarding()) {
+        take(part);
       }
-      if (part.gap() != null) {
-        Gap gap = part.gap();
-        Position after = positions.computeIfPresent(
-            gap.log(), (log, before) -> new Position(log, before.batch(), gap.to() + 1));
-        if (!isCollecting) {
-          waiting.add(new WaitingGap(gap, after == null ? 1 : after.batch()));
-        }
-      }
-      if (part.batch() != null) {
-        take(part.batch());
-      }
-      if (part.error() != null) {
-        // Without a handler, the node's own log line and counter report it.
-        if (exceptionHandler != null) {
-          context.dispatch(
-              new IOException(
-                  "stored messages of '" + topic + "' could not be read: " + part.error()),
-              exceptionHandler);
-        }
-      } else if (part.gap() == null && part.batch() == null) {
-        isCollecting = false;
-        waiting.add(ALL);
-      }
-    });
+    }
     drain();
   }
 
-  private void take(Batch batch) {
-    Position before = positions.get(batch.log());
-    if (before != null && batch.number() < before.batch()) {
-      return; // another instance has given it to us
+  private void take(Delivery.Part part) {
+    if (part.gap() != null) {
+      take(part.gap());
     }
-    if (batchHandler != null) {
-      positions.put(
-          batch.log(),
-          new Position(batch.log(), batch.number() + 1, batch.first() + batch.count()));
-      feed.took(batch.size());
-      batchHandler.accept(batch);
+    if (part.batch() != null) {
+      take(
+          part.batch(),
+          part.event() instanceof PublishTime published ? published.time() : Long.MAX_VALUE);
+    }
+    if (part.event() instanceof StartMoved moved) {
+      starts.put(moved.start().log(), moved.start());
+      startListener.accept(moved.start());
+    } else if (part.event() instanceof StatusChanged changed) {
+      setStatus(changed.status());
+    }
+    // Without a handler, the node's own log line and counter report an error.
+    if (part.error() != null && exceptionHandler != null) {
+      context.dispatch(
+          new IOException("stored messages of '" + topic + "' could not be read: " + part.error()),
+          exceptionHandler);
+    }
+    if (part.equals(Feed.CAUGHT_UP)) {
+      if (newest != null) {
+        waiting.addAll(newest.result());
+        newest = null;
+      }
+      waiting.add(ALL);
+    }
+  }
+
+  private void setStatus(SyncStatus next) {
+    if (!next.equals(status) && !over) {
+      status = next;
+      if (statusHandler != null) {
+        context.dispatch(next, statusHandler);
+      }
+    }
+  }
+
+  private void take(Gap gap) {
+    LogId log = gap.log();
+    Position before = positions.getOrDefault(log, starts.get(log));
+    long first = Math.max(gap.from(), firstWanted(log, before));
+    if (first > gap.to()) {
       return;
     }
+    long unread = before == null ? 1 : before.batch();
+    if (before != null || from != null) { // a live subscriber must not go back to batch 1
+      positions.put(log, new Position(log, unread, gap.to() + 1));
+    }
+    WaitingGap lost = new WaitingGap(new Gap(log, first, gap.to(), gap.reason()), unread);
+    if (newest != null) {
+      newest.addGap(lost, log);
+    } else {
+      waiting.add(lost);
+    }
+  }
+
+  private void take(Batch batch, long publishTime) {
+    Position before = positions.get(batch.log());
+    if (before != null && batch.number() < before.batch()) {
+      feed.took(batch.size());
+      return; // another instance has given it to us
+    }
     int last = batch.count() - 1;
+    long first = firstWanted(batch.log(), before);
     positions.put(
-        batch.log(), new Position(batch.log(), batch.number() + 1, batch.first() + batch.count()));
+        batch.log(),
+        new Position(
+            batch.log(), batch.number() + 1, Math.max(first, batch.first() + batch.count())));
     Instant time = Instant.ofEpochMilli(batch.time());
     for (int i = 0; i <= last; i++) {
       MessageId name = new MessageId(batch.log(), batch.first() + i);
       byte[] body = batch.message(i);
       int bytes = i == last ? batch.size() : 0;
-      if (isBefore(name)
-          || (before != null && name.number() < before.message())
+      if (name.number() < first
           || (items != null && !items.add(TopicMessage.solutionId(Bytes.wrap(body))))) {
         feed.took(bytes);
-      } else if (isCollecting) {
+      } else if (newest != null) {
         feed.took(bytes);
-        collect(new Waiting(name, batch.number(), time, Buffer.buffer(body), 0));
+        newest.add(
+            new Waiting(name, batch.number(), time, Buffer.buffer(body), 0),
+            batch.log(),
+            publishTime,
+            body.length);
       } else {
         waiting.add(new Waiting(name, batch.number(), time, Buffer.buffer(body), bytes));
       }
     }
   }
 
-  /** Whether this is the message after which it begins, or one of the same log before it. */
-  private boolean isBefore(MessageId name) {
+  /** The first message of a log that is neither before the offset nor before the replay's start. */
+  private long firstWanted(LogId log, @Nullable Position offset) {
     MessageId after = from == null ? null : from.after();
-    return after != null && after.log().equals(name.log()) && name.number() <= after.number();
-  }
-
-  private void collect(Waiting message) {
-    waiting.add(message);
-    collected += message.body.length();
-    while (from != null && (waiting.size() > from.last() || collected > COLLECTED_MAX)) {
-      collected -= ((Waiting) waiting.remove()).body.length();
-    }
+    return Math.max(
+        offset == null ? 0 : offset.message(),
+        after != null && after.log().equals(log) ? after.number() + 1 : 0);
   }
 
   // Towards the application.
 
-  /** Hears whole batches, in place of the handler; to be called before it begins. */
-  MessageStream<T> inBatches(Consumer<Batch> taker) {
-    batchHandler = taker;
-    handler = message -> {};
-    return this;
-  }
-
-  /** Batches in flight come only if the node still has them. May be called on any thread. */
-  void discardInFlight() {
-    feed.discardInFlight();
+  /** Skips old messages, and reports how far; to be called before it begins. */
+  void startAt(CursorOptions start, Consumer<Position> listener) {
+    ageMax = start.ageMax();
+    start.starts().forEach(one -> starts.put(one.log(), one));
+    startListener = listener;
   }
 
   /** It has read so far; to be called before it begins. */
@@ -297,7 +339,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
     draining = true;
     try {
-      while (!waiting.isEmpty() && !isCollecting && handler != null && demand > 0 && !over) {
+      while (!waiting.isEmpty() && handler != null && demand > 0 && !over) {
         Object next = waiting.remove();
         if (next == ALL) {
           catchUp();
@@ -371,8 +413,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /**
-   * Is told once, when a replay has given all that the node had when it began, and the nodes that it
-   * has asked. What comes later is new.
+   * Is called once, when a replay has delivered all that this node and the reachable replicas listed.
+   * {@link #status} says whether there were any.
    */
   public MessageStream<T> caughtUpHandler(@Nullable Handler<Void> taker) {
     return inTurn(() -> {
@@ -381,6 +423,39 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         context.dispatch(null, taker);
       }
     });
+  }
+
+  /**
+   * How this replay compares with the replicas. May be called on any thread.
+   *
+   * @throws IllegalStateException if the stream is no replay
+   */
+  public SyncStatus status() {
+    requireReplay();
+    return status;
+  }
+
+  /**
+   * Is called with the present {@link #status} and with each change, also while paused.
+   *
+   * @throws IllegalStateException if the stream is no replay
+   */
+  public MessageStream<T> statusHandler(@Nullable Handler<SyncStatus> taker) {
+    requireReplay();
+    bus.run(context, () -> {
+      statusHandler = over ? null : taker;
+      if (statusHandler != null) {
+        context.dispatch(status, statusHandler);
+      }
+    });
+    return this;
+  }
+
+  private void requireReplay() {
+    if (from == null) {
+      throw new IllegalStateException(
+          "a live subscription has no sync status; use replay, or PeerNetwork.syncStatus");
+    }
   }
 
   /** Is called when stored messages can't be read. The stream stays open, and the node retries. */
@@ -425,6 +500,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       handler = null; // a stream that is kept does not keep these
       gapHandler = null;
       caughtUpHandler = null;
+      statusHandler = null;
       endHandler = null;
       exceptionHandler = null;
     });

@@ -10,7 +10,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +44,7 @@ final class NamedReader<T> {
   private final @Nullable Handler<Gap> gaps;
   private final Bookmark bookmark;
   private final LongSupplier nanoTime;
-  private final Map<PeerId, Author<T>> authors = new HashMap<>();
+  private final Map<PeerId, Author<T>> authors = new LinkedHashMap<>();
   private long held;
   private boolean isPaused;
   private boolean isComingAgain;
@@ -87,6 +86,7 @@ final class NamedReader<T> {
     this.handler = handler;
     this.gaps = gaps;
     stream.goTo(bookmark.places());
+    stream.startAt(bookmark.start(), bookmark::moveStart);
     stream.gapHandler(gap -> heard(
         gap.log(),
         new Item<>(null, gap, new Position(gap.log(), stream.batch(), gap.to() + 1), OVERHEAD)));
@@ -172,7 +172,7 @@ final class NamedReader<T> {
     if (gaps != null) {
       gaps.handle(gap);
     } else if (gap.reason() != Gap.Reason.UNREADABLE) { // that was reported with its cause
-      bookmark.skipped(
+      bookmark.logSkip(
           "messages " + gap.from() + " to " + gap.to() + " of " + gap.log() + ": " + gap.reason());
     }
   }
@@ -181,6 +181,9 @@ final class NamedReader<T> {
     author.waiting.remove();
     author.pause = PAUSE_MILLIS;
     held -= item.size;
+    if (item.gap != null) {
+      bookmark.skip(item.gap);
+    }
     bookmark.put(item.next);
   }
 

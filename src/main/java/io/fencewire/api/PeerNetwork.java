@@ -8,6 +8,7 @@ import io.fencewire.message.HistoryMessage.Forget;
 import io.fencewire.message.RoleAnswer.Taken;
 import io.fencewire.message.RoleMessage.Snapshot;
 import io.fencewire.message.ServerAnswer.Answer;
+import io.fencewire.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Gap;
@@ -18,6 +19,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
+import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -167,16 +169,18 @@ public final class PeerNetwork {
       given(handler, "handler");
       boolean isFromNow = how.isFromNow();
       Handler<Gap> gaps = how.gaps();
+      Handler<SyncStatus> statusHandler = how.statusHandler();
       return new ReaderRegistration(
               vertx,
               timeoutMillis ->
                   bus.call(() -> bookmarks().open(topic, name, isFromNow, timeoutMillis)),
               (context, bookmark) -> {
-                MessageStream<T> stream = stream(topic, From.beginning(), codec);
+                MessageStream<T> stream =
+                    stream(topic, From.beginning(), codec).statusHandler(statusHandler);
                 if (gaps == null) {
                   stream.onDecodeError((id, problem) -> {
                     unreadable.accept(id.log().author(), problem);
-                    bookmark.skipped("message " + id + ", which its codec can't read");
+                    bookmark.logSkip("message " + id + ", which its codec can't read");
                   });
                 }
                 return new NamedReader<>(
@@ -209,7 +213,6 @@ public final class PeerNetwork {
     Latest<T> table = new Latest<>(
         bus,
         (ContextInternal) vertx.getOrCreateContext(),
-        this,
         topic,
         name,
         codec,
@@ -237,6 +240,35 @@ public final class PeerNetwork {
         .map(all -> all.stream()
             .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
             .toList()));
+  }
+
+  /**
+   * The gaps that a named reader has passed, oldest first, with adjacent ones merged. The last 10,000
+   * are kept.
+   *
+   * @return fails with an {@link IllegalArgumentException} if there is no such reader
+   */
+  public Future<List<Gap>> skipped(String topic, String name) {
+    return bus.call(() -> {
+      TopicMessage.check(topic);
+      checkName(name);
+      return bookmarks().skipped(topic, name);
+    });
+  }
+
+  /** How the store of this JVM compares with the replicas; without one, that of another JVM. */
+  public Future<SyncStatus> syncStatus() {
+    return bus.call(() -> StatusListener.ask(bus).map(NodeStatus::status));
+  }
+
+  /**
+   * Is called with the present {@link #syncStatus}, and when its state or its number of replicas
+   * changes. May be called before the node starts.
+   */
+  public Subscription onSyncStatus(Consumer<SyncStatus> listener) {
+    return new StatusListener(
+            bus, (ContextInternal) vertx.getOrCreateContext(), given(listener, "listener"))
+        .start();
   }
 
   /**

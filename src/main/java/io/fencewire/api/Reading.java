@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Handler;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reading {
   private boolean isFromNow;
   private @Nullable Handler<Gap> gaps;
+  private @Nullable Handler<SyncStatus> statusHandler;
 
   /** With the first start of its name, a reader begins with what is published from then on. */
   public Reading setFromNow(boolean fromNow) {
@@ -19,6 +21,17 @@ public final class Reading {
   public Reading setGapHandler(Handler<Gap> handler) {
     gaps = PeerNetwork.given(handler, "handler");
     return this;
+  }
+
+  /** Is called with the reader's sync status when it starts to read, and with each change. */
+  public Reading setStatusHandler(Handler<SyncStatus> handler) {
+    statusHandler = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  @Nullable
+  Handler<SyncStatus> statusHandler() {
+    return statusHandler;
   }
 
   boolean isFromNow() {

@@ -4,10 +4,11 @@ import io.fencewire.basics.BoundedMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.Bytes;
 import io.fencewire.wire.Run;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,19 +47,21 @@ final class Table {
   /** What a tombstone takes on the heap besides its batch, roughly. */
   private static final int TOMBSTONE_BYTES = 256;
 
-  private final TableProgress progress;
+  private final Consumer<Version> onDrop;
   // Removals that win their key.
   private final TreeSet<Version> tombstones =
       new TreeSet<>(LATER.thenComparingLong(Version::number).thenComparing(Version::key));
   private final Comparator<Version> rule;
   private final Map<String, Map<PeerId, Authored>> keys = new LinkedHashMap<>();
-  private final Map<Place, Held> batches = new LinkedHashMap<>();
+  private final TreeMap<Place, Held> batches =
+      new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::number));
   private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
   private long bytes;
   private long valueBytes;
   private long bytesMax;
   private int size;
+  private long refusals;
 
   /** One message for one key. */
   record Version(String key, boolean isRemoved, Batch batch, int index) {
@@ -96,6 +100,7 @@ final class Table {
   /** A batch with something that counts. */
   private static final class Held {
     private final Batch batch;
+    private final BitSet messages = new BitSet();
     private int uses;
 
     private Held(Batch batch) {
@@ -111,12 +116,12 @@ final class Table {
    * Creates an empty table.
    *
    * @param bytesMax how many bytes of batches it may hold
-   * @param progress records what it refuses and drops
+   * @param onDrop gets each tombstone that it drops, and the values that go with it
    */
-  Table(long bytesMax, Comparator<Version> rule, TableProgress progress) {
+  Table(long bytesMax, Comparator<Version> rule, Consumer<Version> onDrop) {
     this.bytesMax = bytesMax;
     this.rule = rule;
-    this.progress = progress;
+    this.onDrop = onDrop;
   }
 
   /** Sets the limit for what is applied from now on. */
@@ -152,11 +157,12 @@ final class Table {
     Version before = winner(version.key);
     Version replaced = known == null ? null : isAhead ? known.ahead : known.now;
     if ((isAhead || !version.isRemoved) && !makeSpace(version, replaced, isAhead ? null : before)) {
-      progress.refused(version.batch);
+      refusals++;
       return false;
     }
     hold(version);
-    Map<PeerId, Authored> authors = keys.computeIfAbsent(version.key, none -> new HashMap<>(2));
+    Map<PeerId, Authored> authors =
+        keys.computeIfAbsent(version.key, none -> new LinkedHashMap<>(2));
     Authored authored = authors.computeIfAbsent(version.author(), none -> new Authored());
     if (isAhead) {
       release(takeAhead(authored));
@@ -214,6 +220,9 @@ final class Table {
 
   private void drop(String key, Collection<Authored> some) {
     for (Authored one : some) {
+      if (one.now != null) {
+        onDrop.accept(one.now);
+      }
       release(one.now);
       one.now = null;
     }
@@ -221,7 +230,6 @@ final class Table {
       authors.values().removeIf(one -> one.now == null && one.ahead == null);
       return authors.isEmpty() ? null : authors;
     });
-    progress.droppedTombstones();
   }
 
   private @Nullable Version takeAhead(Authored authored) {
@@ -262,6 +270,7 @@ final class Table {
 
   private void hold(Version version) {
     Held held = batches.computeIfAbsent(place(version), none -> new Held(version.batch));
+    held.messages.set(version.index);
     if (held.uses++ == 0) {
       bytes += held.batch.size();
     }
@@ -271,6 +280,9 @@ final class Table {
     if (version != null) {
       Place place = place(version);
       Held held = batches.get(place);
+      if (held != null) {
+        held.messages.clear(version.index);
+      }
       if (held != null && --held.uses == 0) {
         batches.remove(place);
         bytes -= held.batch.size();
@@ -351,14 +363,27 @@ final class Table {
     return keys.size();
   }
 
-  /** Drops everything. */
-  void clear() {
-    keys.clear();
-    batches.clear();
-    tombstones.clear();
-    due.clear();
-    bytes = 0;
-    valueBytes = 0;
-    size = 0;
+  /** How many messages it had no space for. */
+  long refusals() {
+    return refusals;
+  }
+
+  /** Removes a key as a dropped tombstone would have. */
+  void discard(String key) {
+    changeWinner(winner(key), null);
+    drop(key, keys.getOrDefault(key, Map.of()).values());
+  }
+
+  /** The first batch of a log, from this number on, of which it holds a message. */
+  @Nullable
+  Batch nextBatch(LogId log, long from) {
+    Map.Entry<Place, Held> next = batches.ceilingEntry(new Place(log, from));
+    return next == null || !next.getKey().log.equals(log) ? null : next.getValue().batch;
+  }
+
+  /** A bit for each message of this batch that it holds. */
+  Bytes mask(Batch batch) {
+    Held held = batches.get(new Place(batch.log(), batch.number()));
+    return held == null ? Bytes.EMPTY : Bytes.wrap(held.messages.toByteArray());
   }
 }

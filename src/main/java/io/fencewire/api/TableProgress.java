@@ -1,114 +1,141 @@
 package io.fencewire.api;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.message.Delivery.Position;
+import io.fencewire.bus.Tables.Coverage;
+import io.fencewire.message.CursorOptions.TableState;
 import io.fencewire.peer.LogId;
-import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
-/**
- * How far a table has read each log, and what it had no space for. All of it is saved as offsets;
- * docs/JOURNAL.md has the encoding.
- */
+/** Which batches a table has applied, which another table stood in for, and which it refused. */
 final class TableProgress {
-  private static final int REFUSED_LOGS_MAX = 1_024;
-  private static final Position DROPPED_TOMBSTONES =
-      new Position(new LogId(PeerId.of(new byte[PeerId.SIZE]), 0), 0, 0);
+  /** Beyond this many ranges, the refused batches of a log are remembered as one range. */
+  private static final int REFUSED_RANGES_MAX = 16_384;
 
-  private final Map<LogId, Position> offsets = new HashMap<>();
-  // The first refused batch of each log: since the table was opened, and before that.
-  private final Map<LogId, Long> refused = new BoundedMap<>(REFUSED_LOGS_MAX);
-  private final Map<LogId, Long> refusedEarlier = new HashMap<>();
-  private boolean hasDroppedTombstones;
+  /** Beyond this many ranges, no further claim of another table is recorded. */
+  private static final int COVERED_RANGES_MAX = 262_144;
 
-  /** Continues from what {@link #save} returned. */
-  void restore(List<Position> saved) {
-    for (Position one : saved) {
-      if (one.equals(DROPPED_TOMBSTONES)) {
-        hasDroppedTombstones = true;
-      } else if (one.message() == 0) {
-        refusedEarlier.put(one.log(), one.batch());
-      } else {
-        advance(one);
-      }
-    }
+  private final BatchSet known = new BatchSet(); // applied or covered
+  private final BatchSet applied = new BatchSet();
+  private final BatchSet refused = new BatchSet();
+  private final BatchSet refusedSinceOpen = new BatchSet();
+  private final BatchSet forgotten = new BatchSet();
+
+  /** Adds what a file says. */
+  void restore(Coverage saved) {
+    new BatchSet(saved.refused()).without(settled().ranges()).forEach(refused::add);
+    saved.forgotten().forEach(forgotten::add);
+    saved.applied().forEach(this::apply);
+    saved.covered().forEach(this::cover);
   }
 
-  /** The table is opened again, perhaps with more space. After a refusal it reads all logs anew. */
+  /** The table is opened again, perhaps with more space, so it wants what it refused. */
   void reopen() {
-    refused.forEach((log, batch) -> refusedEarlier.merge(log, batch, Math::min));
-    refused.clear();
-    if (hasRefused()) {
-      offsets.clear();
+    refusedSinceOpen.clear();
+  }
+
+  boolean wants(LogRange batch) {
+    return !applied.has(batch) && !forgotten.has(batch);
+  }
+
+  void apply(LogRange range) {
+    applied.add(range);
+    known.add(range);
+    refused.remove(range);
+    refusedSinceOpen.remove(range);
+  }
+
+  void refuse(LogRange batch) {
+    LogRange range = refused.size() < REFUSED_RANGES_MAX ? batch : refused.span(batch);
+    refused.add(range);
+    refusedSinceOpen.add(range);
+    applied.remove(range);
+    known.remove(range);
+  }
+
+  /** Covers a range, except what was refused or forgotten in it. */
+  void cover(LogRange range) {
+    LogId log = range.log();
+    long from = range.from();
+    while (from <= range.to() && canCover()) {
+      long stop = Math.min(
+          range.to() + 1, Math.min(refusedSinceOpen.next(log, from), forgotten.next(log, from)));
+      if (stop > from) {
+        known.add(new LogRange(log, from, stop - 1));
+        refused.remove(new LogRange(log, from, stop - 1));
+      }
+      from = Math.max(refusedSinceOpen.nextAbsent(log, stop), forgotten.nextAbsent(log, stop));
     }
   }
 
-  void advance(Position offset) {
-    offsets.merge(
-        offset.log(), offset, (one, other) -> one.message() > other.message() ? one : other);
+  boolean canCover() {
+    return known.size() - applied.size() < COVERED_RANGES_MAX;
   }
 
-  void applied(Batch batch) {
-    refusedEarlier.remove(batch.log(), batch.number());
+  /** What is applied or covered. The caller must not change it. */
+  BatchSet known() {
+    return known;
   }
 
-  void refused(Batch batch) {
-    refused.merge(batch.log(), batch.number(), Math::min);
+  /** What is applied, covered, refused or forgotten. */
+  BatchSet settled() {
+    BatchSet all = new BatchSet(known.ranges());
+    refused.ranges().forEach(all::add);
+    forgotten.ranges().forEach(all::add);
+    return all;
+  }
+
+  /** The holes before the last known batch of each log. */
+  List<BatchRange> uncovered() {
+    List<BatchRange> holes = new ArrayList<>();
+    LogRange before = null;
+    for (LogRange range : settled().ranges()) {
+      long from = before != null && before.log().equals(range.log()) ? before.to() + 1 : 1;
+      if (from < range.from()) {
+        holes.add(new BatchRange(range.log(), from, range.from() - 1));
+      }
+      before = range;
+    }
+    return holes;
   }
 
   /** Whether a message was refused since the table was opened. */
   boolean isFull() {
-    return !refused.isEmpty();
+    return refusedSinceOpen.size() > 0;
   }
 
   /** Whether a message is missing for lack of space. */
   boolean hasRefused() {
-    return isFull() || !refusedEarlier.isEmpty();
+    return refused.size() > 0;
   }
 
-  void droppedTombstones() {
-    hasDroppedTombstones = true;
+  TableState cursor(String name, boolean isServed) {
+    List<LogRange> ignored = new ArrayList<>(forgotten.ranges());
+    ignored.addAll(refusedSinceOpen.ranges());
+    return new TableState(
+        name, applied.ranges(), known.without(applied.ranges()), ignored, List.of(), isServed);
   }
 
-  boolean hasDroppedTombstones() {
-    return hasDroppedTombstones;
+  Coverage save(TombstoneHorizon horizon, long coveredAt, List<String> staleKeys) {
+    return new Coverage(
+        applied.ranges(),
+        known.without(applied.ranges()),
+        refused.ranges(),
+        forgotten.ranges(),
+        horizon.ranges(),
+        horizon.time(),
+        coveredAt,
+        staleKeys);
   }
 
-  /** Whether applying this batch again could bring back a key whose tombstone is gone. */
-  boolean isStale(Batch batch) {
-    Position offset = offsets.get(batch.log());
-    return hasDroppedTombstones && offset != null && batch.number() < offset.batch();
-  }
-
-  /** Where a replay continues. After a refusal it reads all logs again, for their removals too. */
-  List<Position> offsets() {
-    return hasRefused() ? List.of() : List.copyOf(offsets.values());
-  }
-
-  /**
-   * The state for the table's file.
-   *
-   * @param hasRead whether all messages before the offsets were read
-   */
-  List<Position> save(boolean hasRead) {
-    List<Position> saved = new ArrayList<>(hasRead ? offsets() : List.of());
-    Map<LogId, Long> first = new HashMap<>(refusedEarlier);
-    refused.forEach((log, batch) -> first.merge(log, batch, Math::min));
-    first.forEach((log, batch) -> saved.add(new Position(log, batch, 0)));
-    if (hasDroppedTombstones) {
-      saved.add(DROPPED_TOMBSTONES);
-    }
-    return saved;
-  }
-
-  /** The topic was deleted: nothing is missing any more. */
+  /** The topic was deleted: what the table had is neither wanted nor served. */
   void forget() {
-    refused.clear();
-    refusedEarlier.clear();
-    hasDroppedTombstones = false;
+    settled().ranges().forEach(forgotten::add);
+    clear();
+  }
+
+  /** Drops all but the forgotten ranges. */
+  void clear() {
+    List.of(known, applied, refused, refusedSinceOpen).forEach(BatchSet::clear);
   }
 }

@@ -75,6 +75,11 @@ public record Addresses(String node) {
     return prefix() + "history." + jvm;
   }
 
+  /** Where one JVM hears of the named readers of the others. */
+  public String readers(String jvm) {
+    return prefix() + "readers." + jvm;
+  }
+
   /** Where the sync status of each JVM is published. */
   public String syncStatus() {
     return prefix() + "sync-status";

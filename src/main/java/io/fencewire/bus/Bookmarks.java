@@ -1,6 +1,8 @@
 package io.fencewire.bus;
 
+import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.peer.Gap;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
@@ -16,17 +18,23 @@ import org.jspecify.annotations.Nullable;
 public interface Bookmarks extends Shareable {
   /** Where one reader is. */
   interface Bookmark {
-    /** Whether nobody has read with this name before. */
-    boolean isNew();
+    /** What is older than the reader, as of now. */
+    CursorOptions start();
+
+    /** What is before this offset is older than the reader. */
+    void moveStart(Position start);
+
+    /** Remembers a gap. No later offset of its log is saved before the gap is. */
+    void skip(Gap gap);
 
     /** Where it is in each log, as far as it has read there. */
     Collection<Position> places();
 
-    /** It is there now. Once this returns, that survives the end of the process. */
+    /** It is there now. Except directly after a gap, that survives a crash once this returns. */
     void put(Position place);
 
     /** Logs and counts messages that were skipped, for a reader without a gap handler. */
-    void skipped(String messages);
+    void logSkip(String messages);
 
     /** Another reader may have the name. */
     void close();
@@ -48,6 +56,9 @@ public interface Bookmarks extends Shareable {
 
   /** All names that are known. */
   Future<List<Known>> list();
+
+  /** The gaps that a reader has passed; fails for an unknown name. */
+  Future<List<Gap>> skipped(String topic, String name);
 
   /** Forgets a name; fails while somebody reads with it. */
   Future<Void> delete(String topic, String name);

@@ -1,17 +1,20 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node does for the tables of its applications: it keeps them for the next start, gives them
- * to other nodes, and gets theirs.
+ * What the node does for the tables of its applications: it keeps them for the next start, and gives
+ * them to other nodes.
  */
 public interface Tables extends Shareable {
   /** A table as long as an application has it. */
@@ -28,8 +31,12 @@ public interface Tables extends Shareable {
     /** Its topic is deleted: it is empty when this returns. Called on any thread. */
     void forget();
 
-    /** Whether it has dropped tombstones: its batches may then contain values of removed keys. */
-    boolean hasDroppedTombstones();
+    /** Answers another node's pull. */
+    SyncReply read(PullRequest request);
+
+    /** The batches that a released node may merge; null if none may be served. */
+    @Nullable
+    List<Batch> snapshot();
 
     /** Its node now runs in this JVM. Called on any thread. */
     void nodeHasStarted();
@@ -44,8 +51,42 @@ public interface Tables extends Shareable {
   /** A batch, and which of its messages count. */
   record Kept(Batch batch, List<Mark> marks) {}
 
-  /** A table as it was, and how far its logs were read. */
-  record Saved(List<Kept> batches, List<Position> places) {}
+  /**
+   * Which batches a table's values stand for.
+   *
+   * @param covered ranges for which it has another table's result
+   * @param refused batches that it had no space for
+   * @param forgotten batches that {@code forget} deleted
+   * @param dropped ranges in which a dropped tombstone may be
+   * @param horizon the latest author's time of what was dropped
+   * @param coveredAt the time when a range was last covered
+   * @param staleKeys keys that a dropped tombstone may have removed
+   */
+  record Coverage(
+      List<LogRange> applied,
+      List<LogRange> covered,
+      List<LogRange> refused,
+      List<LogRange> forgotten,
+      List<LogRange> dropped,
+      long horizon,
+      long coveredAt,
+      List<String> staleKeys) {
+    /** The same for another key function, which has to see each batch that a log still has. */
+    public Coverage inherited(long wallMillis) {
+      return new Coverage(
+          List.of(),
+          Stream.concat(applied.stream(), covered.stream()).toList(),
+          refused,
+          forgotten,
+          dropped,
+          horizon,
+          wallMillis,
+          staleKeys);
+    }
+  }
+
+  /** A table as it was. The file of a released node has no coverage. */
+  record Saved(List<Kept> batches, @Nullable Coverage coverage) {}
 
   /**
    * An application has a table from now on.

@@ -15,7 +15,6 @@ import io.fencewire.message.DirectMessage.Asked;
 import io.fencewire.message.DirectMessage.Provides;
 import io.fencewire.message.DirectMessage.SearchOverheard;
 import io.fencewire.message.HistoryMessage.Forget;
-import io.fencewire.message.HistoryMessage.Progress;
 import io.fencewire.message.RoleAnswer.RoleStats;
 import io.fencewire.message.RoleAnswer.Taken;
 import io.fencewire.message.RoleQuestion.AskStats;
@@ -139,7 +138,9 @@ public final class HistoryVerticle extends VerticleBase {
             known.everySecond();
             server.expire();
           });
-          return bus.listen(bus.addresses().history(bus.jvm()), this::heard).completion();
+          return bus.listen(bus.addresses().history(bus.jvm()), this::heard)
+              .completion()
+              .compose(listening -> known.start());
         })
         .compose(listening -> signs ? servePeers(peers) : Future.succeededFuture());
   }
@@ -209,8 +210,7 @@ public final class HistoryVerticle extends VerticleBase {
       } else {
         message.fail(NodeBus.ABSENT, "it is not provided here");
       }
-    } else if (record instanceof Progress progress && readers != null) {
-      readers.heard(progress);
+
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
         failures.report("delete a topic", problem);

@@ -121,7 +121,7 @@ final class LegacyClient {
   }
 
   private Future<SyncReply> pull(PeerId peer, String topic, PullRequest request) {
-    SyncReply none = new PullReply(List.of(), request.ranges(), List.of(), false);
+    SyncReply none = new PullReply(List.of(), request.ranges(), List.of(), null);
     return exchange(peer, LegacyCodec.logService(topic), none, BUSY_RETRIES, stream -> {
       LegacyPull pull =
           new LegacyPull(request, batchSizes.getOrDefault(topic, LegacyPull.SIZE_GUESS));

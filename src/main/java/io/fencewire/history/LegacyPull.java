@@ -93,7 +93,7 @@ final class LegacyPull {
         return new SyncFailure(FailureKind.TEMPORARY, "the batches were larger than expected");
       }
     }
-    return new PullReply(batches, absent, omitted, false);
+    return new PullReply(batches, absent, omitted, null);
   }
 
   private static void append(List<LogRange> ranges, LogId log, long number) {

@@ -1,64 +1,83 @@
 package io.fencewire.history;
 
-import io.fencewire.basics.Sha256;
 import io.fencewire.bus.Bookmarks;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.journal.BookmarkFile;
-import io.fencewire.journal.BookmarkFile.Place;
 import io.fencewire.journal.Disk;
 import io.fencewire.journal.FailureLog;
+import io.fencewire.message.BusRecord;
+import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery.Position;
-import io.fencewire.message.HistoryMessage.Progress;
-import io.fencewire.peer.LogId;
+import io.fencewire.message.ReaderMessage;
+import io.fencewire.message.ReaderMessage.AskReaders;
+import io.fencewire.message.ReaderMessage.DeleteReader;
+import io.fencewire.message.ReaderMessage.ReaderList;
+import io.fencewire.message.ReaderMessage.ReaderProgress;
+import io.fencewire.message.ReaderMessage.ReaderStart;
+import io.fencewire.peer.Gap;
 import io.fencewire.wire.WireException;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.Shareable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far the readers with a name have come: in files beside the journal, or in memory where there
- * is none. The other JVMs of the node hear of it every second, so that they can go on.
+ * The named readers that this JVM knows. The other JVMs of the node get their changes every second,
+ * and ask for the whole state when they join and when they take a name.
  */
 final class Readers implements Bookmarks {
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
 
-  /** What is not done is counted so often. */
+  /** The lag metric is updated so often. */
   private static final int LAG_SECONDS = 15;
 
-  private static final String SAVE = "save a reader's offset";
+  private static final long TIMEOUT_MILLIS = 2_000;
+  private static final long DELETE_TIMEOUT_MILLIS = 30_000;
 
   private final Vertx vertx;
+  private final Context context;
   private final NodeBus bus;
   private final @Nullable Disk folder;
   private final FailureLog failures;
   private final Function<String, Future<List<Position>>> ends;
-  private final Map<Key, Kept> all = new HashMap<>();
-  private final LocalMap<Held, Boolean> running; // shared with the next start of the node
+  private final LongSupplier wallMillis;
+  private final Map<Key, ReaderStore> all =
+      new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
+  private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
+  private final Set<String> askedJvms = new HashSet<>();
+  private final LocalMap<Key, Lease> running; // shared with the next start of the node
   private volatile boolean isClosed;
   private long seconds;
   private volatile long lag;
 
-  private record Key(String topic, String name) {}
+  private record Key(String topic, String name) implements Shareable {}
 
   /**
-   * Finds those that are known.
+   * Loads the readers of a folder. Blocks.
    *
-   * @param folder where they are; null for memory
+   * @param folder null for memory
    * @param ends where the logs of a topic end that this node knows
    */
   Readers(
@@ -69,22 +88,24 @@ final class Readers implements Bookmarks {
       Function<String, Future<List<Position>>> ends)
       throws IOException {
     this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
     this.bus = bus;
     this.folder = folder;
     this.ends = ends;
     this.failures = failures;
+    this.wallMillis = Environment.of(vertx).wallMillis();
     this.running =
         vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
     try {
       if (folder != null) {
         for (String name : folder.names()) {
           if (name.endsWith(BookmarkFile.ENDING)) {
-            take(folder, name);
+            load(folder, name);
           }
         }
       }
-      for (Held reader : running.keySet()) {
-        reader.moveTo(make(reader.key, List.copyOf(reader.places())));
+      for (Lease lease : running.values()) {
+        lease.moveTo(this);
       }
     } catch (IOException problem) {
       close();
@@ -93,302 +114,320 @@ final class Readers implements Bookmarks {
   }
 
   /** A read error fails the start: a reader that started over could skip messages. */
-  private void take(Disk disk, String name) throws IOException {
+  private void load(Disk disk, String name) throws IOException {
     try {
-      BookmarkFile file = new BookmarkFile(disk, name);
-      all.put(new Key(file.topic(), file.name()), new Kept(file, file.places()));
+      ReaderStore store = ReaderStore.load(disk, name, failures);
+      all.put(new Key(store.topic(), store.name()), store);
     } catch (WireException damaged) {
       LOG.warn(
           "{}: {} is damaged, so its reader starts over: {}", disk, name, damaged.getMessage());
     }
   }
 
-  /** Where one reader is. */
-  private final class Kept {
-    private final @Nullable BookmarkFile file;
-    private final Map<LogId, Place> places;
-    private final Map<LogId, Place> news = new HashMap<>();
-    private final AtomicBoolean isForcing = new AtomicBoolean();
-    private boolean isReading;
-
-    private Kept(@Nullable BookmarkFile file, Map<LogId, Place> places) {
-      this.file = file;
-      this.places = new HashMap<>(places);
-    }
-
-    private synchronized void put(Position there, boolean isNews) {
-      Place place = new Place(there.batch(), there.message());
-      Place before = places.get(there.log());
-      if (before != null && before.message() >= place.message()) {
-        return;
-      }
-      places.put(there.log(), place);
-      if (isNews) {
-        news.put(there.log(), place);
-      }
-      if (file != null) {
-        try {
-          file.put(there.log(), place);
-        } catch (IOException full) {
-          failures.report(SAVE, full);
-        }
-      }
-    }
-
-    private synchronized List<Position> positions() {
-      return positions(places);
-    }
-
-    private synchronized List<Position> takeNews() {
-      List<Position> taken = positions(news);
-      news.clear();
-      return taken;
-    }
-
-    private static List<Position> positions(Map<LogId, Place> places) {
-      List<Position> positions = new ArrayList<>(places.size());
-      places.forEach(
-          (log, place) -> positions.add(new Position(log, place.batch(), place.message())));
-      return positions;
-    }
-  }
-
-  private static String fileName(Key key) {
-    byte[] hash = Sha256.of((key.topic + "\0" + key.name).getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().formatHex(hash, 0, 16) + BookmarkFile.ENDING;
+  /** Listens to the other JVMs, until the calling verticle ends. */
+  Future<Void> start() {
+    return bus.listen(bus.addresses().readers(bus.jvm()), this::heard).completion();
   }
 
   @Override
   public Future<@Nullable Bookmark> open(
       String topic, String name, boolean isFromNow, long timeoutMillis) {
-    String lock = "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name;
+    return lock(topic, name, timeoutMillis)
+        .compose(
+            lock -> begin(new Key(topic, name), isFromNow, lock).andThen(opened -> {
+              if (opened.result() == null) {
+                lock.release();
+              }
+            }),
+            busy -> Future.succeededFuture());
+  }
+
+  private Future<Lock> lock(String topic, String name, long timeoutMillis) {
     return vertx
         .sharedData()
-        .getLockWithTimeout(lock, timeoutMillis)
-        .compose(
-            mine ->
-                begin(new Key(topic, name), isFromNow, mine).onFailure(problem -> mine.release()),
-            busy -> Future.succeededFuture());
+        .getLockWithTimeout(
+            "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name,
+            timeoutMillis);
   }
 
   private Future<@Nullable Bookmark> begin(Key key, boolean isFromNow, Lock lock) {
     if (isClosed) { // the node has stopped meanwhile; its next start has the offsets
-      lock.release();
       return Future.succeededFuture();
     }
-    Kept known = known(key);
-    if (known != null) {
-      return Future.succeededFuture(new Held(key, known, lock, false));
-    }
-    Future<List<Position>> from =
-        isFromNow ? ends.apply(key.topic) : Future.succeededFuture(List.of());
-    return from.compose(
-        places -> vertx.executeBlocking(() -> new Held(key, make(key, places), lock, true)));
+    return Future.join(otherJvms().stream()
+            .map(jvm -> fetch(jvm, new AskReaders(key.topic, key.name)))
+            .toList())
+        .transform(asked -> {
+          ReaderStore known = all.get(key);
+          if (known != null) {
+            return Future.succeededFuture(new Lease(this, key, known, lock));
+          }
+          if (asked.failed() && isFromNow) { // a later start than another JVM's would skip messages
+            return Future.failedFuture(new IllegalStateException(
+                "another JVM may know reader '" + key.name + "', and could not be asked; try again",
+                asked.cause()));
+          }
+          ReaderStart start = isFromNow ? new ReaderStart(wallMillis.getAsLong(), 0) : null;
+          Future<List<Position>> starts =
+              isFromNow ? ends.apply(key.topic) : Future.succeededFuture(List.of());
+          return starts
+              .compose(some ->
+                  merge(new ReaderProgress(key.topic, key.name, start, some, List.of(), List.of())))
+              .map(store -> new Lease(this, key, store, lock));
+        });
   }
 
-  private @Nullable Kept known(Key key) {
-    synchronized (all) {
-      return all.get(key);
-    }
+  private Future<ReaderStore> merge(ReaderProgress progress) {
+    ReaderStore known = all.get(new Key(progress.topic(), progress.name()));
+    Future<ReaderStore> found = known != null
+        ? Future.succeededFuture(known)
+        : vertx.executeBlocking(() -> create(progress));
+    return found.map(store -> {
+      store.merge(progress, wallMillis.getAsLong());
+      return store;
+    });
   }
 
-  /** Creates a reader that begins at these offsets, unless another thread has just done so. */
-  private synchronized Kept make(Key key, List<Position> places) throws IOException {
-    Kept known = known(key);
-    if (known != null) {
-      return known;
+  /** Creates a reader, unless another thread has just done so. */
+  private synchronized ReaderStore create(ReaderProgress first) throws IOException {
+    Key key = new Key(first.topic(), first.name());
+    ReaderStore store = all.get(key);
+    if (store == null) {
+      if (isClosed) {
+        throw new IllegalStateException("the node has stopped");
+      }
+      store = ReaderStore.create(folder, first, wallMillis.getAsLong(), failures);
+      all.put(key, store);
     }
-    Map<LogId, Place> start = new HashMap<>();
-    places.forEach(place -> start.put(place.log(), new Place(place.batch(), place.message())));
-    Kept made = new Kept(
-        folder == null ? null : new BookmarkFile(folder, fileName(key), key.topic, key.name, start),
-        start);
-    made.news.putAll(start);
-    synchronized (all) {
-      all.put(key, made);
-    }
-    return made;
+    return store;
   }
 
-  /** A reader that reads now. It may outlive the node, and go on with its next start. */
-  private final class Held implements Bookmark, Shareable {
+  /** The hold of a running reader on its name. It may outlive the node, and go on with its next start. */
+  private static final class Lease implements Bookmark, Shareable {
     private final Key key;
     private final Lock lock;
-    private final boolean isNew;
-    private Kept kept;
+    private Readers readers;
+    private ReaderStore store;
 
-    private Held(Key key, Kept kept, Lock lock, boolean isNew) {
+    private Lease(Readers readers, Key key, ReaderStore store, Lock lock) {
+      this.readers = readers;
       this.key = key;
-      this.kept = kept;
+      this.store = store;
       this.lock = lock;
-      this.isNew = isNew;
-      kept.isReading = true;
-      running.put(this, true);
+      readers.running.put(key, this);
     }
 
-    /** Continues with the offsets of the restarted node. */
-    private synchronized void moveTo(Kept next) {
-      kept.positions().forEach(one -> next.put(one, true));
-      next.isReading = kept.isReading;
-      kept = next;
+    private synchronized void moveTo(Readers restarted) throws IOException {
+      long now = restarted.wallMillis.getAsLong();
+      ReaderProgress progress = store.progress(now);
+      store = restarted.create(progress);
+      store.merge(progress, now);
+      readers = restarted;
     }
 
     @Override
-    public boolean isNew() {
-      return isNew;
+    public synchronized CursorOptions start() {
+      return store.query(state -> state.start(readers.wallMillis.getAsLong()));
+    }
+
+    @Override
+    public synchronized void moveStart(Position start) {
+      store.moveStart(start);
     }
 
     @Override
     public synchronized Collection<Position> places() {
-      return kept.positions();
+      return store.query(ReaderState::offsets);
     }
 
     @Override
     public synchronized void put(Position place) {
-      kept.put(place, true);
+      store.put(place);
     }
 
     @Override
-    public void skipped(String messages) {
-      failures.report(
+    public synchronized void skip(Gap gap) {
+      store.skip(gap);
+      readers.save(store);
+    }
+
+    @Override
+    public synchronized void logSkip(String messages) {
+      readers.failures.report(
           "deliver to a reader",
           new IOException("reader '" + key.name + "' of '" + key.topic + "' skips " + messages));
     }
 
     @Override
-    public void close() {
-      synchronized (this) {
-        kept.isReading = false;
-      }
-      running.remove(this);
+    public synchronized void close() {
+      readers.running.remove(key, this);
       lock.release();
     }
   }
 
   @Override
   public Future<List<Known>> list() {
-    Map<Key, Kept> some;
-    synchronized (all) {
-      some = Map.copyOf(all);
-    }
+    return list(key -> true);
+  }
+
+  private Future<List<Known>> list(Predicate<Key> filter) {
+    Map<String, Future<List<Position>>> byTopic = new HashMap<>();
     List<Future<Known>> known = new ArrayList<>();
-    some.forEach((key, kept) -> known.add(ends.apply(key.topic)
-        .map(last -> new Known(key.topic, key.name, lag(kept, last), kept.isReading))));
+    all.forEach((key, store) -> {
+      if (filter.test(key)) {
+        known.add(byTopic
+            .computeIfAbsent(key.topic, ends)
+            .map(last -> new Known(
+                key.topic,
+                key.name,
+                store.query(state -> state.lag(last)),
+                running.containsKey(key))));
+      }
+    });
     return Future.all(known).map(done -> done.list());
   }
 
-  private static long lag(Kept kept, List<Position> ends) {
-    Map<LogId, Long> done = new HashMap<>();
-    kept.positions().forEach(place -> done.put(place.log(), place.message()));
-    return ends.stream()
-        .mapToLong(end -> Math.max(0, end.message() - done.getOrDefault(end.log(), 1L)))
-        .sum();
+  @Override
+  public Future<List<Gap>> skipped(String topic, String name) {
+    ReaderStore store = all.get(new Key(topic, name));
+    return store == null
+        ? Future.failedFuture(
+            new IllegalArgumentException("topic '" + topic + "' has no reader '" + name + "'"))
+        : Future.succeededFuture(store.query(state -> state.skipped().all()));
   }
 
   @Override
   public Future<Void> delete(String topic, String name) {
-    Key key = new Key(topic, name);
-    Kept kept;
-    synchronized (all) {
-      kept = all.get(key);
-      if (kept != null && kept.isReading) {
-        return Future.failedFuture(new IllegalStateException(
-            "somebody reads '" + topic + "' as '" + name + "' now; cancel that first"));
-      }
-      all.remove(key);
+    return deleteHere(new Key(topic, name))
+        .compose(deleted -> Future.all(otherJvms().stream()
+                .map(jvm -> ask(jvm, new DeleteReader(topic, name), DELETE_TIMEOUT_MILLIS))
+                .toList())
+            .recover(problem -> Future.failedFuture(new IllegalStateException(
+                "another JVM has not deleted the reader: " + problem.getMessage(), problem))))
+        .mapEmpty();
+  }
+
+  private Future<Void> deleteHere(Key key) {
+    if (running.containsKey(key)) {
+      return Future.failedFuture(new IllegalStateException(
+          "somebody reads '" + key.topic + "' as '" + key.name + "' now; cancel that first"));
     }
+    ReaderStore store = all.remove(key);
     return vertx.executeBlocking(() -> {
-      if (kept != null && kept.file != null) {
-        kept.file.close();
+      if (store != null) {
+        store.close(false);
       }
       if (folder != null) {
-        folder.delete(fileName(key));
-        folder.forceNames();
+        ReaderStore.delete(folder, key.topic, key.name);
       }
       return null;
     });
   }
 
-  /** How many messages those that read here now have not done, as counted a little while ago. */
+  /** The lag of those that read here now, as counted a little while ago. */
   long lag() {
     return lag;
   }
 
   /** How many read here now. */
   long reading() {
-    synchronized (all) {
-      return all.values().stream().filter(kept -> kept.isReading).count();
-    }
+    return running.size();
   }
 
-  // To be called every second.
-
-  /** What was read since the last time is told to the other JVMs, and forced to the disk. */
+  /** Sends the changes to the other JVMs, and fsyncs them. */
   void everySecond() {
     if (seconds++ % LAG_SECONDS == 0) {
-      list()
-          .onSuccess(known -> lag =
-              known.stream().filter(Known::isReading).mapToLong(Known::lag).sum())
+      list(running::containsKey)
+          .onSuccess(known -> lag = known.stream().mapToLong(Known::lag).sum())
           .onFailure(problem -> failures.report("count the lag of readers", problem));
     }
-    Map<Key, Kept> some;
-    synchronized (all) {
-      some = Map.copyOf(all);
-    }
-    some.forEach((key, kept) -> {
-      List<Position> news = kept.takeNews();
-      if (!news.isEmpty()) {
-        for (String jvm : bus.members()) {
-          if (!jvm.equals(bus.jvm())) {
-            bus.tell(
-                new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
-                new Progress(key.topic, key.name, news));
-          }
-        }
+    List<String> others = otherJvms();
+    askedJvms.retainAll(others);
+    for (String jvm : others) {
+      if (askedJvms.add(jvm)) {
+        fetch(jvm, new AskReaders("", "")).onFailure(problem -> askedJvms.remove(jvm));
       }
-      force(kept);
-    });
-  }
-
-  private void force(Kept kept) {
-    BookmarkFile file = kept.file;
-    if (file != null && file.isDirty() && kept.isForcing.compareAndSet(false, true)) {
-      vertx
-          .executeBlocking(
-              () -> {
-                file.force();
-                return file;
-              },
-              false)
-          .onComplete(done -> kept.isForcing.set(false))
-          .onFailure(problem -> failures.report(SAVE, problem));
+    }
+    for (ReaderStore store : all.values()) {
+      ReaderProgress changes = store.takeChanges(wallMillis.getAsLong());
+      if (changes != null) {
+        others.forEach(jvm -> bus.tell(listener(jvm), changes));
+      }
+      save(store);
     }
   }
 
-  /** A reader in another JVM of the node is there now. */
-  void heard(Progress progress) {
-    Key key = new Key(progress.topic(), progress.name());
-    Kept known = known(key);
-    if (known != null) {
-      progress.places().forEach(place -> known.put(place, false));
-      return;
+  /** After a failure, the next second retries. */
+  private void save(ReaderStore store) {
+    if (store.isDirty() && saving.add(store)) {
+      bus.run(
+          context,
+          () -> vertx
+              .executeBlocking(
+                  () -> {
+                    store.save();
+                    return store;
+                  },
+                  false)
+              .onComplete(saved -> {
+                saving.remove(store);
+                if (saved.failed()) {
+                  failures.report(ReaderStore.SAVE, saved.cause());
+                } else if (store.hasUnsavedGaps()) {
+                  save(store);
+                }
+              }));
     }
-    vertx
-        .executeBlocking(() -> make(key, progress.places()))
-        .onSuccess(made -> progress.places().forEach(place -> made.put(place, false)))
-        .onFailure(problem -> failures.report(SAVE, problem));
   }
 
-  /** The node ends. */
-  void close() {
+  private List<String> otherJvms() {
+    return bus.members().stream().filter(jvm -> !jvm.equals(bus.jvm())).sorted().toList();
+  }
+
+  private NodeBus.RemoteListener listener(String jvm) {
+    return new NodeBus.RemoteListener(jvm, bus.addresses().readers(jvm));
+  }
+
+  /** A JVM that does not run the node has no readers. */
+  private Future<ReaderList> ask(String jvm, ReaderMessage question, long timeoutMillis) {
+    return bus.ask(listener(jvm), question, timeoutMillis, ReaderList.class)
+        .recover(problem -> NodeBus.isAbsence(problem)
+            ? Future.succeededFuture(new ReaderList(List.of()))
+            : Future.failedFuture(problem));
+  }
+
+  private Future<?> fetch(String jvm, AskReaders question) {
+    return ask(jvm, question, TIMEOUT_MILLIS)
+        .compose(list -> Future.all(list.readers().stream().map(this::merge).toList())
+            .onFailure(problem -> failures.report(ReaderStore.SAVE, problem)));
+  }
+
+  private void heard(Message<BusRecord> message) {
+    if (message.body() instanceof ReaderProgress progress) {
+      merge(progress).onFailure(problem -> failures.report(ReaderStore.SAVE, problem));
+    } else if (message.body() instanceof AskReaders ask) {
+      Stream<ReaderStore> some = ask.name().isEmpty()
+          ? all.values().stream()
+          : Stream.ofNullable(all.get(new Key(ask.topic(), ask.name())));
+      NodeBus.answer(
+          message,
+          new ReaderList(
+              some.map(store -> store.progress(wallMillis.getAsLong())).toList()));
+    } else if (message.body() instanceof DeleteReader delete) {
+      deleteHere(new Key(delete.topic(), delete.name()))
+          .onSuccess(deleted -> NodeBus.answer(message, new ReaderList(List.of())))
+          .onFailure(problem -> message.fail(0, problem.getMessage()));
+    }
+  }
+
+  /** The node ends. Blocks. */
+  synchronized void close() {
     isClosed = true;
-    for (Kept kept : List.copyOf(all.values())) {
+    for (ReaderStore store : all.values()) {
       try {
-        if (kept.file != null) {
-          kept.file.close();
-        }
+        store.close(true);
       } catch (IOException problem) {
-        failures.report(SAVE, problem);
+        failures.report(ReaderStore.SAVE, problem);
       }
     }
   }

@@ -6,6 +6,7 @@ import io.fencewire.message.SyncMessage.CatalogEntry;
 import io.fencewire.message.SyncMessage.CatalogPage;
 import io.fencewire.message.SyncMessage.CatalogRequest;
 import io.fencewire.message.SyncMessage.ChangeNotice;
+import io.fencewire.message.SyncMessage.Compaction;
 import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.NoticeReceipt;
 import io.fencewire.message.SyncMessage.PullReply;
@@ -133,10 +134,13 @@ final class SyncCodec {
             .number(one.batch().size());
         one.batch().encode(out.bytes);
       }
-      return out.groups(pull.absent())
-          .groups(pull.omitted())
-          .flag(pull.isCompacted())
-          .finish();
+      Compaction compaction = pull.compaction();
+      out.groups(pull.absent()).groups(pull.omitted()).flag(compaction != null);
+      if (compaction != null) {
+        out.number(compaction.horizon());
+        compaction.masks().forEach(mask -> out.number(mask.size()).bytes.bytes(mask));
+      }
+      return out.finish();
     }
     if (reply instanceof SyncFailure failure) {
       int code = switch (failure.kind()) {
@@ -164,11 +168,12 @@ final class SyncCodec {
       return in.finish(page(in));
     }
     if (in.kind == PULL && request instanceof PullRequest) {
+      List<AgedBatch> batches = batches(in);
       return in.finish(new PullReply(
-          batches(in),
+          batches,
           in.groups(REPLY_RANGES_MAX),
           in.groups(REPLY_RANGES_MAX),
-          in.bytes.flag("compacted")));
+          in.bytes.flag("compacted") ? compaction(in, batches.size()) : null));
     }
     if (in.kind == NOTICE && request instanceof ChangeNotice) {
       return in.finish(new NoticeReceipt());
@@ -225,6 +230,15 @@ final class SyncCodec {
       batches.add(new AgedBatch(batch, age));
     }
     return batches;
+  }
+
+  private static Compaction compaction(Decoder in, int batches) throws WireException {
+    long horizon = in.number("horizon");
+    List<Bytes> masks = new ArrayList<>();
+    while (masks.size() < batches) {
+      masks.add(in.bytes.bytes(in.count("mask size", Batch.MESSAGES_MAX / Byte.SIZE), "mask"));
+    }
+    return new Compaction(horizon, masks);
   }
 
   /** Reads a batch that gossip could carry, too. */

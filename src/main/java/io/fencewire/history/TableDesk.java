@@ -1,10 +1,12 @@
 package io.fencewire.history;
 
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.Tables;
 import io.fencewire.journal.FailureLog;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
 import io.fencewire.message.SyncMessage.SyncReply;
+import io.fencewire.message.SyncMessage.TableName;
 import io.fencewire.wire.Batch;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -76,20 +78,19 @@ final class TableDesk implements Tables {
   }
 
   /**
-   * An open table of that name is newer than the file, as during a redeploy. Its offsets are left
-   * out: its key function may have skipped messages.
+   * An open table of that name is newer than the file, as during a redeploy. Its key
+   * function may have skipped messages.
    */
   private @Nullable Saved load(Key key, @Nullable Holder owner) throws IOException {
-    Saved saved = owner == null ? null : owner.save();
-    if (saved == null || saved.batches().isEmpty()) {
-      saved = store == null ? null : store.load(key.topic, key.name);
-    }
-    // An offset with message 0 marks a refusal or dropped tombstones, which still holds.
-    return saved == null || owner == null
+    Saved saved = owner != null && owner.isLoaded()
+        ? owner.save()
+        : store == null ? null : store.load(key.topic, key.name);
+    Coverage coverage = saved == null ? null : saved.coverage();
+    return saved == null || coverage == null || owner == null
         ? saved
         : new Saved(
             saved.batches(),
-            saved.places().stream().filter(one -> one.message() == 0).toList());
+            coverage.inherited(Environment.of(vertx).wallMillis().getAsLong()));
   }
 
   /** The oldest other table of that name takes over the file. */
@@ -175,7 +176,14 @@ final class TableDesk implements Tables {
 
   /** Answers another node's pull from the table that it names. */
   SyncReply read(PullRequest request) {
-    return new PullReply(List.of(), request.ranges(), List.of(), false);
+    TableName table = request.table();
+    Holder holder;
+    synchronized (this) {
+      holder = table == null ? null : holders.get(new Key(table.topic(), table.name()));
+    }
+    return holder == null
+        ? new PullReply(List.of(), request.ranges(), List.of(), null)
+        : holder.read(request);
   }
 
   /** The batches of a table of this topic, for a released node; null if none may be served. */
@@ -189,12 +197,6 @@ final class TableDesk implements Tables {
           .findFirst()
           .orElse(null);
     }
-    return holder == null
-        ? null
-        : holder.save().batches().stream()
-            .filter(one -> !holder.hasDroppedTombstones()
-                || one.marks().size() == one.batch().count())
-            .map(Kept::batch)
-            .toList();
+    return holder == null ? null : holder.snapshot();
   }
 }

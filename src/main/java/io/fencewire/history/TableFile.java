@@ -1,22 +1,19 @@
 package io.fencewire.history;
 
+import io.fencewire.bus.Tables.Coverage;
 import io.fencewire.bus.Tables.Kept;
 import io.fencewire.bus.Tables.Mark;
 import io.fencewire.bus.Tables.Saved;
-import io.fencewire.message.Delivery.Position;
-import io.fencewire.peer.LogId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteReader;
 import io.fencewire.wire.ByteWriter;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
 import io.fencewire.wire.WireException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +25,9 @@ final class TableFile {
   static final String ENDING = ".table";
 
   private static final String HEAD = "fwtables";
-  private static final int FORMAT = 1;
+
+  /** A trailer of this size is only the network id. */
+  private static final int NETWORK_SIZE = 32;
 
   private TableFile() {}
 
@@ -36,68 +35,89 @@ final class TableFile {
   record Content(Saved table, @Nullable Bytes network) {}
 
   static byte[] encode(Saved table, Bytes network) {
-    ByteWriter out = new ByteWriter(1 << 20).bytes(HEAD.getBytes(StandardCharsets.US_ASCII));
-    put(out.u32(FORMAT), table.places());
+    ByteWriter out = StateCodec.begin(HEAD);
+    StateCodec.writeOffsets(out, List.of()); // so a released node replays the topic
     out.u32(table.batches().size());
     for (Kept kept : table.batches()) {
       out.u32(kept.batch().size());
       kept.batch().encode(out);
       out.u16(kept.marks().size());
       for (Mark mark : kept.marks()) {
-        byte[] key = mark.key().getBytes(StandardCharsets.UTF_8);
-        out.u8(mark.index()).u8(mark.isRemoved() ? 1 : 0).u16(key.length).bytes(key);
+        writeKey(out.u8(mark.index()).u8(mark.isRemoved() ? 1 : 0), mark.key());
       }
     }
-    byte[] all = out.bytes(network).u32(0).toArray();
-    int length = all.length - Integer.BYTES;
-    ByteBuffer.wrap(all).order(ByteOrder.LITTLE_ENDIAN).putInt(length, (int) sum(all, length));
-    return all;
-  }
-
-  /** How far logs were read. */
-  private static ByteWriter put(ByteWriter out, List<Position> places) {
-    out.u32(places.size());
-    places.forEach(place -> out.bytes(place.log().author().toBytes())
-        .u64(place.log().run())
-        .u64(place.batch())
-        .u64(place.message()));
-    return out;
-  }
-
-  private static List<Position> places(ByteReader in) throws WireException {
-    List<Position> places = new ArrayList<>();
-    for (int left = in.room(in.u32("places"), PeerId.SIZE + 24, "places"); left > 0; left--) {
-      LogId log = new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
-      places.add(new Position(log, in.u64("batch"), in.u64("message")));
+    Coverage coverage = Objects.requireNonNull(table.coverage());
+    out.u8(network.size()).bytes(network);
+    for (List<LogRange> ranges : List.of(
+        coverage.applied(),
+        coverage.covered(),
+        coverage.refused(),
+        coverage.forgotten(),
+        coverage.dropped())) {
+      out.u32(ranges.size());
+      ranges.forEach(
+          range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
     }
-    return places;
+    out.u64(coverage.horizon())
+        .u64(coverage.coveredAt())
+        .u32(coverage.staleKeys().size());
+    coverage.staleKeys().forEach(key -> writeKey(out, key));
+    return StateCodec.finish(out);
   }
 
-  private static long sum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return crc.getValue();
+  private static void writeKey(ByteWriter out, String key) {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    out.u16(bytes.length).bytes(bytes);
   }
 
   /** Null if the file is damaged. */
   static @Nullable Content decode(byte[] all) {
-    int length = all.length - Integer.BYTES;
     try {
-      ByteReader in = new ByteReader(all, 0, Math.max(0, length));
-      boolean isOurs = length > 0
-          && new ByteReader(all, length, all.length).u32("sum") == sum(all, length)
-          && new String(in.array(HEAD.length(), "head"), StandardCharsets.US_ASCII).equals(HEAD)
-          && in.u32("format") == FORMAT;
-      return isOurs
-          ? new Content(read(in), in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"))
-          : null;
-    } catch (WireException damaged) {
+      ByteReader in = StateCodec.open(all, HEAD);
+      StateCodec.readOffsets(in); // a released node's offsets may have passed missing messages
+      List<Kept> batches = readBatches(in);
+      if (in.remaining() <= NETWORK_SIZE) {
+        return new Content(
+            new Saved(batches, null),
+            in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"));
+      }
+      Bytes network = in.bytes(in.u8("length"), "network");
+      Coverage coverage = new Coverage(
+          readRanges(in),
+          readRanges(in),
+          readRanges(in),
+          readRanges(in),
+          readRanges(in),
+          in.u64("horizon"),
+          in.u64("time"),
+          readKeys(in));
+      return new Content(new Saved(batches, coverage), network.size() == 0 ? null : network);
+    } catch (WireException | IllegalArgumentException damaged) {
       return null;
     }
   }
 
-  private static Saved read(ByteReader in) throws WireException {
-    List<Position> places = places(in);
+  private static List<LogRange> readRanges(ByteReader in) throws WireException {
+    List<LogRange> ranges = new ArrayList<>();
+    for (long left = in.u32("ranges"); left > 0; left--) {
+      ranges.add(new LogRange(StateCodec.readLog(in), in.u64("first"), in.u64("last")));
+    }
+    return ranges;
+  }
+
+  private static List<String> readKeys(ByteReader in) throws WireException {
+    List<String> keys = new ArrayList<>();
+    for (long left = in.u32("keys"); left > 0; left--) {
+      keys.add(readKey(in));
+    }
+    return keys;
+  }
+
+  private static String readKey(ByteReader in) throws WireException {
+    return new String(in.array(in.u16("length of a key"), "key"), StandardCharsets.UTF_8);
+  }
+
+  private static List<Kept> readBatches(ByteReader in) throws WireException {
     List<Kept> batches = new ArrayList<>();
     for (int left = in.room(in.u32("batches"), 6, "batches"); left > 0; left--) {
       Batch batch = Batch.decode(in.part(in.u32("length"), "batch"));
@@ -105,11 +125,10 @@ final class TableFile {
       for (int more = in.u16("marks"); more > 0; more--) {
         int index = in.u8("index");
         boolean isRemoved = in.flag("removal");
-        byte[] key = in.array(in.u16("length of a key"), "key");
-        marks.add(new Mark(index, new String(key, StandardCharsets.UTF_8), isRemoved));
+        marks.add(new Mark(index, readKey(in), isRemoved));
       }
       batches.add(new Kept(batch, marks));
     }
-    return new Saved(batches, places);
+    return batches;
   }
 }

@@ -66,7 +66,7 @@ final class TableStore {
         "{}: the table of '{}' has messages of another network, which are not delivered",
         disk,
         topic);
-    return ours.isEmpty() ? null : new Saved(ours, List.of());
+    return ours.isEmpty() ? null : new Saved(ours, null);
   }
 
   /** Takes the snapshot under the lock, so that an older one never follows a newer one. */

@@ -126,7 +126,7 @@ public final class BookmarkFile implements Closeable {
    * nothing is known: it is read from its begin.
    */
   public Map<LogId, Place> places() {
-    return Map.copyOf(places);
+    return new LinkedHashMap<>(places);
   }
 
   private void readPlaces() {

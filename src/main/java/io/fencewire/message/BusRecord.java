@@ -11,6 +11,7 @@ public sealed interface BusRecord
         GossipCommand,
         ApplicationQuestion,
         Delivery,
+        ReaderMessage,
         RefreshMessage,
         Announcement,
         DirectMessage,

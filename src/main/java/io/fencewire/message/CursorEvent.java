@@ -1,7 +1,9 @@
 package io.fencewire.message;
 
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.SyncMessage.Compaction;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
 import java.util.List;
 
@@ -20,11 +22,14 @@ public sealed interface CursorEvent {
   /** To a table: the validator has refused these batches, so they are no hole. */
   record RangeRefused(LogRange range) implements CursorEvent {}
 
-  /** Comes with a batch that is from another node's table, not from a log. */
-  record FromSnapshot() implements CursorEvent {}
+  /** Comes with a batch that is from another node's table, not from a log. See {@link SyncMessage.Compaction}. */
+  record FromSnapshot(long horizon, Bytes mask) implements CursorEvent {
+    /** From a table that has dropped nothing. */
+    public static final FromSnapshot WHOLE = new FromSnapshot(Compaction.NO_HORIZON, Bytes.EMPTY);
+  }
 
   /** To a table: it was given all that another node's table holds of these ranges. */
-  record RangesCovered(List<LogRange> ranges, boolean isCompacted) implements CursorEvent {}
+  record RangesCovered(List<LogRange> ranges, long horizon) implements CursorEvent {}
 
   /** The first status, and each change of state, of replicas, or of whether batches are missing. */
   record StatusChanged(SyncStatus status) implements CursorEvent {}

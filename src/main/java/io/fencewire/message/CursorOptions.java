@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a replay, reader or table adds to its subscription.
  *
- * @param ageMax in a log without an offset, batches that are older than this at the time of the
- *     subscription are skipped, in milliseconds; negative to skip none
+ * @param ageMax in a log without an offset, batches that are older than this when the
+ *     subscriber began are skipped, in milliseconds; negative to skip none
  * @param starts where logs without an offset start. {@code ageMax} still applies to them
  * @param table null unless the subscriber is a table
  */
@@ -23,8 +23,15 @@ public record CursorOptions(
    *
    * @param applied batches that it never wants again
    * @param covered ranges that another node's table has stood in for
+   * @param ignored batches that it neither wants nor serves
+   * @param suspects batches to pull from each replica's table, whatever the other lists say
    * @param isServed whether other nodes may read it
    */
   public record TableState(
-      String name, List<LogRange> applied, List<LogRange> covered, boolean isServed) {}
+      String name,
+      List<LogRange> applied,
+      List<LogRange> covered,
+      List<LogRange> ignored,
+      List<LogRange> suspects,
+      boolean isServed) {}
 }

@@ -71,9 +71,6 @@ public sealed interface HistoryMessage extends BusRecord {
   /** To gossip: answers when the messages from this one on are on disk, or fails with the cause. */
   record AskKept(MessageId first) implements HistoryMessage {}
 
-  /** To the other JVMs of a node: a reader with a name has come so far. */
-  record Progress(String topic, String name, List<Position> places) implements HistoryMessage {}
-
   /** Deletes a topic from disk, memory and tables; answered when that is done. */
   record Forget(String topic) implements HistoryMessage {}
 }

@@ -5,6 +5,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -112,11 +113,25 @@ public sealed interface SyncMessage extends BusRecord {
    * @param absent ranges that the store lacks, or that the table does not cover
    * @param omitted ranges that are too old; or that the table covers, and of which it holds no
    *     other batches than these
-   * @param isCompacted whether the table has dropped tombstones
+   * @param compaction null unless the table has dropped tombstones
    */
   record PullReply(
-      List<AgedBatch> batches, List<LogRange> absent, List<LogRange> omitted, boolean isCompacted)
+      List<AgedBatch> batches,
+      List<LogRange> absent,
+      List<LogRange> omitted,
+      @Nullable Compaction compaction)
       implements SyncReply {}
+
+  /**
+   * What a table that has dropped tombstones adds to a reply.
+   *
+   * @param horizon the latest author's time of what it has dropped
+   * @param masks for each batch, a bit for each message that the table still holds
+   */
+  record Compaction(long horizon, List<Bytes> masks) {
+    /** The horizon of a table that has dropped nothing. */
+    public static final long NO_HORIZON = Long.MIN_VALUE;
+  }
 
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {}

@@ -121,7 +121,7 @@ final class PullServer {
     Map<LogId, Map<Long, StoredBatch>> read = new HashMap<>();
     fromDisk.forEach(one -> read.computeIfAbsent(one.batch().log(), none -> new HashMap<>())
         .put(one.batch().number(), one));
-    PullReply reply = new PullReply(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), false);
+    PullReply reply = new PullReply(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), null);
     long share = Math.max(1, request.bytesMax() / Math.max(1, request.ranges().size()));
     long bytes = 0;
     for (LogRange range : request.ranges()) {

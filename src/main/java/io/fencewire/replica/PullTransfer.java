@@ -3,9 +3,11 @@ package io.fencewire.replica;
 import io.fencewire.basics.Ranges;
 import io.fencewire.journal.BatchStore.AddResult;
 import io.fencewire.journal.Row;
+import io.fencewire.message.CursorEvent.FromSnapshot;
 import io.fencewire.message.CursorEvent.RangesCovered;
 import io.fencewire.message.SyncMessage;
 import io.fencewire.message.SyncMessage.AgedBatch;
+import io.fencewire.message.SyncMessage.Compaction;
 import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
@@ -41,6 +43,7 @@ final class PullTransfer {
   private final Map<LogId, AskedLog> asked = new LinkedHashMap<>();
   private final Set<LogId> timedOut = new HashSet<>();
   private final Set<LogId> lackedSpace = new HashSet<>();
+  private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
   private @Nullable Row row;
   private @Nullable TableCursor table;
   private String topic = "";
@@ -138,6 +141,7 @@ final class PullTransfer {
           if (answer instanceof PullReply reply && isAnswer(request, reply)) {
             answers =
                 reply.batches().size() + reply.absent().size() + reply.omitted().size();
+            noteMasks(reply);
             new BatchValidation(
                     gossip, replica.address.peer(), reply.batches(), this::take, isWhole -> {
                       if (isWhole) {
@@ -155,6 +159,15 @@ final class PullTransfer {
             done.run();
           }
         });
+  }
+
+  private void noteMasks(PullReply reply) {
+    Compaction compaction = reply.compaction();
+    for (int i = 0; compaction != null && i < reply.batches().size(); i++) {
+      masks.put(
+          rangeOf(reply.batches().get(i)),
+          new FromSnapshot(compaction.horizon(), compaction.masks().get(i)));
+    }
   }
 
   /** Whether all of it was asked for, once, and the first batch is accounted for. */
@@ -222,7 +235,7 @@ final class PullTransfer {
     if (validity == GossipView.Validity.REFUSED) {
       store.refuse(batch);
     } else if (table != null) {
-      table.merge(log, batch);
+      table.merge(log, batch, masks.getOrDefault(rangeOf(one), FromSnapshot.WHOLE));
     } else {
       AddResult result = store.addFetched(one);
       if (result == AddResult.LATER) {
@@ -251,11 +264,13 @@ final class PullTransfer {
       if (cursor == null) {
         known.log.markTooOld(replica, range.to());
       } else {
-        cursor.cover(known.log, known.listing, range, reply.isCompacted());
+        cursor.cover(known.log, known.listing, range);
       }
     }
     if (cursor != null && !reply.omitted().isEmpty()) {
-      cursor.send(new RangesCovered(reply.omitted(), reply.isCompacted()));
+      Compaction compaction = reply.compaction();
+      cursor.send(new RangesCovered(
+          reply.omitted(), compaction == null ? Compaction.NO_HORIZON : compaction.horizon()));
     }
   }
 

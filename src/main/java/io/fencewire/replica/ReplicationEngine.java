@@ -2,6 +2,7 @@ package io.fencewire.replica;
 
 import io.fencewire.journal.BatchStore;
 import io.fencewire.journal.BatchStore.Inventory;
+import io.fencewire.message.CursorEvent.FromSnapshot;
 import io.fencewire.message.CursorOptions.TableState;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.GossipCommand.Subscribe;
@@ -216,7 +217,7 @@ public final class ReplicationEngine {
               Batch batch = one.batch();
               if (validity == GossipView.Validity.ACCEPTED) {
                 LogIndex log = store.log(batch.topic(), batch.log(), batch.time());
-                log.topic.tables().forEach(table -> table.merge(log, batch));
+                log.topic.tables().forEach(table -> table.merge(log, batch, FromSnapshot.WHOLE));
                 store.touch(log);
               }
               return validity == GossipView.Validity.ACCEPTED

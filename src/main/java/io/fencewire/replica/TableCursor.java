@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,12 @@ final class TableCursor extends StoreCursor {
     /** Applied, or stood in for by a snapshot. */
     private final Ranges covered = new Ranges();
 
+    /** Counted as applied, but not listed. */
+    private final Ranges ignored = new Ranges();
+
+    /** Pulled from each replica's table in any case. */
+    private final Ranges suspects = new Ranges();
+
     /** For each replica, the ranges that its table was asked for. */
     private final Map<ReplicaState, LogIndex.Listing> merged = new HashMap<>();
 
@@ -51,9 +58,11 @@ final class TableCursor extends StoreCursor {
     super(node, asked);
     this.name = state.name();
     this.isServed = state.isServed();
-    this.catalog = catalog;
+    this.catalog = isServed ? catalog : log -> {};
+    state.ignored().forEach(range -> of(range.log()).ignored.add(range.from(), range.to()));
+    state.suspects().forEach(range -> of(range.log()).suspects.add(range.from(), range.to()));
     state.covered().forEach(range -> of(range.log()).covered.add(range.from(), range.to()));
-    state.applied().forEach(range -> {
+    Stream.concat(state.applied().stream(), state.ignored().stream()).forEach(range -> {
       of(range.log()).applied.add(range.from(), range.to());
       of(range.log()).covered.add(range.from(), range.to());
     });
@@ -88,7 +97,9 @@ final class TableCursor extends StoreCursor {
   }
 
   Ranges coverage(LogId id) {
-    return of(id).covered;
+    Ranges listed = of(id).covered.copy();
+    listed.removeAll(of(id).ignored);
+    return listed;
   }
 
   long revision(LogId id) {
@@ -223,7 +234,8 @@ final class TableCursor extends StoreCursor {
   private List<LogRange> snapshotRanges(
       LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
     if (!name.equals(listing.table())
-        || except.nextAbsent(1) > listing.ranges().last()
+        || (except.nextAbsent(1) > listing.ranges().last()
+            && of(log.id).suspects.isEmpty())
         || node.gossip().isMuted(log.id)) {
       return List.of();
     }
@@ -246,7 +258,19 @@ final class TableCursor extends StoreCursor {
       }
       from = listing.ranges().next(next);
     }
-    return ranges;
+    return ranges.isEmpty() ? suspectRanges(log, listing, max) : ranges;
+  }
+
+  private List<LogRange> suspectRanges(LogIndex log, LogIndex.Listing listing, int max) {
+    Ranges unlisted = of(log.id).suspects.copy();
+    unlisted.removeAll(listing.ranges());
+    Ranges wanted = of(log.id).suspects.copy();
+    wanted.removeAll(unlisted);
+    wanted.removeAll(merged(log, listing));
+    return wanted.all().entrySet().stream()
+        .limit(max)
+        .map(run -> new LogRange(log.id, run.getKey(), run.getValue()))
+        .toList();
   }
 
   private Ranges merged(LogIndex log, LogIndex.Listing listing) {
@@ -263,25 +287,24 @@ final class TableCursor extends StoreCursor {
   }
 
   /** Takes a validated batch from another node's table. */
-  void merge(LogIndex log, Batch batch) {
-    if (needs(log, batch.number())) {
+  void merge(LogIndex log, Batch batch, FromSnapshot source) {
+    if (needs(log, batch.number()) || of(log.id).suspects.has(batch.number())) {
       markApplied(log, batch.number());
-      send(new Delivery.Part(batch, null, null, new FromSnapshot()));
+      send(new Delivery.Part(batch, null, null, source));
       changed(log);
     }
   }
 
   /** A replica's table has given all that it holds of a range. */
-  void cover(LogIndex log, LogIndex.Listing listing, LogRange range, boolean isCompacted) {
+  void cover(LogIndex log, LogIndex.Listing listing, LogRange range) {
     LogCoverage has = of(log.id);
     // Applied batches on either side join it, so that the merged ranges stay few.
-    merged(log, listing).add(range.from(), has.applied.nextAbsent(range.to() + 1) - 1);
+    merged(log, listing)
+        .add(
+            range.from(),
+            Math.min(has.applied.nextAbsent(range.to() + 1), has.suspects.next(range.to() + 1))
+                - 1);
     has.covered.add(range.from(), range.to());
-    // Coverage is unsigned, so it never closes batches that the author may have yet to write.
-    long proven = Math.min(range.to(), Math.max(log.highest, has.applied.last()));
-    if (isCompacted && proven >= range.from()) {
-      has.applied.add(range.from(), proven);
-    }
     catalog.accept(log);
   }
 }

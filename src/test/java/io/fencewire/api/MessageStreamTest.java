@@ -8,6 +8,8 @@ import io.fencewire.OneContext;
 import io.fencewire.TestCluster;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.BusRecord;
+import io.fencewire.message.CursorEvent.StartMoved;
+import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
@@ -173,6 +175,30 @@ class MessageStreamTest {
         .extracting(position -> position.log().run())
         .contains(69_999L)
         .doesNotContain(0L);
+  }
+
+  @Test
+  void aReplayAttachesAgainWithAllItsLogsGapsAndStarts() {
+    answered();
+    loop.turn(() -> PeerNetwork.of(vertx, "alpha").replay("t").handler(message -> {}));
+    Subscribe first = answered();
+    Delivery.Position start = new Delivery.Position(Batches.LOG, 3, 5);
+    List<Delivery.Part> parts = new ArrayList<>();
+    parts.add(new Delivery.Part(null, null, null, new StartMoved(start)));
+    parts.add(new Delivery.Part(null, new Gap(Batches.LOG, 5, 8, Gap.Reason.LOST)));
+    for (int run = 2; run <= 100_000; run++) {
+      parts.add(new Delivery.Part(Batches.of(new LogId(Batches.LOG.author(), run)), null));
+    }
+    Delivery all = new Delivery(first.id(), first.attempt(), 1, parts);
+    loop.turn(() -> bus.tell(bus.addresses().subscriber(first.id()), all));
+
+    deliver(first, 0, 0);
+
+    Subscribe again = answered();
+    assertThat(again.positions())
+        .hasSize(100_000)
+        .contains(new Delivery.Position(Batches.LOG, 3, 9));
+    assertThat(again.cursor()).isEqualTo(new CursorOptions(-1, List.of(start), null));
   }
 
   /** Else gossip forgets it after a while, and it hears nothing any more. */

@@ -63,6 +63,10 @@ class RegistrationLifecycleTest {
     HANDLE,
     ON_STREAM,
     ON_EVENT,
+    ON_SYNC_STATUS,
+    STATUS_OF_A_REPLAY,
+    STATUS_OF_A_READER,
+    STATUS_OF_AN_OUTSIDE_TABLE,
     ON_QUESTION
   }
 
@@ -251,6 +255,24 @@ class RegistrationLifecycleTest {
       case ON_EVENT ->
         callback -> Future.succeededFuture(
             alpha.onEvent(event -> callback.accept(event.getClass().getSimpleName())));
+      case ON_SYNC_STATUS ->
+        callback -> Future.succeededFuture(
+            alpha.onSyncStatus(status -> callback.accept(status.state().name())));
+      case STATUS_OF_A_REPLAY ->
+        callback -> Future.succeededFuture(topic
+            .replay()
+            .statusHandler(status -> callback.accept(status.state().name())));
+      case STATUS_OF_A_READER ->
+        callback -> topic.read(
+            "billing",
+            new Reading()
+                .setStatusHandler(status -> callback.accept(status.state().name())),
+            message -> Future.succeededFuture());
+      case STATUS_OF_AN_OUTSIDE_TABLE -> {
+        Latest<String> table = topic.latest(Key::of);
+        yield callback -> Future.succeededFuture(
+            table.onStatus(status -> callback.accept(status.state().name())));
+      }
       case ON_QUESTION ->
         callback -> Future.succeededFuture(
             alpha.blocks().onQuestion(question -> callback.accept("question")));
@@ -285,6 +307,16 @@ class RegistrationLifecycleTest {
         await(alpha.disconnect(connect()));
         Patience.until(() -> await(beta.peers()).isEmpty(), () -> "beta is still connected");
         return "Disconnected";
+      }
+      case ON_SYNC_STATUS, STATUS_OF_A_REPLAY, STATUS_OF_A_READER, STATUS_OF_AN_OUTSIDE_TABLE -> {
+        if (events == 1) {
+          alpha.replay("other"); // a node without a folder syncs only while it has a cursor
+        }
+        if (events < 3) {
+          return "ALONE";
+        }
+        connect();
+        return "IN_SYNC";
       }
       case ON_QUESTION -> {
         NodeBus bus = new NodeBus(nodes.vertx, "alpha");

@@ -3,7 +3,6 @@ package io.fencewire.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Table.Version;
-import io.fencewire.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
@@ -39,7 +38,7 @@ class TableTest {
   }
 
   private static Table table() {
-    return new Table(1 << 24, Table.LATER, new TableProgress());
+    return new Table(1 << 24, Table.LATER, version -> {});
   }
 
   @Test
@@ -116,10 +115,10 @@ class TableTest {
     assertThat(table.size()).isZero();
   }
 
-  private final TableProgress progress = new TableProgress();
+  private final TombstoneHorizon horizon = new TombstoneHorizon();
 
   private Table full() {
-    Table table = new Table(1_000, Table.LATER, progress);
+    Table table = new Table(1_000, Table.LATER, horizon::drop);
     for (int i = 0; i < 1_000; i++) {
       table.apply(version("k" + i, false, 1, 0, i + 1, NOW), NOW);
     }
@@ -129,7 +128,7 @@ class TableTest {
   @Test
   void beyondItsLimitItSaysSoAndKeepsNothingOfRefusedKeys() {
     Table table = full();
-    assertThat(progress.hasRefused()).isTrue();
+    assertThat(table.refusals()).isPositive();
     assertThat(table.bytes()).isLessThanOrEqualTo(1_000);
     assertThat(table.entries()).isEqualTo(table.size());
   }
@@ -146,32 +145,19 @@ class TableTest {
   }
 
   @Test
-  void aRefusalOutlivesARestartUntilItsBatchIsApplied() {
-    int firstRefused = full().size() + 1;
-    Batch refused = version("k", false, 1, 0, firstRefused, NOW).batch();
-    progress.advance(new Position(refused.log(), 1_001, 1_001));
-    TableProgress restarted = new TableProgress();
-    restarted.restore(progress.save(true));
-    assertThat(restarted.offsets()).isEmpty();
-    assertThat(restarted.hasRefused()).isTrue();
-    restarted.applied(refused);
-    assertThat(restarted.hasRefused()).isFalse();
-  }
-
-  @Test
   void theOldestTombstoneGoesFirstWithWhatItBeats() {
-    Table table = new Table(1_000, Table.LATER, progress);
+    Table table = new Table(1_000, Table.LATER, horizon::drop);
     table.apply(version("new", true, 1, 0, 1, NOW + 5), NOW);
     table.apply(version("old", false, 2, 0, 1, NOW), NOW);
     table.apply(version("old", true, 3, 0, 1, NOW + 1), NOW);
-    assertThat(progress.hasDroppedTombstones()).isFalse();
+    assertThat(horizon.ranges()).isEmpty();
     table.apply(version("live", false, 1, 0, 2, NOW + 6), NOW);
     assertThat(table.versions()).extracting(Version::key).containsExactly("new", "live");
   }
 
   @Test
   void aHundredLiveKeysSurviveAMillionPutsAndRemovals() {
-    Table table = new Table(1 << 20, Table.LATER, progress);
+    Table table = new Table(1 << 20, Table.LATER, horizon::drop);
     long number = 0;
     for (int i = 0; i < 1_000_100; i++) {
       table.apply(version("k" + i, false, 1, 0, ++number, NOW), NOW);
@@ -179,7 +165,7 @@ class TableTest {
         table.apply(version("k" + i, true, 1, 0, ++number, NOW), NOW);
       }
     }
-    assertThat(progress.hasRefused()).isFalse();
+    assertThat(table.refusals()).isZero();
     assertThat(table.keys()).hasSize(100).contains("k0", "k99");
     assertThat(table.entries()).isLessThan(4_096);
   }

@@ -329,7 +329,7 @@ class ReplicationTest {
         shop,
         liar(
             new LogRange(log, 1, 10),
-            new PullReply(List.of(new AgedBatch(forged, 0)), List.of(), List.of(), false)));
+            new PullReply(List.of(new AgedBatch(forged, 0)), List.of(), List.of(), null)));
     Reader reader = shop.subscribe(TOPIC, true);
     world.run(5_000);
     connect(author, shop);

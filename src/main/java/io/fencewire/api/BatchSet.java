@@ -1,0 +1,95 @@
+package io.fencewire.api;
+
+import io.fencewire.basics.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A set of batch numbers, by log. */
+final class BatchSet {
+  private final Map<LogId, Ranges> logs = new LinkedHashMap<>();
+  private int size;
+
+  BatchSet() {}
+
+  BatchSet(List<LogRange> ranges) {
+    ranges.forEach(this::add);
+  }
+
+  static LogRange rangeOf(Batch batch) {
+    return new LogRange(batch.log(), batch.number(), batch.number());
+  }
+
+  void add(LogRange range) {
+    Ranges numbers = logs.computeIfAbsent(range.log(), none -> new Ranges());
+    size -= numbers.all().size();
+    numbers.add(range.from(), range.to());
+    size += numbers.all().size();
+  }
+
+  void remove(LogRange range) {
+    Ranges numbers = logs.get(range.log());
+    if (numbers != null) {
+      size -= numbers.all().size();
+      numbers.remove(range.from(), range.to());
+      size += numbers.all().size();
+      if (numbers.isEmpty()) {
+        logs.remove(range.log());
+      }
+    }
+  }
+
+  boolean has(LogRange range) {
+    return nextAbsent(range.log(), range.from()) > range.to();
+  }
+
+  /** The lowest number from this one on that is in the set; {@link Ranges#NONE} if there is none. */
+  long next(LogId log, long from) {
+    Ranges numbers = logs.get(log);
+    return numbers == null ? Ranges.NONE : numbers.next(from);
+  }
+
+  /** The lowest number from this one on that is not in the set. */
+  long nextAbsent(LogId log, long from) {
+    Ranges numbers = logs.get(log);
+    return numbers == null ? from : numbers.nextAbsent(from);
+  }
+
+  /** The smallest range that has this one and all numbers of its log. */
+  LogRange span(LogRange range) {
+    Ranges numbers = logs.get(range.log());
+    return numbers == null
+        ? range
+        : new LogRange(
+            range.log(),
+            Math.min(range.from(), numbers.next(1)),
+            Math.max(range.to(), numbers.last()));
+  }
+
+  /** How many ranges it has. */
+  int size() {
+    return size;
+  }
+
+  List<LogRange> ranges() {
+    List<LogRange> ranges = new ArrayList<>(size);
+    logs.forEach((log, numbers) ->
+        numbers.all().forEach((from, to) -> ranges.add(new LogRange(log, from, to))));
+    return ranges;
+  }
+
+  List<LogRange> without(List<LogRange> others) {
+    BatchSet rest = new BatchSet(ranges());
+    others.forEach(rest::remove);
+    return rest.ranges();
+  }
+
+  void clear() {
+    logs.clear();
+    size = 0;
+  }
+}

@@ -1,0 +1,135 @@
+package io.fencewire.api;
+
+import io.fencewire.api.Table.Version;
+import io.fencewire.message.CursorEvent.FromSnapshot;
+import io.fencewire.message.CursorEvent.RangeRefused;
+import io.fencewire.message.CursorEvent.RangesCovered;
+import io.fencewire.message.CursorOptions.TableState;
+import io.fencewire.message.Delivery;
+import io.fencewire.message.SyncMessage.Compaction;
+import io.fencewire.peer.LogId;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One check of a table's stale values. The ranges that may have dropped tombstones are read again.
+ * Where only compacted tables cover them, those are asked whether they hold the values.
+ */
+final class TableAudit {
+  private final Map<LogId, TreeMap<Long, List<Version>>> suspects = new LinkedHashMap<>();
+  private final List<Version> values;
+  private final List<LogRange> ignored;
+  private final long imports;
+  private final BatchSet unread; // with its tombstones
+  private final BatchSet uncovered; // not even by a compacted table
+  private final Set<Version> inReply = new HashSet<>();
+  private final Set<Version> held = new HashSet<>();
+  private final Set<Version> disputed = new HashSet<>();
+  private long horizon = Compaction.NO_HORIZON;
+
+  /**
+   * Checks these values against these ranges.
+   *
+   * @param imports how many horizons the table had imported; a further one voids the result
+   */
+  TableAudit(List<Version> values, List<LogRange> ranges, List<LogRange> ignored, long imports) {
+    this.values = values;
+    this.ignored = ignored;
+    this.imports = imports;
+    this.unread = new BatchSet(ranges);
+    this.uncovered = new BatchSet(ranges);
+    for (Version value : values) {
+      suspects
+          .computeIfAbsent(value.batch().log(), none -> new TreeMap<>())
+          .computeIfAbsent(value.batch().number(), none -> new ArrayList<>())
+          .add(value);
+    }
+  }
+
+  long imports() {
+    return imports;
+  }
+
+  TableState cursor(String name) {
+    List<LogRange> spans = new ArrayList<>();
+    suspects.forEach((log, some) -> spans.add(new LogRange(log, some.firstKey(), some.lastKey())));
+    return new TableState(name, List.of(), List.of(), ignored, spans, false);
+  }
+
+  /** Takes a part from the audit's cursor. The caller applies the removals in it. */
+  void take(Delivery.Part part) {
+    if (part.batch() != null) {
+      read(part.batch(), part.event() instanceof FromSnapshot source ? source : null);
+    } else if (part.event() instanceof RangesCovered covered) {
+      cover(covered);
+    } else if (part.event() instanceof RangeRefused invalid) {
+      read(invalid.range());
+    }
+  }
+
+  private void read(Batch batch, @Nullable FromSnapshot source) {
+    LogRange range = BatchSet.rangeOf(batch);
+    read(range);
+    if (source != null) {
+      BitSet mask = BitSet.valueOf(source.mask().toArray());
+      within(range).filter(value -> mask.get(value.index())).forEach(inReply::add);
+    }
+  }
+
+  /** This range has no further tombstone. */
+  private void read(LogRange range) {
+    unread.remove(range);
+    uncovered.remove(range);
+  }
+
+  /** A reply of another table is complete. */
+  private void cover(RangesCovered covered) {
+    horizon = Math.max(horizon, covered.horizon());
+    for (LogRange range : covered.ranges()) {
+      if (covered.horizon() == Compaction.NO_HORIZON) {
+        read(range);
+      } else {
+        uncovered.remove(range);
+        within(range)
+            .filter(value -> value.batch().time() <= covered.horizon())
+            .forEach(value -> (inReply.contains(value) ? held : disputed).add(value));
+      }
+    }
+    inReply.clear();
+  }
+
+  private Stream<Version> within(LogRange range) {
+    TreeMap<Long, List<Version>> some = suspects.get(range.log());
+    return some == null
+        ? Stream.empty()
+        : some.subMap(range.from(), true, range.to(), true).values().stream().flatMap(List::stream);
+  }
+
+  /** The values that no dropped tombstone beats, unless the audit has just applied it. */
+  List<Version> confirmed() {
+    if (unread.size() == 0) {
+      return values;
+    }
+    return uncovered.size() > 0
+        ? List.of()
+        : values.stream()
+            .filter(value -> value.batch().time() > horizon
+                || (held.contains(value) && !disputed.contains(value)))
+            .toList();
+  }
+
+  /** The values that a compacted table covers and does not hold. */
+  List<Version> disputed() {
+    return values.stream().filter(disputed::contains).toList();
+  }
+}

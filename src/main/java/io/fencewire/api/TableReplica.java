@@ -1,0 +1,330 @@
+package io.fencewire.api;
+
+import io.fencewire.api.Table.Version;
+import io.fencewire.bus.Tables.Coverage;
+import io.fencewire.bus.Tables.Kept;
+import io.fencewire.bus.Tables.Mark;
+import io.fencewire.bus.Tables.Saved;
+import io.fencewire.message.CursorEvent.FromSnapshot;
+import io.fencewire.message.CursorEvent.RangeRefused;
+import io.fencewire.message.CursorEvent.RangesCovered;
+import io.fencewire.message.Delivery;
+import io.fencewire.message.SyncMessage.Compaction;
+import io.fencewire.message.SyncMessage.PullReply;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's copy of a table: its values, the batches that they stand for, and its stale keys. A key
+ * is stale if a dropped tombstone may beat its value. What other tables claim can make a key stale;
+ * only a signed removal or a rebuild removes one.
+ */
+final class TableReplica {
+  private final Comparator<Version> rule;
+  private final TableProgress progress = new TableProgress();
+  private final Set<String> stale = new LinkedHashSet<>();
+  private TombstoneHorizon horizon = new TombstoneHorizon();
+  private Table table;
+  private long bytesMax;
+  private long coveredAt = Long.MIN_VALUE;
+  private long importedHorizon = Compaction.NO_HORIZON; // as it was claimed
+  private long imports;
+
+  TableReplica(long bytesMax, Comparator<Version> rule) {
+    this.bytesMax = bytesMax;
+    this.rule = rule;
+    this.table = new Table(bytesMax, rule, horizon::drop);
+  }
+
+  Table table() {
+    return table;
+  }
+
+  TableProgress progress() {
+    return progress;
+  }
+
+  Set<String> staleKeys() {
+    return Collections.unmodifiableSet(stale);
+  }
+
+  boolean isStale() {
+    return !stale.isEmpty();
+  }
+
+  /**
+   * Takes a part from the table's cursor.
+   *
+   * @param versions the messages of its batch that have a key
+   * @return the keys whose values have changed
+   */
+  List<String> take(Delivery.Part part, List<Version> versions, long wall) {
+    if (part.event() instanceof RangesCovered covered) {
+      cover(covered, wall);
+    } else if (part.event() instanceof RangeRefused invalid) {
+      progress.apply(invalid.range());
+    }
+    return part.batch() == null
+        ? List.of()
+        : apply(
+            part.batch(),
+            versions,
+            part.event() instanceof FromSnapshot source ? source : null,
+            wall);
+  }
+
+  private List<String> apply(
+      Batch batch, List<Version> versions, @Nullable FromSnapshot source, long wall) {
+    LogRange range = BatchSet.rangeOf(batch);
+    if (!progress.wants(range)) {
+      return List.of();
+    }
+    // The table that covered it had no use for its old values. It can't have known a later batch.
+    boolean wasCovered = progress.known().has(range) && batch.time() <= coveredAt;
+    BitSet mask = null;
+    if (source != null && source.horizon() != Compaction.NO_HORIZON) {
+      mask = BitSet.valueOf(source.mask().toArray());
+      importHorizon(source.horizon(), range, wall);
+    }
+    boolean isImported = source != null && mask != null && source.horizon() == importedHorizon;
+    boolean isWhole = true;
+    long refusals = table.refusals();
+    List<String> changed = new ArrayList<>();
+    for (Version version : versions) {
+      boolean isValue = !version.isRemoved();
+      if (isValue && mask != null && !mask.get(version.index())) {
+        isWhole = false;
+      } else if (!(isValue
+              && wasCovered
+              && horizon.mayBeat(version, isImported)
+              && table.get(version.key()) == null)
+          && apply(version, isImported, wall)) {
+        changed.add(version.key());
+      }
+    }
+    if (table.refusals() > refusals) {
+      progress.refuse(range);
+    } else if (isWhole) {
+      progress.apply(range);
+    } else {
+      cover(range, wall);
+    }
+    return changed;
+  }
+
+  private boolean apply(Version version, boolean isImported, long wall) {
+    // What beats a sound value also beats the tombstones that this one beat.
+    boolean isLate = !version.isRemoved()
+        && horizon.mayBeat(version, isImported)
+        && (table.get(version.key()) == null || stale.contains(version.key()));
+    boolean hasChanged = table.apply(version, wall);
+    if (hasChanged && isLate) {
+      stale.add(version.key());
+    } else if (hasChanged) {
+      stale.remove(version.key());
+    }
+    if (isLate && table.get(version.key()) == null) {
+      stale.remove(version.key());
+    }
+    return hasChanged;
+  }
+
+  /** Another table has sent all that it holds of these ranges. */
+  private void cover(RangesCovered covered, long wall) {
+    for (LogRange range : covered.ranges()) {
+      if (progress.canCover()) {
+        importHorizon(covered.horizon(), range, wall);
+        cover(range, wall);
+      }
+    }
+  }
+
+  private void cover(LogRange range, long wall) {
+    if (!progress.known().has(range)) {
+      progress.cover(range);
+      coveredAt = Math.max(coveredAt, Math.max(wall, Math.min(horizon.time(), table.now(wall))));
+    }
+  }
+
+  /** A range that is new here may have had a tombstone for any value up to the horizon. */
+  private void importHorizon(long claimed, LogRange range, long wall) {
+    if (claimed == Compaction.NO_HORIZON || progress.known().has(range)) {
+      return;
+    }
+    horizon.addRange(range);
+    if (claimed != importedHorizon) {
+      importedHorizon = claimed;
+      suspect(Math.min(claimed, table.now(wall) + Table.AHEAD_MILLIS));
+    }
+  }
+
+  private void suspect(long time) {
+    imports++;
+    horizon.importFrom(time);
+    for (String key : table.keys()) {
+      if (Objects.requireNonNull(table.get(key)).batch().time() <= time) {
+        stale.add(key);
+      }
+    }
+  }
+
+  /** Messages that were ahead of their time count now; returns the keys that have changed. */
+  Collection<String> wake(long wall) {
+    Collection<String> changed = table.wake(wall);
+    changed.forEach(stale::remove);
+    return changed;
+  }
+
+  /** Starts to check the keys that are stale now. */
+  TableAudit audit() {
+    BatchSet settled = progress.settled();
+    List<LogRange> ignored = settled.without(horizon.ranges());
+    return new TableAudit(
+        stale.stream().map(key -> Objects.requireNonNull(table.get(key))).toList(),
+        settled.without(ignored),
+        ignored,
+        imports);
+  }
+
+  /** Takes a part from an audit's cursor, and applies its removals to the stale keys. */
+  List<String> recheck(TableAudit audit, Delivery.Part part, List<Version> versions, long wall) {
+    audit.take(part);
+    List<String> changed = new ArrayList<>();
+    for (Version version : versions) {
+      if (version.isRemoved() && stale.contains(version.key()) && apply(version, false, wall)) {
+        changed.add(version.key());
+      }
+    }
+    return changed;
+  }
+
+  /**
+   * Clears the keys that an audit has confirmed.
+   *
+   * @param isRebuild whether to remove the keys that another table has dropped
+   * @return the removed keys
+   */
+  List<String> finish(TableAudit audit, boolean isRebuild) {
+    if (audit.imports() == imports) {
+      unchanged(audit.confirmed()).forEach(stale::remove);
+    }
+    List<String> keys = isRebuild ? unchanged(audit.disputed()) : List.of();
+    keys.forEach(table::discard);
+    keys.forEach(stale::remove);
+    return keys;
+  }
+
+  private List<String> unchanged(List<Version> values) {
+    return values.stream()
+        .filter(value -> stale.contains(value.key()) && value.equals(table.get(value.key())))
+        .map(Version::key)
+        .toList();
+  }
+
+  /** Answers another node's pull. */
+  PullReply read(PullRequest request) {
+    return isStale()
+        ? new PullReply(List.of(), request.ranges(), List.of(), null)
+        : TablePage.read(table, progress.known(), horizon.time(), request);
+  }
+
+  /** For a released node, which knows no masks: an old value in a batch could bring a key back. */
+  @Nullable
+  List<Batch> snapshot() {
+    return isStale()
+        ? null
+        : held().stream()
+            .filter(one -> one.batch().time() > horizon.time()
+                || one.marks().size() == one.batch().count())
+            .map(Kept::batch)
+            .toList();
+  }
+
+  Saved save() {
+    return new Saved(held(), progress.save(horizon, coveredAt, List.copyOf(stale)));
+  }
+
+  private List<Kept> held() {
+    Map<Batch, List<Mark>> marks = new LinkedHashMap<>();
+    for (Version version : table.versions()) {
+      marks
+          .computeIfAbsent(version.batch(), none -> new ArrayList<>())
+          .add(new Mark(version.index(), version.key(), version.isRemoved()));
+    }
+    List<Kept> kept = new ArrayList<>(marks.size());
+    marks.forEach((batch, some) -> kept.add(new Kept(batch, some)));
+    return kept;
+  }
+
+  /** Merges all that was saved, also beyond the limit, and sets the limit. */
+  void open(@Nullable Saved saved, long limit, long wall) {
+    if (saved != null) {
+      table.limit(Long.MAX_VALUE);
+      restore(saved, wall);
+    }
+    bytesMax = limit;
+    table.limit(limit);
+    progress.reopen();
+  }
+
+  private void restore(Saved saved, long wall) {
+    Coverage coverage = saved.coverage();
+    BatchSet settled = progress.settled();
+    boolean isNews = coverage != null
+        && !Stream.of(coverage.applied(), coverage.covered(), coverage.refused())
+            .flatMap(List::stream)
+            .allMatch(settled::has);
+    if (coverage != null && isNews) {
+      importedHorizon = Compaction.NO_HORIZON;
+      suspect(coverage.horizon());
+    }
+    for (Kept kept : saved.batches()) {
+      LogRange range = BatchSet.rangeOf(kept.batch());
+      if (!settled.has(range)) {
+        kept.marks()
+            .forEach(mark -> apply(
+                new Version(mark.key(), mark.isRemoved(), kept.batch(), mark.index()),
+                isNews,
+                wall));
+        if (coverage == null) {
+          progress.cover(range);
+        }
+      }
+    }
+    if (coverage != null && (isNews || settled.size() == 0)) {
+      progress.restore(coverage);
+      coverage.dropped().forEach(horizon::addRange);
+      coveredAt = Math.max(coveredAt, coverage.coveredAt());
+      coverage.staleKeys().stream().filter(key -> table.get(key) != null).forEach(stale::add);
+    }
+  }
+
+  /** The topic was deleted. */
+  void forget() {
+    progress.forget();
+    clear();
+  }
+
+  /** Drops all values, and wants their batches again. */
+  void clear() {
+    progress.clear();
+    stale.clear();
+    horizon = new TombstoneHorizon();
+    table = new Table(bytesMax, rule, horizon::drop);
+    importedHorizon = Compaction.NO_HORIZON;
+  }
+}
