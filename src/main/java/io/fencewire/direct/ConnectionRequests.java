@@ -4,8 +4,10 @@ import io.fencewire.message.ServerCommand.Ask;
 import io.fencewire.peer.Failure;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.Frame;
+import io.fencewire.wire.Message;
 import io.fencewire.wire.Reply;
 import io.fencewire.wire.Request;
+import io.fencewire.wire.TopicMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -60,6 +62,10 @@ public final class ConnectionRequests {
   private record Waiting(Ask ask, Consumer<Answer> asker) {
     private int size() {
       return ask.body().size();
+    }
+
+    private boolean isOfApplication() {
+      return !isInternal(ask.topic());
     }
 
     private boolean isLate(long now) {
@@ -126,7 +132,7 @@ public final class ConnectionRequests {
     if (one != null) {
       one.what.asker.accept(new Answer(reply.failure(), reply.body()));
     }
-    return one != null && reply.failure() == null;
+    return one != null && reply.failure() == null && one.what.isOfApplication();
   }
 
   /** When the next one has waited long enough. */
@@ -193,7 +199,26 @@ public final class ConnectionRequests {
 
   /** Whether one is open that our applications have asked. */
   public boolean isOpenByUs() {
-    return !(asked.isEmpty() && line.isEmpty());
+    return asked.values().stream().anyMatch(one -> one.what.isOfApplication())
+        || line.stream().anyMatch(Waiting::isOfApplication);
+  }
+
+  /** Whether an application at either end waits for an answer. */
+  public boolean isOpenByApplication() {
+    return isOpenByUs() || handled.values().stream().anyMatch(one -> !isInternal(one.topic()));
+  }
+
+  /** Whether nodes make such requests by themselves. They retry them, so nothing waits for one. */
+  public static boolean isInternal(String topic) {
+    return topic.startsWith(TopicMessage.OF_NODES);
+  }
+
+  /** Whether this is such a request, or the answer to one. */
+  public boolean isInternal(Message message) {
+    Asked open = message instanceof Reply reply ? asked.get(reply.id()) : null;
+    return message instanceof Request request
+        ? isInternal(request.topic())
+        : open != null && !open.what.isOfApplication();
   }
 
   /** How many are open. */

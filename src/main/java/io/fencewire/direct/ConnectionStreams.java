@@ -105,6 +105,7 @@ public final class ConnectionStreams {
   private static final class Stream {
     private final boolean ours;
     private final boolean passes;
+    private final boolean isOurSync;
     private final ArrayDeque<StreamData> waiting = new ArrayDeque<>();
     private final Half toPeer = new Half();
     private final Half fromPeer = new Half();
@@ -114,6 +115,7 @@ public final class ConnectionStreams {
     private Stream(boolean ours, String topic, @Nullable Long end) {
       this.ours = ours;
       this.passes = topic.startsWith(TopicMessage.OF_NODES);
+      this.isOurSync = ours && topic.startsWith(TopicMessage.OF_KEEPERS);
       this.end = end;
     }
 
@@ -322,7 +324,13 @@ public final class ConnectionStreams {
 
   /** Whether one is open that our applications have opened. */
   public boolean isOpenByUs() {
-    return !streams.isEmpty() && streams.values().stream().anyMatch(stream -> stream.ours);
+    return !streams.isEmpty()
+        && streams.values().stream().anyMatch(stream -> stream.ours && !stream.isOurSync);
+  }
+
+  /** Whether the peer has opened one. Its replays count: a released node does not retry them. */
+  public boolean isOpenByPeer() {
+    return streams.values().stream().anyMatch(stream -> !stream.ours);
   }
 
   /** How many are open. */

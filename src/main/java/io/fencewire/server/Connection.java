@@ -58,6 +58,7 @@ final class Connection {
   private @Nullable PeerProtocol protocol;
   private long openedAt;
   private long exchangedAt;
+  private long lingerNanos;
   private long provenAt;
   private long tokenAt;
   private long number;
@@ -308,14 +309,21 @@ final class Connection {
     return Objects.requireNonNull(protocol, "no protocol yet");
   }
 
-  /** Something of a request or a stream came or went. */
-  void exchanged(long now) {
+  /**
+   * Something of a request or a stream came or went. After internal traffic the dialling end of an
+   * on-demand connection waits less: it alone knows that no reply is still on its way.
+   */
+  void exchanged(long now, boolean isInternal) {
+    long linger = isInternal && facts().direction() == Direction.OUTBOUND
+        ? Promotion.SYNC_GUEST_NANOS
+        : Promotion.GUEST_NANOS;
+    lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);
     exchangedAt = now;
   }
 
-  /** When that was last; means nothing before the first time. */
-  long exchangedAt() {
-    return exchangedAt;
+  /** When an on-demand connection ends unless it is used again. */
+  long idleAt() {
+    return exchangedAt + lingerNanos;
   }
 
   /** When the socket was open. */
@@ -373,7 +381,9 @@ final class Connection {
    * his place with them.
    */
   boolean isInUse(long now) {
-    return isUsedByUs() || (isExchanging() && age(now) < PEERS_USE_NANOS);
+    return isUsedByUs()
+        || ((requests.isOpenByApplication() || streams.isOpenByPeer())
+            && age(now) < PEERS_USE_NANOS);
   }
 
   /** Whether a request or a stream of our applications is open. */

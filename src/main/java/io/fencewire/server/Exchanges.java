@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.direct.ConnectionRequests;
 import io.fencewire.direct.ConnectionRequests.Answer;
 import io.fencewire.message.DirectMessage.Accepted;
 import io.fencewire.message.ServerAnswer.Opened;
@@ -49,7 +50,7 @@ final class Exchanges {
    */
   boolean isUnderWay() {
     return table.listHeld().stream()
-        .anyMatch(one -> one.requests().open() > 0 || one.streams().waitingBytes() > 0);
+        .anyMatch(one -> one.requests().isOpenByApplication() || one.streams().waitingBytes() > 0);
   }
 
   // What our applications want.
@@ -62,7 +63,7 @@ final class Exchanges {
       asker.accept(Answer.failed(refusal == null ? Failure.NOT_CONNECTED : refusal, ""));
       return;
     }
-    connection.exchanged(now);
+    connection.exchanged(now, ConnectionRequests.isInternal(ask.topic()));
     if (connection.requests().ask(ask, asker)) {
       writeRequests(connection, now);
       arm(connection);
@@ -93,7 +94,7 @@ final class Exchanges {
     if (!connection.streams().mayOpen()) {
       return new Opened(Failure.BUSY, null, 0, now);
     }
-    connection.exchanged(now);
+    connection.exchanged(now, false);
     long stream = connection.streams().open(open.topic(), open.end());
     sending.touch(connection);
     counters.count(Counters.Event.EXCHANGE_STREAMS_OPENED);
@@ -128,7 +129,7 @@ final class Exchanges {
    * @param size how many bytes it took on the wire
    */
   void received(Connection connection, Message message, int size, long now) throws WireException {
-    connection.exchanged(now);
+    connection.exchanged(now, connection.requests().isInternal(message));
     if (message instanceof Request request) {
       if (!stopping && connection.requests().begin(request)) {
         counters.count(Counters.Event.EXCHANGE_REQUESTS_RECEIVED);

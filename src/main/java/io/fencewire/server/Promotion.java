@@ -27,6 +27,9 @@ final class Promotion {
   /** After so long without a request or a stream a guest leaves. */
   static final long GUEST_NANOS = 60_000_000_000L;
 
+  /** The same if no application has used it. */
+  static final long SYNC_GUEST_NANOS = 10_000_000_000L;
+
   private final boolean areGuests;
   private final Set<Role> prepared;
   private final ConnectionTable table;
@@ -168,8 +171,8 @@ final class Promotion {
     connection.activity().heard(now);
     connection.deadlines().set(Timeout.SILENCE, now + times.silence().toNanos());
     if (areGuests) {
-      connection.exchanged(now);
-      connection.deadlines().set(Timeout.IDLE, now + GUEST_NANOS);
+      connection.exchanged(now, true);
+      connection.deadlines().set(Timeout.IDLE, connection.idleAt());
     }
     counters.count(Counters.Event.PROMOTED);
     counters.preparations().add(connection.age(now));

@@ -60,7 +60,7 @@ record Timeouts(
   /** A guest comes for a request or a stream, and leaves when there is none for a while. */
   private void idle(Connection connection, long now) {
     boolean busy = connection.isExchanging() || connection.queue().bytes() > 0;
-    long until = (busy ? now : connection.exchangedAt()) + Promotion.GUEST_NANOS;
+    long until = busy ? now + Promotion.SYNC_GUEST_NANOS : connection.idleAt();
     if (until - now > 0) {
       connection.deadlines().set(Timeout.IDLE, until);
     } else {

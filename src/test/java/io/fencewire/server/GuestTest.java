@@ -8,6 +8,7 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.server.ServerOptions.Purpose;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.TopicMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -22,14 +23,34 @@ class GuestTest {
       ServerOptions.at(new ListenAddress("127.0.0.1", 4002)).forGuests(Purpose.VISITS));
 
   @Test
+  void syncIsNoUseByTheApplicationAndKeepsItOnlyWhileItLasts() {
+    Connection connection = guest.dial(host);
+    Ask ask = new Ask(
+        host.identity().peerId(),
+        TopicMessage.OF_KEEPERS + "sync",
+        1,
+        Bytes.EMPTY,
+        network.now() + 15_000_000_000L);
+    guest.server().exchange(network.now(), all -> all.ask(ask, network.now(), answer -> {}));
+    assertThat(connection.isInUse(network.now())).isFalse();
+    assertThat(guest.server().isExchanging()).as("close() would wait").isFalse();
+
+    network.advance(Duration.ofSeconds(14));
+    assertThat(connection.state()).isEqualTo(ConnectionState.LIVE);
+    assertThat(host.only().isInUse(network.now())).isFalse();
+    network.advance(Duration.ofSeconds(14));
+    assertThat(connection.state()).isEqualTo(ConnectionState.CLOSED);
+  }
+
+  @Test
   void itStaysForAMinuteAfterTheLastRequestHoweverShortThatWas() {
     Connection connection = guest.dial(host);
-    network.advance(Duration.ofSeconds(50));
+    network.advance(Duration.ofSeconds(9));
     Ask ask =
         new Ask(host.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);
     guest.server().exchange(network.now(), all -> all.ask(ask, network.now(), answer -> {}));
     host.publish(host.only().token(), Lease.NONE, network.now() + 1); // so that it is not silent
-    network.advance(Duration.ofSeconds(50));
+    network.advance(Duration.ofSeconds(55));
     assertThat(connection.state()).isEqualTo(ConnectionState.LIVE);
 
     network.advance(Duration.ofSeconds(15));
