@@ -113,6 +113,7 @@ public final class ReplicaDiscovery {
     private long since;
     private int failures;
     private int rounds;
+    private boolean isCutOff;
     private boolean isBeforeGap;
   }
 
@@ -157,9 +158,12 @@ public final class ReplicaDiscovery {
     wake();
   }
 
-  /** A former peer may now be behind another peer. */
+  /** Offers may be lost, and a former peer may now be behind another peer. */
   public void disconnected(boolean wasLast) {
     isAnnounced &= !wasLast;
+    if (search != null) { // only once for other peers, or churn would let no search finish
+      search.isCutOff |= wasLast || search.failures == 0;
+    }
     schedule(clock.getAsLong() + period);
     wake();
   }
@@ -280,6 +284,7 @@ public final class ReplicaDiscovery {
       current.dueAt = limiter.freeAt(false);
     } else {
       limiter.take(now);
+      current.isCutOff = false;
       port.search(
           SERVICE,
           current.rounds == 0 ? FindProviders.FEW : FindProviders.OTHERS,
@@ -293,7 +298,7 @@ public final class ReplicaDiscovery {
       return;
     }
     long since = current.rounds == 0 ? askedAt - JOIN_MILLIS : askedAt;
-    if (!isSure) {
+    if (!isSure || current.isCutOff) {
       retry(current);
     } else if (offeredSince(since).size() + (isReplica ? 1 : 0) >= FindProviders.REPLICA_OFFERS
         && ++current.rounds < ROUNDS_MAX) {

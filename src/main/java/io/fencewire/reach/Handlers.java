@@ -5,8 +5,11 @@ import io.fencewire.basics.BoundedMap;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.ApplicationQuestion.Knock;
+import io.fencewire.message.DirectMessage.AskService;
 import io.fencewire.message.DirectMessage.FindProviders;
 import io.fencewire.message.DirectMessage.Provides;
+import io.fencewire.message.DirectMessage.SearchOverheard;
+import io.fencewire.message.RoleAnswer.Taken;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
@@ -21,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,12 +82,30 @@ final class Handlers {
 
   /** Whether an application of this node provides it, in any JVM that can. */
   Future<Boolean> isHere(Service service) {
+    if (Wanted.isOfHistory(service)) {
+      return Future.any(histories()
+              .filter(one -> !service.isStream() || one.jvm().equals(bus.jvm()))
+              .map(one -> bus.ask(one, new AskService(service), KNOCK_MILLIS, Taken.class)
+                  .recover(problem -> NodeBus.isTimeout(problem)
+                      ? Future.succeededFuture()
+                      : Future.failedFuture(problem)))
+              .toList())
+          .map(true)
+          .otherwise(false);
+    }
     Future<Knock> answer = service.isStream()
         ? bus.askHere(
             bus.addresses().streams(service.topic()), new Knock(), KNOCK_MILLIS, Knock.class)
         : bus.askNear(
             bus.addresses().handler(service.topic()), new Knock(), KNOCK_MILLIS, Knock.class);
     return answer.map(true).otherwise(NodeBus::isTimeout); // a slow handler is still a handler
+  }
+
+  /** A JVM with a store may have no server, and so no reach verticle. */
+  private Stream<NodeBus.RemoteListener> histories() {
+    return bus.members().stream()
+        .sorted()
+        .map(jvm -> new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)));
   }
 
   // What others want to know.
@@ -96,6 +118,12 @@ final class Handlers {
    */
   void wanted(Wanted wanted, String question, Consumer<Service> offer) {
     heard.put(wanted, now());
+    if (Wanted.isOfHistory(wanted.service()) && wanted.odds() < FindProviders.OTHERS) {
+      histories().forEach(one -> bus.tell(one, new SearchOverheard(wanted.service())));
+    }
+    if (wanted.odds() == FindProviders.RELEASED) {
+      return;
+    }
     if (wanted.odds() >= 0 && !Offers.isDrawn(self, question, wanted.odds())) {
       return;
     }
@@ -115,10 +143,14 @@ final class Handlers {
 
   /** A node tells the network that it provides a service. */
   void offered(PeerId peer, Service service) {
+    offers.heard(service);
+    if (Wanted.isOfHistory(service)) { // it has a cache of its own
+      histories().forEach(one -> tell(one, peer, service, true));
+      return;
+    }
     Provider provider = new Provider(peer, service);
     told.remove(provider);
     told.put(provider, now());
-    offers.heard(service);
     String work = bus.addresses().work(bus.jvm());
     tell(new NodeBus.RemoteListener(bus.jvm(), work), peer, service, true);
     for (Errand errand : errands) {
@@ -146,7 +178,8 @@ final class Handlers {
 
   /**
    * Looks for nodes; each is told when it is found. Done when all have had their time, with whether
-   * it reached all that it was to ask, and no new peer came meanwhile.
+   * it reached all that it was to ask, and no new peer came meanwhile. History asks its peers by
+   * itself, new ones too.
    */
   Future<Boolean> find(FindProviders wanted) {
     long seen = peersSeen;
@@ -176,7 +209,7 @@ final class Handlers {
               .compose(all -> new Errand(wanted, ask == Ask.OFF ? List.of() : all)
                   .end
                   .future()
-                  .map(isSure -> isSure && seen == peersSeen));
+                  .map(isSure -> isSure && (seen == peersSeen || Wanted.isOfHistory(service))));
         });
   }
 
@@ -201,7 +234,12 @@ final class Handlers {
       List<PeerId> publishers = ask != Ask.NETWORK || !wanted.network()
           ? List.of()
           : all.isEmpty() ? List.of(self) : all.stream().limit(PUBLISHERS_MAX).toList();
-      HandlerSearch begun = new HandlerSearch(all, publishers, wanted.everywhere(), this, now());
+      HandlerSearch begun = new HandlerSearch(
+          Wanted.isOfHistory(wanted.service()) ? List.of() : all,
+          publishers,
+          wanted.everywhere(),
+          this,
+          now());
       search = begun;
       arm(begun);
     }

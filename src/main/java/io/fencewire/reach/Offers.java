@@ -66,7 +66,10 @@ final class Offers {
     Known service = of(wanted.service());
     boolean isKnown = service.isTold && now - service.toldAt < AGAIN_NANOS;
     boolean isMeant = wanted.odds() != FindProviders.OTHERS || !isKnown;
-    if (wanted.odds() < 0 && (!isMeant || service.answers - before >= ENOUGH)) {
+    boolean isForReplicas =
+        Wanted.isOfHistory(wanted.service()) && !wanted.service().isStream();
+    int enough = isForReplicas ? FindProviders.REPLICA_OFFERS : ENOUGH;
+    if (wanted.odds() < 0 && (!isMeant || service.answers - before >= enough)) {
       return false;
     }
     service.isTold = true;

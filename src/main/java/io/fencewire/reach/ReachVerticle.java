@@ -7,6 +7,7 @@ import io.fencewire.api.PeerStream;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage;
+import io.fencewire.message.DirectMessage.AnnounceService;
 import io.fencewire.message.DirectMessage.FindProviders;
 import io.fencewire.message.DirectMessage.Reach;
 import io.fencewire.message.DirectMessage.Searched;
@@ -144,6 +145,10 @@ public final class ReachVerticle extends VerticleBase {
   private void find(io.vertx.core.eventbus.Message<DirectMessage> message) {
     if (message.body() instanceof Reach reach) {
       searches.reach(reach.peer()).onSuccess(reached -> NodeBus.answer(message, reached));
+    } else if (message.body() instanceof AnnounceService announce) {
+      if (options.ask() == ReachOptions.Ask.NETWORK) {
+        offer(announce.service());
+      }
     } else if (message.body() instanceof FindProviders providers) {
       handlers
           .find(providers)

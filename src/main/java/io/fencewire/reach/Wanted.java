@@ -18,6 +18,11 @@ record Wanted(Service service, int odds) {
 
   static final int OFFER = 4;
 
+  /** Whether the history verticle provides this service and searches for it. */
+  static boolean isOfHistory(Service service) {
+    return service.topic().startsWith(TopicMessage.OF_KEEPERS);
+  }
+
   /** The odds, the kind of the service, and its topic. */
   void writeTo(ByteWriter out) {
     out.u8((odds + 1) & 0xff); // a few are 255
