@@ -1,0 +1,222 @@
+package io.fencewire.history;
+
+import static io.fencewire.Ear.await;
+import static io.fencewire.history.SyncSamples.LOG;
+import static io.fencewire.history.SyncSamples.TOPIC;
+import static io.fencewire.history.SyncSamples.batch;
+import static io.fencewire.history.SyncSamples.batches;
+import static io.fencewire.history.SyncSamples.page;
+import static io.fencewire.history.SyncSamples.peer;
+import static io.fencewire.history.SyncSamples.pull;
+import static io.fencewire.history.SyncSamples.reply;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerStream;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.identity.Ed25519Identity;
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.message.RoleAnswer.ServersAnswer;
+import io.fencewire.message.RoleQuestion.AskServers;
+import io.fencewire.message.SyncMessage;
+import io.fencewire.message.SyncMessage.AgedBatch;
+import io.fencewire.message.SyncMessage.CatalogPage;
+import io.fencewire.message.SyncMessage.CatalogRequest;
+import io.fencewire.message.SyncMessage.FailureKind;
+import io.fencewire.message.SyncMessage.FindReplicas;
+import io.fencewire.message.SyncMessage.MergeSnapshot;
+import io.fencewire.message.SyncMessage.NoticeReceipt;
+import io.fencewire.message.SyncMessage.PullReply;
+import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.ReplicaAddress;
+import io.fencewire.message.SyncMessage.SearchResult;
+import io.fencewire.message.SyncMessage.SendRequest;
+import io.fencewire.message.SyncMessage.ServeRequest;
+import io.fencewire.message.SyncMessage.StoreKind;
+import io.fencewire.message.SyncMessage.SyncFailure;
+import io.fencewire.message.SyncMessage.SyncReply;
+import io.fencewire.message.SyncMessage.SyncRequest;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.Transport;
+import io.fencewire.server.PeerServerVerticle;
+import io.fencewire.server.ServerOptions;
+import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
+import io.fencewire.wire.TopicMessage;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Sync requests between real servers, with a script in place of each store. */
+class SyncTransportTest {
+  private static final CatalogRequest LIST = new CatalogRequest(0, 0, 0);
+  private static final LogRange ALL = new LogRange(LOG, 1, 40);
+
+  private final Vertx vertx = Vertx.vertx();
+  private final List<SyncMessage> heard = new CopyOnWriteArrayList<>();
+  private final TestNode asker = new TestNode(1, any -> new NoticeReceipt()).withHistory();
+
+  @AfterEach
+  void close() {
+    await(vertx.close());
+  }
+
+  private final class TestNode {
+    private final String name;
+    private final PeerId id;
+    private final NodeBus bus;
+    private final PeerNetwork network;
+    private final PeerServerVerticle server;
+
+    TestNode(int key, Function<SyncMessage, SyncReply> store) {
+      Ed25519Identity identity = Ed25519Identity.fromSeed(peer(key).toBytes());
+      name = "node" + key;
+      id = identity.peerId();
+      bus = new NodeBus(vertx, name);
+      network = PeerNetwork.of(vertx, name);
+      server = new PeerServerVerticle(
+          name,
+          ServerOptions.at(new ListenAddress("127.0.0.1", 0)).withTransport(Transport.TLS),
+          identity);
+      await(vertx.deployVerticle(server));
+      bus.listen(bus.addresses().role(Role.GOSSIP), message -> {
+        if (message.body() instanceof SyncMessage question) {
+          heard.add(question);
+          NodeBus.answer(message, store.apply(question));
+        } else if (message.body() instanceof AskServers) {
+          NodeBus.answer(message, new ServersAnswer(List.of(server.serverId())));
+        }
+      });
+    }
+
+    TestNode withHistory() {
+      await(vertx.deployVerticle(new HistoryVerticle(name, id, true, JournalOptions.NONE, null)));
+      return this;
+    }
+
+    /** Speaks the legacy protocol alone. */
+    TestNode asReleased(List<Batch> table) {
+      LegacyServer legacy = new LegacyServer(
+          vertx, new StoreClient(bus), () -> 0, topic -> Future.succeededFuture(table));
+      legacy.offerLogs(TOPIC);
+      legacy.offerTable(TOPIC, true);
+      return takingStreams(legacy::accept);
+    }
+
+    TestNode takingStreams(Handler<PeerStream> handler) {
+      await(network.onStream(TopicMessage.OF_KEEPERS, handler));
+      return this;
+    }
+
+    PeerId connect() {
+      await(asker.network.connect(server.listening().toString()));
+      return id;
+    }
+  }
+
+  private SyncMessage ask(SyncMessage command) {
+    return await(
+        asker.bus.askHere(asker.bus.addresses().history(""), command, 20_000, SyncMessage.class));
+  }
+
+  private SyncMessage send(PeerId to, long store, SyncRequest request, String... tables) {
+    return ask(new SendRequest(
+        new ReplicaAddress(to, ""), store, request, List.of(TOPIC), List.of(tables)));
+  }
+
+  private static FailureKind kind(SyncMessage reply) {
+    return ((SyncFailure) reply).kind();
+  }
+
+  private static SyncReply fortyBatches(SyncMessage question) {
+    if (question instanceof ServeRequest serve && serve.request() instanceof PullRequest request) {
+      return reply(List.of(batch(LOG, request.ranges().get(0).from(), 20_000, 0)));
+    }
+    return page(1, ALL);
+  }
+
+  @Test
+  void aLongReplyArrivesInFragments() {
+    PullReply large = reply(batches(11, 100_000));
+    PeerId to = new TestNode(2, any -> large).withHistory().connect();
+    PullRequest request = pull(1, 11, SyncMessage.PULL_BYTES);
+    assertThat(send(to, 0, request)).isEqualTo(large);
+    assertThat(heard).containsExactly(new ServeRequest(new ReplicaAddress(asker.id, ""), request));
+  }
+
+  @Test
+  void anUnknownNodeIsUnreachable() {
+    assertThat(kind(send(peer(9), 0, LIST))).isEqualTo(FailureKind.UNREACHABLE);
+  }
+
+  @Test
+  void aMalformedReplyIsATemporaryFailure() {
+    assertThat(kind(send(new TestNode(2, any -> page(0)).withHistory().connect(), 0, LIST)))
+        .isEqualTo(FailureKind.TEMPORARY);
+  }
+
+  @Test
+  void aNodeWithoutHandlersIsEmptyOnlyIfItNeverHadAStore() {
+    PeerId to = new TestNode(2, any -> page(1)).connect();
+    assertThat(((CatalogPage) send(to, 0, LIST, TOPIC)).entries()).isEmpty();
+    assertThat(kind(send(to, 77, LIST))).isEqualTo(FailureKind.TEMPORARY);
+  }
+
+  @Test
+  void aReleasedNodeIsListedAndPulledAndItsTableIsMerged() {
+    List<Batch> table = batches(3_000, 100).stream().map(AgedBatch::batch).toList();
+    PeerId to =
+        new TestNode(2, SyncTransportTest::fortyBatches).asReleased(table).connect();
+    CatalogPage listed = (CatalogPage) send(to, 0, LIST, TOPIC);
+    assertThat(listed.kind()).isEqualTo(StoreKind.RELEASED);
+    assertThat(listed.entries()).isEqualTo(page(1, ALL).entries());
+    assertThat(heard.stream()
+            .flatMap(one ->
+                one instanceof MergeSnapshot part ? part.batches().stream() : Stream.empty()))
+        .isEqualTo(table);
+    for (int i = 0; i <= LegacyServer.STREAMS_PER_PEER; i++) { // each stream frees its slot
+      assertThat(send(to, listed.store(), pull(1, 40, SyncMessage.PULL_BYTES)))
+          .isEqualTo(reply(batches(40, 20_000)));
+    }
+  }
+
+  @Test
+  void aReadErrorIsReportedInBothProtocols() {
+    SyncFailure broken = new SyncFailure(FailureKind.READ_ERROR, "/secret/path");
+    SyncFailure told = new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk");
+    assertThat(send(new TestNode(2, any -> broken).withHistory().connect(), 0, LIST))
+        .isEqualTo(told);
+    assertThat(send(new TestNode(3, any -> broken).asReleased(List.of()).connect(), 0, LIST))
+        .isEqualTo(told);
+  }
+
+  @Test
+  void aBusyNodeIsRetriedAndAStreamThatEndsEarlyProvesNothing() {
+    AtomicInteger streams = new AtomicInteger();
+    PeerId to = new TestNode(2, any -> page(1))
+        .takingStreams(stream -> {
+          var unused =
+              streams.incrementAndGet() == 1 ? stream.reset(LegacyCodec.BUSY) : stream.end();
+        })
+        .connect();
+    assertThat(kind(send(to, 0, pull(1, 2, 1_000)))).isEqualTo(FailureKind.TEMPORARY);
+    assertThat(streams).hasValue(2);
+  }
+
+  /** These nodes have no reach verticle, so a search of the network would fail. */
+  @Test
+  void twoNodesNeedNoSearchOfTheNetwork() {
+    new TestNode(2, any -> page(1)).withHistory().connect();
+    assertThat(ask(new FindReplicas(List.of(TOPIC))))
+        .isEqualTo(new SearchResult(List.of(), true, false));
+  }
+}
