@@ -210,7 +210,6 @@ public final class HistoryVerticle extends VerticleBase {
       } else {
         message.fail(NodeBus.ABSENT, "it is not provided here");
       }
-
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
         failures.report("delete a topic", problem);
@@ -271,7 +270,8 @@ public final class HistoryVerticle extends VerticleBase {
           }
           tables.forget(command.topic());
           return command;
-        }));
+        }))
+        .compose(deleted -> askGossip(command, Taken.class)); // drops what was read meanwhile
   }
 
   private RoleStats figures(Map<String, Long> ofGossip) {
