@@ -72,6 +72,11 @@ class SyncCodecTest {
         reply(
             List.of(batch(LOG, 1, 3, 1L << 40), batch(log(2, 0), 1, 0, 0)),
             new LogRange(LOG, 2, 8)),
+        new PullReply(
+            batches(2, 1),
+            List.of(),
+            List.of(new LogRange(LOG, 1, 9)),
+            new SyncMessage.Compaction(-5, List.of(Bytes.parse("01"), Bytes.EMPTY))),
         new NoticeReceipt(),
         new SyncFailure(FailureKind.READ_ERROR, "bad disk"));
   }
