@@ -53,6 +53,10 @@ public final class Network {
       network.history(first, built);
       network.storage(built, second, built);
       network.storage(second, built, built);
+      network.farReplica(second, built, built);
+      network.farReplica(second, second, built);
+      network.farReplica(built, second, built);
+      network.farReplica(built, built, second);
       network.relay(second, built, second);
       network.relay(second, built, built);
       network.relay(built, second, second);
@@ -119,6 +123,28 @@ public final class Network {
     }
     System.out.println(serving.name + " has served a replay, a table and a reader of "
         + reading.name + "; this build continues on both folders");
+  }
+
+  /** The only replica is behind a hub, and can't be dialled. No memory has its first messages. */
+  private void farReplica(Version serving, Version relaying, Version reading) throws Exception {
+    String row = serving.name + "-" + relaying.name + "-" + reading.name;
+    String small = "gossip.journal=1MiB";
+    String stores = "gossip.folder=" + folder.resolve("messages-" + row);
+    Member replica = start("replica-" + row, serving, small, stores, "peers.inbound=0");
+    replica.must("price " + PRICES, PRICES);
+    replica.must("table", PRICES);
+    replica.must("write " + OLD_MESSAGES, OLD_MESSAGES);
+    Member hub = start("hub-" + row, relaying, small);
+    replica.must("dial " + hub.address, hub.identity);
+    Member reader = start("reader-" + row, reading, small, "peers.inbound=0");
+    reader.must("dial " + hub.address, hub.identity);
+    reader.must("replay " + OLD_MESSAGES, OLD_MESSAGES);
+    reader.must("table", PRICES);
+    System.out.println(serving.name + " has served a replay and a table through " + relaying.name
+        + " to " + reading.name);
+    for (Member member : List.of(reader, hub, replica)) {
+      member.stop();
+    }
   }
 
   /** Jobs, requests and a stream between two nodes that can't be dialled. */
