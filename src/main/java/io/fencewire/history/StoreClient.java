@@ -24,7 +24,7 @@ final class StoreClient {
     this.bus = bus;
   }
 
-  /** Never fails: an error is a {@link SyncFailure}. */
+  /** Never fails: an error is a {@link SyncMessage.SyncFailure}. */
   Future<SyncReply> ask(SyncMessage question) {
     return bus.askHere(bus.addresses().role(Role.GOSSIP), question, TIMEOUT_MILLIS, SyncReply.class)
         .otherwise(SyncException::toFailure);
