@@ -12,10 +12,14 @@ import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -74,7 +78,11 @@ public final class JournalIndex {
 
   private static long heap() {
     System.gc();
-    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .map(MemoryPoolMXBean::getCollectionUsage)
+        .filter(Objects::nonNull)
+        .mapToLong(MemoryUsage::getUsed)
+        .sum();
   }
 
   private static long cpuMillis() {
@@ -100,12 +108,13 @@ public final class JournalIndex {
     long before = heap();
     try (DiskJournal journal = timed("open", () -> open(folder))) {
       long memory = heap() - before;
+      System.out.printf(
+          "%,d KiB of heap: %.2f %% of the segments%n",
+          memory / 1024, 100.0 * memory / journal.bytes());
       List<LogSummary> logs = timed("inventory", journal::inventory).logs();
       timed("recover 64 MiB", () -> journal.recover(64 << 20));
       long batches = timed("read each log", () -> readAll(journal, logs));
-      System.out.printf(
-          "%,d logs, %,d batches, %,d KiB of heap: %.2f %% of the segments%n",
-          logs.size(), batches, memory / 1024, 100.0 * memory / journal.bytes());
+      System.out.printf("%,d logs, %,d batches%n", logs.size(), batches);
     }
   }
 
