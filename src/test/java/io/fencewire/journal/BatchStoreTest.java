@@ -14,8 +14,11 @@ import io.fencewire.journal.BatchStore.StoredBatch;
 import io.fencewire.wire.LogRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The store's rules for fetched batches, damage and floors, and what a read costs. */
@@ -168,6 +171,24 @@ class BatchStoreTest {
     store.restart();
     assertThat(store.journal.floor(log(0))).isZero();
     assertThat(store.journal.floor(log(1))).isEqualTo(7);
+  }
+
+  @Test
+  void theFirstFormatOfIndexAndStateFilesIsRead() throws IOException {
+    StoreFixture store = new StoreFixture(MIB);
+    store.journal.close();
+    try (Stream<Path> files = Files.list(Path.of("src/test/resources/released/files/indexed"))) {
+      for (Path file : files.toList()) {
+        store.disk.write(file.getFileName().toString(), Files.readAllBytes(file));
+      }
+    }
+    store.restart();
+    assertThat(store.disk.bytesRead()).as("no segment was scanned").isLessThan(1_000);
+    assertThat(store.numbers(1)).containsExactly(1L, 2L);
+    assertThat(store.read(2)).map(StoredBatch::order).containsExactly(1L, 2L);
+    assertThat(store.journal.floor(log(3))).isEqualTo(5);
+    assertThat(store.journal.inventory().refused())
+        .containsExactly(new RefusedBatch(log(1), "topic 0", 3, 5, 7));
   }
 
   @Test

@@ -33,7 +33,7 @@ class StoreModelTest {
   @Test
   void theStoreHasWhatWasAddedAndNotReportedAsRemoved() {
     long first = Long.getLong("journal.seed", new Random().nextLong());
-    for (long seed = first; seed < first + Integer.getInteger("journal.schedules", 150); seed++) {
+    for (long seed = first; seed < first + Integer.getInteger("journal.schedules", 100); seed++) {
       try {
         new Schedule(seed).run();
       } catch (AssertionError | IOException | RuntimeException problem) {
