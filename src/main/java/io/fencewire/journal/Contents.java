@@ -2,7 +2,6 @@ package io.fencewire.journal;
 
 import io.fencewire.basics.Ranges;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -16,7 +15,6 @@ public final class Contents {
     private final long time;
     private final Ranges batches = new Ranges();
     private long behind;
-    private long messages;
 
     private Part(String topic, long time) {
       this.topic = topic;
@@ -41,28 +39,11 @@ public final class Contents {
     public long behind() {
       return behind;
     }
-
-    /** How many messages there are. */
-    public long messages() {
-      return messages;
-    }
   }
 
   /** What there is, by log. */
   public Map<LogId, Part> logs() {
     return logs;
-  }
-
-  /** How many messages there are. */
-  public long messages() {
-    return logs.values().stream().mapToLong(Part::messages).sum();
-  }
-
-  void add(Batch batch) {
-    Part part = logs.computeIfAbsent(batch.log(), log -> new Part(batch.topic(), batch.time()));
-    part.batches.add(batch.number());
-    part.behind = Math.max(part.behind, batch.first() + batch.count());
-    part.messages += batch.count();
   }
 
   void add(LogIndex log, Extent extent) {

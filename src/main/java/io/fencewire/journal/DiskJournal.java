@@ -9,12 +9,10 @@ import io.fencewire.wire.LogRange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -123,50 +121,6 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   private long now() {
     return store.context.wallMillis().getAsLong();
-  }
-
-  // For callers that do not use BatchStore.
-
-  /** Opens a journal without own batches. */
-  public static DiskJournal open(
-      Disk disk,
-      JournalOptions options,
-      NetworkFilter network,
-      long memory,
-      LongSupplier wallMillis,
-      LongSupplier nanoTime)
-      throws IOException {
-    return open(
-        disk,
-        options,
-        new JournalContext(network, null, memory, wallMillis, nanoTime, new Random()));
-  }
-
-  public void add(Batch batch, Row row) {
-    addLive(batch, now() * ORDER_PER_MILLI, row, false);
-  }
-
-  public void addOwn(Batch batch, Row row) {
-    addLive(batch, now() * ORDER_PER_MILLI, row, true);
-  }
-
-  public boolean hasRoom() {
-    return fetchAgeMax(Row.WANTED) >= 0;
-  }
-
-  public void addFetched(Batch batch, long time) {
-    addFetched(new StoredBatch(batch, now() - time, time * ORDER_PER_MILLI), Row.WANTED);
-  }
-
-  List<Stored> readTopic(String topic) throws IOException {
-    List<Stored> all = new ArrayList<>();
-    for (LogIndex log : index.logsOf(topic)) {
-      reader
-          .read(new LogRange(log.id, 1, LogIndex.NUMBER_MAX), Long.MAX_VALUE)
-          .forEach(one -> all.add(one.stored()));
-    }
-    all.sort(Comparator.comparingLong(Stored::order));
-    return all;
   }
 
   // Writing.

@@ -67,7 +67,6 @@ final class HouseRules {
       "io.fencewire.journal.StateFile",
       "io.fencewire.journal.TopicPurger",
       "io.fencewire.journal.BatchStore",
-      "io.fencewire.journal.TopicReader",
       "io.fencewire.journal.BookmarkFile",
       "io.fencewire.history.TableFile",
       "io.fencewire.gossip.Siblings",
