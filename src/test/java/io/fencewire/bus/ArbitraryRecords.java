@@ -4,11 +4,13 @@ import io.fencewire.message.BusRecord;
 import io.fencewire.message.KnownAddress;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.BlockLocators;
 import io.fencewire.wire.BlockLocators.Locator;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
 import io.fencewire.wire.MessageType;
 import io.fencewire.wire.RandomMessages;
 import java.lang.reflect.AnnotatedType;
@@ -93,6 +95,10 @@ final class ArbitraryRecords {
     Class<?> plain = (Class<?>) type;
     if (WORDS.containsKey(plain)) {
       return WORDS.get(plain).apply(random);
+    }
+    if (plain == LogRange.class) {
+      long from = random.nextLong(1, 1L << 61);
+      return new LogRange(next(LogId.class), from, from + random.nextInt(1_000));
     }
     if (plain.isEnum()) {
       return oneOf(plain.getEnumConstants());
