@@ -1,0 +1,71 @@
+package io.fencewire.history;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.TestCluster;
+import io.fencewire.bus.Bookmarks;
+import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.journal.FailureLog;
+import io.fencewire.message.Delivery.Position;
+import io.fencewire.peer.Gap;
+import io.fencewire.storm.Patience;
+import io.fencewire.wire.Batches;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** A named reader moves between the JVMs of a node. */
+class ReaderHandoverTest {
+  private static final Position START = new Position(Batches.LOG, 3, 3);
+
+  private static Readers start(Vertx vertx, Position end) throws IOException {
+    Readers readers = new Readers(
+        vertx,
+        new NodeBus(vertx, "shop"),
+        null,
+        new FailureLog("shop", () -> 0),
+        topic -> Future.succeededFuture(List.of(end)));
+    await(readers.start());
+    return readers;
+  }
+
+  private static Bookmark open(Readers readers, String name) {
+    return Objects.requireNonNull(await(readers.open("t", name, true, 10_000)));
+  }
+
+  @Test
+  void aJvmThatJoinsLaterGetsStartsOffsetsGapsAndDeletions() throws IOException {
+    try (TestCluster cluster = new TestCluster()) {
+      Readers first = start(cluster.join(), START);
+      open(first, "audit").close();
+      Bookmark before = open(first, "billing");
+      before.skip(new Gap(Batches.LOG, 3, 4, Gap.Reason.LOST));
+      before.put(new Position(Batches.LOG, 3, 5));
+      first.everySecond();
+      before.close();
+
+      Readers second = start(cluster.join(), new Position(Batches.LOG, 50, 50));
+      Bookmark after = open(second, "billing");
+      assertThat(after.start().starts()).containsExactly(START);
+      assertThat(after.places()).containsExactly(new Position(Batches.LOG, 3, 5));
+      after.skip(new Gap(Batches.LOG, 5, 6, Gap.Reason.LOST));
+      after.put(new Position(Batches.LOG, 3, 7));
+      List<Gap> merged = List.of(new Gap(Batches.LOG, 3, 6, Gap.Reason.LOST));
+      assertThat(await(second.skipped("t", "billing"))).isEqualTo(merged);
+      second.everySecond();
+      Patience.until(
+          () -> await(first.skipped("t", "billing")).equals(merged)
+              && await(second.list()).size() == 2,
+          () -> "the JVMs differ");
+
+      after.close();
+      await(second.delete("t", "billing"));
+      assertThat(await(first.list())).extracting(Bookmarks.Known::name).containsExactly("audit");
+    }
+  }
+}
