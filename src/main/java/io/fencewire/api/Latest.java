@@ -60,6 +60,9 @@ public final class Latest<T> {
   /** A stale table is audited again after a pause, which doubles. */
   private static final long AUDIT_PAUSE_MILLIS = 500;
 
+  /** A longer name may not fit into a catalog, so its table is not served. */
+  private static final int SERVED_NAME_MAX = 1_024;
+
   private static final long TIMER_MILLIS_MAX = 3_600_000;
 
   private final NodeBus bus;
@@ -258,7 +261,7 @@ public final class Latest<T> {
   }
 
   private synchronized boolean mayServe() {
-    return node != null && isLoaded && !replica.isStale();
+    return node != null && isLoaded && !replica.isStale() && name.length() <= SERVED_NAME_MAX;
   }
 
   /** Another function, or another codec, finds other keys: then the table is made anew. */
