@@ -43,6 +43,7 @@ final class TableReplica {
   private long coveredAt = Long.MIN_VALUE;
   private long importedHorizon = Compaction.NO_HORIZON; // as it was claimed
   private long imports;
+  private long newestTime = Long.MIN_VALUE;
 
   TableReplica(long bytesMax, Comparator<Version> rule) {
     this.bytesMax = bytesMax;
@@ -93,8 +94,9 @@ final class TableReplica {
     if (!progress.wants(range)) {
       return List.of();
     }
-    // The table that covered it had no use for its old values. It can't have known a later batch.
-    boolean wasCovered = progress.known().has(range) && batch.time() <= coveredAt;
+    // The table that covered it had no use for its old values. Its claim never hides a new batch.
+    boolean wasCovered =
+        progress.known().has(range) && batch.time() <= coveredAt && batch.time() < newestTime;
     BitSet mask = null;
     if (source != null && source.horizon() != Compaction.NO_HORIZON) {
       mask = BitSet.valueOf(source.mask().toArray());
@@ -131,6 +133,7 @@ final class TableReplica {
     boolean isLate = !version.isRemoved()
         && horizon.mayBeat(version, isImported)
         && (table.get(version.key()) == null || stale.contains(version.key()));
+    newestTime = Math.max(newestTime, version.batch().time());
     boolean hasChanged = table.apply(version, wall);
     if (hasChanged && isLate) {
       stale.add(version.key());

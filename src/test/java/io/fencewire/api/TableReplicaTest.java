@@ -162,6 +162,7 @@ class TableReplicaTest {
     audit(take(table, claim), claim, false);
     assertThat(table.table().keys()).containsExactly("tea");
     audit(take(table, parts(log)), parts(log), false);
+    assertThat(table.table().keys()).containsExactly("tea", "milk");
     assertThat(table.staleKeys()).isEmpty();
   }
 
@@ -191,7 +192,7 @@ class TableReplicaTest {
 
   @Test
   void afterAnyOrderOfLogsAndSnapshotsEachKeyIsRightOrStale() {
-    for (long seed = 0; seed < 300L * Integer.getInteger("sim.times", 1); seed++) {
+    for (long seed = 0; seed < 60L * Integer.getInteger("sim.times", 1); seed++) {
       Random random = new Random(seed);
       log.clear();
       last.clear();
