@@ -1,7 +1,8 @@
 package io.fencewire.peer;
 
 /** What happens to the node's connections, as it is announced to everybody. */
-public sealed interface PeerEvent {
+public sealed interface PeerEvent
+    permits PeerEvent.Abandoned, PeerEvent.Connected, PeerEvent.Disconnected {
   /** A connection is LIVE; said exactly once, and before its {@link Disconnected}. */
   record Connected(PeerConnection connection) implements PeerEvent {}
 
