@@ -34,8 +34,8 @@ final class BatchIndex {
   private final @Nullable PeerId self;
   private final ObjLongConsumer<LogId> raiseFloor;
   private final TreeMap<Long, SegmentInfo> segments = new TreeMap<>();
-  private final Map<LogId, LogIndex> logs = new LinkedHashMap<>();
-  private final Map<String, List<LogIndex>> topics = new LinkedHashMap<>();
+  private final Map<LogId, LogLocations> logs = new LinkedHashMap<>();
+  private final Map<String, List<LogLocations>> topics = new LinkedHashMap<>();
   private final Map<Row, Long> written = new EnumMap<>(Row.class);
   private final Map<Row, Long> queued = new EnumMap<>(Row.class);
   private Map<LogId, Ranges> removed = new LinkedHashMap<>();
@@ -49,11 +49,11 @@ final class BatchIndex {
 
   // Adding.
 
-  private LogIndex logFor(LogId id, String topic, long number, long time) {
-    LogIndex log = logs.get(id);
+  private LogLocations logFor(LogId id, String topic, long number, long time) {
+    LogLocations log = logs.get(id);
     if (log == null) {
-      List<LogIndex> others = topics.computeIfAbsent(topic, none -> new ArrayList<>(1));
-      log = new LogIndex(id, others.isEmpty() ? topic : others.get(0).topic);
+      List<LogLocations> others = topics.computeIfAbsent(topic, none -> new ArrayList<>(1));
+      log = new LogLocations(id, others.isEmpty() ? topic : others.get(0).topic);
       log.position = others.size();
       others.add(log);
       logs.put(id, log);
@@ -68,7 +68,7 @@ final class BatchIndex {
     return log;
   }
 
-  private LogIndex logFor(Batch batch) {
+  private LogLocations logFor(Batch batch) {
     Ranges untaken = removed.get(batch.log());
     if (untaken != null) {
       untaken.remove(batch.number(), batch.number());
@@ -79,7 +79,7 @@ final class BatchIndex {
   /** Lists a segment that was found at the start. */
   synchronized void load(SegmentInfo segment, SegmentSummary summary) {
     for (SegmentSummary.LogExtents one : summary.logs) {
-      LogIndex log = logFor(one.log(), one.topic(), one.extents().get(0).from(), one.time());
+      LogLocations log = logFor(one.log(), one.topic(), one.extents().get(0).from(), one.time());
       for (Extent extent : one.extents()) {
         log.add(extent);
         segment.oldestIndexed = Math.min(segment.oldestIndexed, extent.oldest());
@@ -125,7 +125,7 @@ final class BatchIndex {
     }
     IndexEntry entry = record.entry();
     entries.add(batch, entry);
-    LogIndex log = logs.get(batch.log());
+    LogLocations log = logs.get(batch.log());
     if (log != null && log.has(batch.number())) { // else it has expired in the queue
       log.append(segment, entries, entry);
       log.dequeue(batch.number(), record);
@@ -144,7 +144,7 @@ final class BatchIndex {
     Map<LogId, Integer> slots = new HashMap<>();
     entries.summary.logs.forEach(
         one -> slots.put(one.log(), one.extents().get(0).slot()));
-    for (LogIndex log : logsOf(segment)) {
+    for (LogLocations log : logsOf(segment)) {
       Ranges before = log.removeAll(segment);
       Integer slot = slots.get(log.id);
       if (slot != null) {
@@ -170,7 +170,7 @@ final class BatchIndex {
   /** A queued batch is not read any more. */
   synchronized void hide(QueuedRecord record, Removal why) {
     Batch batch = Objects.requireNonNull(record.batch);
-    LogIndex log = logs.get(batch.log());
+    LogLocations log = logs.get(batch.log());
     if (log != null && log.has(batch.number())) {
       log.dequeue(batch.number(), record);
       Ranges numbers = new Ranges();
@@ -181,7 +181,7 @@ final class BatchIndex {
 
   /** Replaces an extent with parts of it, unless it has changed meanwhile. */
   synchronized void shrink(LogId id, Extent extent, List<Extent> parts, Removal why) {
-    LogIndex log = logs.get(id);
+    LogLocations log = logs.get(id);
     if (log != null && log.remove(extent)) {
       parts.forEach(log::add);
       Ranges numbers = new Ranges();
@@ -205,15 +205,15 @@ final class BatchIndex {
 
   /** Removes a topic's batches in closed segments. */
   synchronized void purge(String topic) {
-    for (LogIndex log : logsOf(topic)) {
-      Ranges before = log.batches(1, LogIndex.NUMBER_MAX, kind -> true);
+    for (LogLocations log : logsOf(topic)) {
+      Ranges before = log.batches(1, LogLocations.NUMBER_MAX, kind -> true);
       log.extents().removeIf(one -> !one.segment().isOpen());
       report(log, before, Removal.DISCARDED);
     }
   }
 
   /** Reports those of these batches that have no copy left. */
-  private void report(LogIndex log, Ranges numbers, Removal why) {
+  private void report(LogLocations log, Ranges numbers, Removal why) {
     if (numbers.isEmpty()) {
       return;
     }
@@ -233,10 +233,10 @@ final class BatchIndex {
     }
   }
 
-  private void forget(LogIndex log) {
+  private void forget(LogLocations log) {
     logs.remove(log.id);
-    List<LogIndex> others = Objects.requireNonNull(topics.get(log.topic));
-    LogIndex last = others.get(others.size() - 1);
+    List<LogLocations> others = Objects.requireNonNull(topics.get(log.topic));
+    LogLocations last = others.get(others.size() - 1);
     last.position = log.position;
     others.set(log.position, last);
     others.remove(others.size() - 1);
@@ -263,13 +263,13 @@ final class BatchIndex {
   // Own batches.
 
   synchronized void markReplicated(LogId id, Ranges batches) {
-    LogIndex log = logs.get(id);
+    LogLocations log = logs.get(id);
     if (log != null) {
       Ranges all = Objects.requireNonNullElseGet(log.replicated, Ranges::new);
       batches
           .all()
           .forEach((from, to) ->
-              all.addAll(log.batches(from, Math.min(to, LogIndex.NUMBER_MAX), kind -> true)));
+              all.addAll(log.batches(from, Math.min(to, LogLocations.NUMBER_MAX), kind -> true)));
       log.replicated = all;
     }
   }
@@ -287,39 +287,39 @@ final class BatchIndex {
 
   // Queries. Changing parts of a returned log are read under this lock.
 
-  synchronized LogIndex.@Nullable Location locate(LogId id, long number) {
-    LogIndex log = logs.get(id);
+  synchronized LogLocations.@Nullable Location locate(LogId id, long number) {
+    LogLocations log = logs.get(id);
     return log == null ? null : log.locate(number);
   }
 
   synchronized boolean has(Batch batch) {
-    LogIndex log = logs.get(batch.log());
+    LogLocations log = logs.get(batch.log());
     return log != null && log.has(batch.number());
   }
 
   synchronized @Nullable Extent extentAt(LogId id, SegmentInfo segment, long number) {
-    LogIndex log = logs.get(id);
+    LogLocations log = logs.get(id);
     return log == null ? null : log.extentAt(segment, number);
   }
 
   synchronized List<Extent> extents(LogId id, SegmentInfo segment) {
-    LogIndex log = logs.get(id);
+    LogLocations log = logs.get(id);
     return log == null ? List.of() : log.extents(segment);
   }
 
-  synchronized Ranges batches(LogIndex log, Predicate<SegmentKind> kinds) {
-    return log.batches(1, LogIndex.NUMBER_MAX, kinds);
+  synchronized Ranges batches(LogLocations log, Predicate<SegmentKind> kinds) {
+    return log.batches(1, LogLocations.NUMBER_MAX, kinds);
   }
 
-  synchronized List<LogIndex> logs() {
+  synchronized List<LogLocations> logs() {
     return List.copyOf(logs.values());
   }
 
-  synchronized List<LogIndex> logsOf(String topic) {
+  synchronized List<LogLocations> logsOf(String topic) {
     return List.copyOf(topics.getOrDefault(topic, List.of()));
   }
 
-  synchronized List<LogIndex> logsOf(SegmentInfo segment) {
+  synchronized List<LogLocations> logsOf(SegmentInfo segment) {
     return segment.logs.stream().map(logs::get).filter(Objects::nonNull).toList();
   }
 

@@ -2,7 +2,7 @@ package io.fencewire.journal;
 
 import io.fencewire.journal.BatchIndex.Removal;
 import io.fencewire.journal.BatchStore.BatchMark;
-import io.fencewire.journal.LogIndex.Location;
+import io.fencewire.journal.LogLocations.Location;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.wire.Batch;
@@ -192,7 +192,7 @@ final class BatchReader {
         }
       }
       long oldest = Long.MAX_VALUE;
-      for (LogIndex log : index.logsOf(segment)) {
+      for (LogLocations log : index.logsOf(segment)) {
         synchronized (store.fileLock) {
           expire(log.id, segment);
         }

@@ -46,7 +46,7 @@ public final class Contents {
     return logs;
   }
 
-  void add(LogIndex log, Extent extent) {
+  void add(LogLocations log, Extent extent) {
     Part part = logs.computeIfAbsent(log.id, id -> new Part(log.topic, log.firstTime));
     part.batches.add(extent.from(), extent.to());
     part.behind = Math.max(part.behind, extent.nextMessage());

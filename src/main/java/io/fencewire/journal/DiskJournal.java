@@ -180,7 +180,7 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   @Override
   public void raiseFloor(LogId log, long number) {
-    store.state.raiseFloor(log, Math.min(number, LogIndex.NUMBER_MAX));
+    store.state.raiseFloor(log, Math.min(number, LogLocations.NUMBER_MAX));
     writer.markDirty();
   }
 
@@ -226,7 +226,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   public long want(String topic) throws IOException {
     long count = 0;
     synchronized (rewriting) {
-      for (LogIndex log : index.logsOf(topic)) {
+      for (LogLocations log : index.logsOf(topic)) {
         Ranges left = index.batches(log, kind -> kind.row == Row.OTHERS);
         left.removeAll(index.batches(log, kind -> kind.row == Row.WANTED));
         while (!left.isEmpty()) {

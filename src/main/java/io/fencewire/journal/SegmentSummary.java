@@ -74,7 +74,7 @@ final class SegmentSummary {
         long count = in.u32("batches");
         if (from <= last
             || count == 0
-            || from > LogIndex.NUMBER_MAX - count + 1
+            || from > LogLocations.NUMBER_MAX - count + 1
             || slot + count > Math.min(Integer.MAX_VALUE, summary.bytes) / IndexEntry.BYTES) {
           throw new WireException("the segment can't have " + count + " batches from " + from);
         }

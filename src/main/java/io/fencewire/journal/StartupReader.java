@@ -30,11 +30,12 @@ final class StartupReader {
   Inventory inventory(BatchReader reader) throws IOException {
     index.takeRemoved(); // nobody was told of these batches
     List<LogSummary> logs = new ArrayList<>();
-    for (LogIndex log : index.logs()) {
+    for (LogLocations log : index.logs()) {
       long time = log.firstTime;
-      LogIndex.Location first = index.locate(log.id, 1);
+      LogLocations.Location first = index.locate(log.id, 1);
       if (first != null && first.from() != log.firstNumber) {
-        for (BatchReader.Found one : reader.read(new LogRange(log.id, 1, LogIndex.NUMBER_MAX), 0)) {
+        for (BatchReader.Found one :
+            reader.read(new LogRange(log.id, 1, LogLocations.NUMBER_MAX), 0)) {
           time = one.stored().batch().time();
         }
       }
@@ -67,7 +68,7 @@ final class StartupReader {
     Contents known = new Contents();
     synchronized (index) {
       for (int i = 0; i < newestFirst.size() && known.logs().size() < LOGS_MAX; i++) {
-        for (LogIndex log : index.logsOf(newestFirst.get(i))) {
+        for (LogLocations log : index.logsOf(newestFirst.get(i))) {
           if (!known.logs().containsKey(log.id)) {
             log.extents().stream()
                 .filter(one -> !one.segment().kind.isFetched)

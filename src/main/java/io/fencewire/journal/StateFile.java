@@ -88,7 +88,7 @@ final class StateFile {
       } else if (kind == FLOOR || kind == REFUSED) {
         LogId log = new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
         long number = in.u64("batch");
-        if (number < 1 || number > LogIndex.NUMBER_MAX) {
+        if (number < 1 || number > LogLocations.NUMBER_MAX) {
           return false;
         }
         if (kind == FLOOR) {

@@ -109,7 +109,7 @@ class DiskJournalTest {
 
   private static List<Long> read(DiskJournal journal, String topic) throws IOException {
     return journal
-        .read(List.of(new LogRange(log(topic, 1), 1, LogIndex.NUMBER_MAX)), Integer.MAX_VALUE)
+        .read(List.of(new LogRange(log(topic, 1), 1, LogLocations.NUMBER_MAX)), Integer.MAX_VALUE)
         .stream()
         .map(one -> one.batch().number())
         .toList();

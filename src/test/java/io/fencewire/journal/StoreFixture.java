@@ -54,7 +54,7 @@ final class StoreFixture {
   }
 
   static LogRange whole(int log) {
-    return new LogRange(log(log), 1, LogIndex.NUMBER_MAX);
+    return new LogRange(log(log), 1, LogLocations.NUMBER_MAX);
   }
 
   private DiskJournal open() throws IOException {

@@ -254,8 +254,8 @@ class StoreModelTest {
       do {
         long from = all.isEmpty() ? 1 : all.get(all.size() - 1).batch.number() + 1;
         int bytes = random.nextInt(5_000);
-        page =
-            store.journal.read(List.of(new LogRange(log(log), from, LogIndex.NUMBER_MAX)), bytes);
+        page = store.journal.read(
+            List.of(new LogRange(log(log), from, LogLocations.NUMBER_MAX)), bytes);
         assertThat(page.size() == 1
                 || page.stream().mapToInt(one -> one.batch().size()).sum() <= bytes)
             .isTrue();

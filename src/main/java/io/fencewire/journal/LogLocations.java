@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Where the batches of one log are: in segments, possibly twice, and in the write queue. */
-final class LogIndex {
+final class LogLocations {
   static final long NUMBER_MAX = Long.MAX_VALUE / 2;
 
   /** A part of an extent, or one queued batch. */
@@ -36,7 +36,7 @@ final class LogIndex {
   private int longest;
   private @Nullable TreeMap<Long, QueuedRecord> queued;
 
-  LogIndex(LogId id, String topic) {
+  LogLocations(LogId id, String topic) {
     this.id = id;
     this.topic = topic;
   }
