@@ -1,6 +1,6 @@
 /**
- * What was said before: brings old messages from the journal on disk and from other nodes to a
- * subscriber, and gives them to other nodes that ask.
+ * Finds replicas and carries sync requests, also to and from nodes of the second release. Stores
+ * the state of named readers and tables.
  */
 @NullMarked
 package io.fencewire.history;
