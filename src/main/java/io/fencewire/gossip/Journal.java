@@ -112,7 +112,11 @@ final class Journal {
     size++;
     bytes[entry.row().ordinal()] += entry.cost();
     while (bytes() > bytesMax && size > 1) {
-      drop(oldest(Row.tooLarge(bytes[Row.OTHERS.ordinal()], bytesMax)));
+      Row row = Row.tooLarge(bytes[Row.OTHERS.ordinal()], bytesMax);
+      if (row == entry.row() && bytes[row.ordinal()] == entry.cost()) {
+        break; // its log does not know it yet, so it can't be evicted
+      }
+      drop(oldest(row));
       tally.add(Count.EXPIRED);
     }
   }
