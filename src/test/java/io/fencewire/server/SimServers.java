@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.peer.PeerConnection;
 import io.fencewire.api.PeerStream;
 import io.fencewire.basics.Word;
 import io.fencewire.flight.Note;
@@ -33,7 +34,7 @@ public final class SimServers implements ReachVerticle.Guests {
   private final Deployer deployer;
   private final SimRelayNetwork relayed = new SimRelayNetwork();
   private final Map<Purpose, Future<PeerServerVerticle>> guests = new EnumMap<>(Purpose.class);
-  private final Map<PeerId, Long> connectedAt = new HashMap<>();
+  private final Map<PeerConnection, Long> connectedAt = new HashMap<>();
 
   /** Starts verticles. */
   public interface Deployer {
@@ -78,7 +79,7 @@ public final class SimServers implements ReachVerticle.Guests {
 
   /** Since when this is a direct peer, on the world's clock; {@code Long.MAX_VALUE} if it is none. */
   public long connectedAt(PeerId peer) {
-    return connectedAt.getOrDefault(peer, Long.MAX_VALUE);
+    return connectedAt.entrySet().stream().filter(one -> one.getKey().peer().equals(peer)).mapToLong(Map.Entry::getValue).min().orElse(Long.MAX_VALUE);
   }
 
   private void noted(Actor actor, Purpose purpose, @Nullable Connection connection, Note note) {
@@ -94,8 +95,8 @@ public final class SimServers implements ReachVerticle.Guests {
               702,
               () -> actor + (isLive ? ": connected to " : ": disconnected from ") + peer.brief()
                   + ": " + became.why());
-      if (purpose == Purpose.PEERS) {
-        connectedAt.put(peer, isLive ? actor.world().now() : Long.MAX_VALUE);
+      if (purpose != Purpose.RELAYED) {
+        connectedAt.put(connection.facts(), isLive ? actor.world().now() : Long.MAX_VALUE);
       }
     }
   }

@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class MessageLedger {
   static final int KEYS = 8;
 
-  private static final Comparator<Write> BY_AUTHOR_ORDER = Comparator.<Write>comparingLong(
-          one -> Run.start(one.id().log()))
-      .thenComparingLong(one -> one.id().number());
+  private static final Comparator<Write> BY_AUTHOR_ORDER = (one, other) -> one.id().log().equals(other.id().log()) ? Long.compare(one.id().number(), other.id().number()) : Run.compare(one.id().log(), one.time, other.id().log(), other.time);
   private static final Comparator<Write> BY_TIME =
       Comparator.<Write>comparingLong(one -> one.time).thenComparing(one -> one.author);
 

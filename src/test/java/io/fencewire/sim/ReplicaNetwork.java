@@ -71,7 +71,10 @@ final class ReplicaNetwork {
     world.note(703, () -> "faults: " + faults);
     int nodes = (int) choices.among(2, 3, 3, 3, 4, 4, 5);
     int clustered = has(Fault.SEVERAL_JVMS) ? choices.pick(nodes) : -1;
-    boolean isMesh = choices.oneIn(4);
+if (has(Fault.NAT)) { // only the first host can be dialled, and relays for the others
+ net.hideFrom(1);
+}
+    boolean isMesh = !has(Fault.NAT) && choices.oneIn(4);
     for (int number = 0; number < nodes; number++) {
       Node node = new Node(
           "n" + number,
@@ -79,10 +82,7 @@ final class ReplicaNetwork {
           new SimCluster(world, number == clustered),
           new AtomicLong(),
           new HashMap<>());
-      List<ReplicaHost> peers = isMesh || number == 0 ? List.copyOf(hosts) : List.of(anyHost());
-      if (has(Fault.NAT) && number == nodes - 1) {
-        net.hideFrom(hosts.size());
-      }
+      List<ReplicaHost> peers = isMesh || number == 0 ? List.copyOf(hosts) : List.of(has(Fault.NAT) ? hosts.get(0) : anyHost());
       for (String jvm : number == clustered ? List.of("a", "b") : List.of("")) {
         int address = hosts.size();
         net.shape(address, NORMAL_LINK);

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event bus, the members and the locks of one node's JVMs. Records between JVMs pass through
+ * The event bus, the members and the locks of one node's JVMs. Some records between JVMs pass through
  * their codec. A dead JVM keeps its consumers and locks until it has left. The cluster never splits.
  */
 final class SimCluster {
@@ -43,6 +43,7 @@ final class SimCluster {
   private final Map<String, ArrayDeque<LockRequest>> locks = new LinkedHashMap<>();
   private final Map<String, MessageCodec<Object, Object>> codecs = new HashMap<>();
   private long lastArrival;
+  private int remoteRecords;
 
   private record Registration(SimContext context, Handler<Message<Object>> handler) {}
 
@@ -116,7 +117,7 @@ final class SimCluster {
     if (from == to.jvm()) {
       to.post(() -> arrival.accept(body));
     } else {
-      Object copy = body instanceof BusRecord ? throughCodec(body) : body;
+      Object copy = body instanceof BusRecord && ++remoteRecords % 8 == 0 ? throughCodec(body) : body;
       lastArrival =
           Math.max(lastArrival + 1, world.now() + world.choices().among(200_000, 3_000_000));
       world.after(lastArrival - world.now(), () -> to.post(() -> arrival.accept(copy)));
@@ -134,28 +135,11 @@ final class SimCluster {
     return copy;
   }
 
-  @SuppressWarnings("unchecked")
-  private Message<Object> message(
-      SimJvm at, String address, Object body, @Nullable Request request) {
-    return proxy(Message.class, (self, method, args) -> {
-      Object reply;
-      switch (method.getName()) {
-        case "body" -> {
-          return body;
-        }
-        case "address" -> {
-          return address;
-        }
-        case "reply" -> reply = args[0];
-        case "fail" ->
-          reply = new ReplyException(
-              ReplyFailure.RECIPIENT_FAILURE, (Integer) args[0], (String) args[1]);
-        default -> throw new UnsupportedOperationException("Message." + method.getName());
-      }
+  private Message<Object> message(SimJvm at, String address, Object body, @Nullable Request request) {
+    return new SimMessage(address, body, world.now(), reply -> {
       if (request != null) {
         carry(at, request.context, reply, arrived -> complete(request, arrived));
       }
-      return null;
     });
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import java.util.function.Consumer;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -13,8 +14,7 @@ public final class SimMessage implements Message<Object> {
   private final String address;
   private final Object body;
   private final long sentAt;
-  private final SimBus.@Nullable Question question;
-  private final SimBus.Reader reader;
+  private final Consumer<Object> replies;
   private @Nullable Object answer;
 
   SimMessage(
@@ -23,11 +23,18 @@ public final class SimMessage implements Message<Object> {
       long sentAt,
       SimBus.@Nullable Question question,
       SimBus.Reader reader) {
+    this(address, body, sentAt, reply -> {
+      if (question != null) {
+        reader.reply(question,reply);
+      }
+    });
+  }
+
+  SimMessage(String address, Object body, long sentAt, Consumer<Object> replies) {
     this.address = address;
     this.body = body;
     this.sentAt = sentAt;
-    this.question = question;
-    this.reader = reader;
+    this.replies = replies;
   }
 
   /** The world's time when it was sent. */
@@ -53,16 +60,12 @@ public final class SimMessage implements Message<Object> {
   @Override
   public void reply(Object reply, DeliveryOptions options) {
     answer = reply;
-    if (question != null) {
-      reader.reply(question, reply);
-    }
+    replies.accept(reply);
   }
 
   @Override
   public void fail(int code, String problem) {
-    if (question != null) {
-      reader.reply(question, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code, problem));
-    }
+    replies.accept(new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code, problem));
   }
 
   @Override
