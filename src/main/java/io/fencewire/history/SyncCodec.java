@@ -125,6 +125,8 @@ final class SyncCodec {
         out.topic(entry.topic()).log(entry.log()).number(entry.time()).flag(table != null);
         (table == null ? out : out.text(table)).number(entry.revision()).ranges(entry.ranges());
       }
+      out.number(page.siblings().size());
+      page.siblings().forEach(out::fixed);
       return out.finish();
     }
     if (reply instanceof PullReply pull) {
@@ -207,7 +209,11 @@ final class SyncCodec {
           in.number("revision"),
           in.ranges(log, SyncMessage.RANGES_MAX)));
     }
-    return new CatalogPage(store, epoch, sequence, next, kind, entries);
+    List<Long> siblings = new ArrayList<>();
+    for (int left = in.count("other stores", CatalogPage.SIBLINGS_MAX); left > 0; left--) {
+      siblings.add(in.bytes.u64("other store"));
+    }
+    return new CatalogPage(store, epoch, sequence, next, kind, entries, siblings);
   }
 
   private static List<AgedBatch> batches(Decoder in) throws WireException {

@@ -55,10 +55,36 @@ public sealed interface SyncMessage extends BusRecord {
    * @param epoch changes with each start. Never 0
    * @param sequence the number of the store's latest change
    * @param next where the next page starts; 0 if this is the last
+   * @param siblings the stores of the node's other JVMs
    */
   record CatalogPage(
-      long store, long epoch, long sequence, long next, StoreKind kind, List<CatalogEntry> entries)
-      implements SyncReply {}
+      long store,
+      long epoch,
+      long sequence,
+      long next,
+      StoreKind kind,
+      List<CatalogEntry> entries,
+      List<Long> siblings)
+      implements SyncReply {
+    /** The most siblings in a page. */
+    public static final int SIBLINGS_MAX = 7;
+
+    /** A page of a node with one store. */
+    public CatalogPage(
+        long store,
+        long epoch,
+        long sequence,
+        long next,
+        StoreKind kind,
+        List<CatalogEntry> entries) {
+      this(store, epoch, sequence, next, kind, entries, List.of());
+    }
+
+    /** The same page, which names these siblings. */
+    public CatalogPage withSiblings(List<Long> stores) {
+      return new CatalogPage(store, epoch, sequence, next, kind, entries, stores);
+    }
+  }
 
   /** What answers. */
   enum StoreKind {

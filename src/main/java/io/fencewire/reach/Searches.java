@@ -266,7 +266,9 @@ final class Searches {
     ListenAddress address = Objects.requireNonNull(way.address());
     PeerId there = way.relay() == null ? peer : way.relay();
     return neighbours.peers().compose(all -> {
-      if (way.relay() != null && all.stream().anyMatch(one -> Neighbours.isOne(one) && one.connection().peer().equals(there))) {
+      if (way.relay() != null
+          && all.stream()
+              .anyMatch(one -> Neighbours.isOne(one) && one.connection().peer().equals(there))) {
         return through(there, peer); // on a slow link, a second connection would replace the first
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC

@@ -77,6 +77,7 @@ final class CatalogFetcher {
     long delay = Math.min(5_000, 1_000 + 100L * replicas.all().size());
     replica.isStale = true;
     replica.listAt = Math.min(replica.listAt, clock.now() + delay);
+    replica.secondaries.values().forEach(this::noticed); // a notice names no store
     task.soon();
   }
 
@@ -156,7 +157,8 @@ final class CatalogFetcher {
       CatalogRequest request = new CatalogRequest(epoch, since, after);
       port.send(
           new SendRequest(replica.address, replica.store, request, topics, tableTopics), reply -> {
-            if (replica.isRemoved) {
+            if (replica.isRemoved || replica.isReplaced) {
+              replica.isListing = false;
               replicas.changed();
             } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
               take(page, sentAt);
@@ -172,6 +174,11 @@ final class CatalogFetcher {
     }
 
     private void take(CatalogPage page, long sentAt) {
+      if (replica.primary != null && page.store() != replica.store) {
+        replica.primary.listAt = 0;
+        failed(new SyncFailure(FailureKind.TEMPORARY, "the store's JVM does not run"), sentAt);
+        return;
+      }
       if (page.store() != replica.store && replica.kind == StoreKind.FOLDER) {
         replicas.retireListings(replica);
       }
@@ -257,6 +264,9 @@ final class CatalogFetcher {
       replica.isListed = tick > replica.connectedTick;
       replica.isListing = false;
       replica.isStale &= replica.listAt != Long.MAX_VALUE;
+      if (replica.primary == null && replica.address.jvm().isEmpty() && !replica.isDown()) {
+        replicas.setSecondaries(replica, last.siblings());
+      }
       if (last.kind() == StoreKind.RELEASED && replica.isConnected()) {
         replica.listAt = Math.min(replica.listAt, replica.pollAt);
       } else if (last.sequence() != firstSequence) {

@@ -21,11 +21,22 @@ final class ChangeNotifier {
   private final Set<ReplicaAddress> watching =
       Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
   private final Set<ReplicaAddress> due = Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
+  private List<Long> siblings = List.of();
 
   ChangeNotifier(TaskScheduler clock, ReplicaSet replicas, ReplicationPort port) {
     this.replicas = replicas;
     this.port = port;
     this.task = clock.task(this::flush);
+    replicas.onChange(this::checkSiblings);
+  }
+
+  /** The catalog names the stores of the node's other JVMs. */
+  private void checkSiblings() {
+    List<Long> present = replicas.siblingStores();
+    if (!present.equals(siblings)) {
+      siblings = present;
+      changed();
+    }
   }
 
   /** A store has read the catalog to its end. */

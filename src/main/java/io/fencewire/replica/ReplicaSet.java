@@ -1,6 +1,7 @@
 package io.fencewire.replica;
 
 import io.fencewire.basics.Ranges;
+import io.fencewire.message.SyncMessage.CatalogPage;
 import io.fencewire.message.SyncMessage.ReplicaAddress;
 import io.fencewire.message.SyncMessage.StoreKind;
 import java.util.ArrayList;
@@ -216,6 +217,54 @@ final class ReplicaSet {
     trim();
   }
 
+  /** The stores of this node's other JVMs. */
+  List<Long> siblingStores() {
+    return all.stream()
+        .filter(one -> one.isConnected() && !one.address.jvm().isEmpty() && one.store != 0)
+        .map(one -> one.store)
+        .limit(CatalogPage.SIBLINGS_MAX)
+        .toList();
+  }
+
+  /** A replica's catalog names the stores of its node's other JVMs. Each is a replica, too. */
+  void setSecondaries(ReplicaState primary, List<Long> stores) {
+    for (ReplicaState old : List.copyOf(primary.secondaries.values())) {
+      if (!stores.contains(old.store)) {
+        detach(old);
+        trim();
+      }
+    }
+    for (long number : stores) {
+      if (number != 0 && number != primary.store && !primary.isRemoved) {
+        ReplicaState secondary =
+            primary.secondaries.computeIfAbsent(number, none -> addSecondary(primary, number));
+        if (secondary.isDown()) {
+          meet(secondary);
+        }
+        trim();
+      }
+    }
+  }
+
+  private ReplicaState addSecondary(ReplicaState primary, long number) {
+    ReplicaState secondary = new ReplicaState(primary.address, primary.score, clock);
+    secondary.primary = primary;
+    secondary.store = number;
+    secondary.isFound = true;
+    all.add(secondary);
+    return secondary;
+  }
+
+  /** It is asked no more. What it listed keeps its grace period. */
+  private static void detach(ReplicaState replica) {
+    if (replica.primary != null) {
+      replica.primary.secondaries.remove(replica.store);
+    }
+    replica.primary = null;
+    replica.isReplaced = true;
+    replica.down();
+  }
+
   /** Forgets the least useful replica beyond the limit. */
   private void trim() {
     List<ReplicaState> far = all.stream().filter(one -> !one.isConnected()).toList();
@@ -225,10 +274,13 @@ final class ReplicaSet {
           Comparator.comparing((ReplicaState one) -> one.wasUpWithin(ReplicaState.GRACE_MILLIS))
               .thenComparing(ReplicaState::isDurable)
               .thenComparing(one -> one.listedRanges > 0));
+      List.copyOf(worst.secondaries.values()).forEach(ReplicaSet::detach);
+      detach(worst);
       worst.isRemoved = true;
       all.remove(worst);
       byAddress.remove(worst.address, worst);
       dropListings(worst, 0);
+      trim(); // a disconnect adds all stores of a node
     }
   }
 

@@ -5,7 +5,9 @@ import io.fencewire.message.SyncMessage.ReplicaAddress;
 import io.fencewire.message.SyncMessage.StoreKind;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,13 @@ final class ReplicaState {
 
   /** Its number of gossip links. Without one it is reached on demand. */
   int links;
+
+  /** The stores of its node's other JVMs, by their numbers. They share its links. */
+  final Map<Long, ReplicaState> secondaries = new LinkedHashMap<>();
+
+  /** Of a secondary: the store whose catalog names it. */
+  @Nullable
+  ReplicaState primary;
 
   /** Null until it has answered. */
   @Nullable
@@ -86,7 +95,7 @@ final class ReplicaState {
   }
 
   boolean isConnected() {
-    return links > 0;
+    return primary == null ? links > 0 : primary.isConnected();
   }
 
   boolean isDown() {
@@ -126,6 +135,7 @@ final class ReplicaState {
       isDown = true;
       downAt = clock.now();
     }
+    secondaries.values().forEach(ReplicaState::down);
   }
 
   /** A request that was sent at this time has failed. The next one waits for a backoff. */

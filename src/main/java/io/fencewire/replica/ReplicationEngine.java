@@ -190,7 +190,7 @@ public final class ReplicationEngine {
       if (page.next() == 0) {
         notifier.watch(from);
       }
-      reply.accept(page);
+      reply.accept(page.withSiblings(replicas.siblingStores()));
     } else {
       catalogs.noticed(replicas.noticed(from));
       reply.accept(new NoticeReceipt());

@@ -95,6 +95,10 @@ final class SyncRound {
 
   /** Finishes it if no member holds it any more. */
   boolean tryFinish(boolean hasLinks, long now) {
+    members.addAll(members.stream()
+        .flatMap(member -> member.secondaries.values().stream())
+        .filter(one -> !one.isListed)
+        .toList());
     members.removeIf(member -> member.listedTick > listingTick);
     if (members.stream().anyMatch(member -> holds(member, hasLinks, now))) {
       return false;

@@ -61,7 +61,8 @@ class SyncCodecTest {
 
   static Stream<SyncReply> replies() {
     return Stream.of(
-        page(-1, new LogRange(LOG, 1, 4), new LogRange(LOG, 300, 70_000)),
+        page(-1, new LogRange(LOG, 1, 4), new LogRange(LOG, 300, 70_000))
+            .withSiblings(List.of(-2L, 3L)),
         new CatalogPage(
             1,
             1,
