@@ -1,6 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.peer.PeerConnection;
 import io.fencewire.api.PeerStream;
 import io.fencewire.basics.Word;
 import io.fencewire.flight.Note;
@@ -8,6 +7,7 @@ import io.fencewire.identity.Identity;
 import io.fencewire.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
 import io.fencewire.reach.ReachVerticle;
@@ -79,7 +79,11 @@ public final class SimServers implements ReachVerticle.Guests {
 
   /** Since when this is a direct peer, on the world's clock; {@code Long.MAX_VALUE} if it is none. */
   public long connectedAt(PeerId peer) {
-    return connectedAt.entrySet().stream().filter(one -> one.getKey().peer().equals(peer)).mapToLong(Map.Entry::getValue).min().orElse(Long.MAX_VALUE);
+    return connectedAt.entrySet().stream()
+        .filter(one -> one.getKey().peer().equals(peer))
+        .mapToLong(Map.Entry::getValue)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   private void noted(Actor actor, Purpose purpose, @Nullable Connection connection, Note note) {

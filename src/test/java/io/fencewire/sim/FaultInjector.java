@@ -110,10 +110,11 @@ final class FaultInjector {
 
   private void slowLink(ReplicaHost host) {
     SimNet.Uplink slow = new SimNet.Uplink(
-        choices.among(32_000, 8_000, 2_000), choices.among(20 * MILLI, 300 * MILLI));
+        network.scale * choices.among(32_000, 8_000, 2_000),
+        choices.among(20 * MILLI, 300 * MILLI));
     long nanos = 10 * SECOND + duration();
     host.note(() -> "has " + slow + " for " + nanos / MILLI + " ms");
-    if (slow.bytesPerSecond() < 32_000) {
+    if (slow.bytesPerSecond() < network.scale * 32_000L) {
       host.disturb(nanos + 10 * SECOND); // a listing may queue behind batches
     }
     network.net.shape(host.address, slow);

@@ -10,6 +10,7 @@ import io.fencewire.wire.TopicMessage;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class MessageLedger {
   static final int KEYS = 8;
 
-  private static final Comparator<Write> BY_AUTHOR_ORDER = (one, other) -> one.id().log().equals(other.id().log()) ? Long.compare(one.id().number(), other.id().number()) : Run.compare(one.id().log(), one.time, other.id().log(), other.time);
+  private static final Comparator<Write> BY_AUTHOR_ORDER =
+      (one, other) -> one.id().log().equals(other.id().log())
+          ? Long.compare(one.id().number(), other.id().number())
+          : Run.compare(one.id().log(), one.time, other.id().log(), other.time);
   private static final Comparator<Write> BY_TIME =
       Comparator.<Write>comparingLong(one -> one.time).thenComparing(one -> one.author);
 
   private final World world;
+  private final int scale;
   private final List<Write> writes = new ArrayList<>();
 
   /** One publish. Its id and time are known once it was seen on a disk or by an application. */
@@ -49,7 +54,8 @@ final class MessageLedger {
     }
   }
 
-  MessageLedger(World world) {
+  MessageLedger(World world, int scale) {
+    this.scale = scale;
     this.world = world;
   }
 
@@ -60,7 +66,7 @@ final class MessageLedger {
         .appendInt(writes.size())
         .appendInt(choices.pick(KEYS))
         .appendInt(choices.oneIn(5) ? 1 : 0)
-        .appendBytes(new byte[(int) choices.among(20, 500, 1_200)]);
+        .appendBytes(new byte[scale * (int) choices.among(20, 500, 1_200)]);
     writes.add(new Write(author, topic, body));
     return body;
   }
@@ -104,7 +110,7 @@ final class MessageLedger {
     Write write = writes.get(message.body().getInt(0));
     if ((write.id != null && !write.id.equals(message.id()))
         || !write.topic.equals(message.topic())
-        || !write.body.equals(message.body())) {
+        || !Arrays.equals(write.body.getBytes(), message.body().getBytes())) {
       world.fail("D5", name(message.id()) + " was not published like that");
     }
     write.id = message.id();

@@ -55,7 +55,8 @@ final class ReplicaHost {
     this.address = address;
     this.dialled = dialled;
     this.journal = journal;
-    this.memoryBytes = world.choices().among(8 << 10, 4 << 10, 16 << 10, 8 << 10, 1 << 20);
+    this.memoryBytes =
+        network.scale * world.choices().among(8 << 10, 4 << 10, 16 << 10, 8 << 10, 1 << 20);
     this.plan = ReplicaApp.Plan.draw(world.choices());
     this.folder = new SimFolder(world::now, network.ledger::saw, this::deleted);
     note(() -> "is %s, dials %s, memory %d, %s, %s"
@@ -212,7 +213,7 @@ final class ReplicaHost {
   }
 
   private void deleted(Batch batch) {
-    if (journal.keepFor() != null || journal.keepBytes() < JournalOptions.KEEP_MIN) {
+    if (journal.keepFor() != null || journal.keepBytes() < JournalOptions.NONE.keepBytes()) {
       excused.addAll(MessageLedger.ids(batch));
     }
   }

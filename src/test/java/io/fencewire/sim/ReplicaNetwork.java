@@ -28,6 +28,9 @@ final class ReplicaNetwork {
   final MessageLedger ledger;
   final List<ReplicaHost> hosts = new ArrayList<>();
 
+  /** Multiplies all sizes. Large messages use up a reader's credit, and need fragments. */
+  final int scale;
+
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private boolean isHealed;
   private boolean isSettled;
@@ -64,16 +67,20 @@ final class ReplicaNetwork {
   /** Two to five nodes in a tree, so that some are no direct peers, or in a mesh. */
   ReplicaNetwork(World world) {
     this.world = world;
-    this.ledger = new MessageLedger(world);
     Choices choices = world.choices();
     this.net = new SimNet(world, new Weather(world), HOSTS_MAX, 16 * 1024);
     Stream.of(Fault.values()).filter(fault -> choices.oneIn(3)).forEach(faults::add);
-    world.note(703, () -> "faults: " + faults);
+    this.scale = has(Fault.SLOW_READER) && choices.oneIn(30) ? 80 : 1;
+    this.ledger = new MessageLedger(world, scale);
+    world.note(703, () -> "faults: " + faults + ", sizes times " + scale);
     int nodes = (int) choices.among(2, 3, 3, 3, 4, 4, 5);
     int clustered = has(Fault.SEVERAL_JVMS) ? choices.pick(nodes) : -1;
-if (has(Fault.NAT)) { // only the first host can be dialled, and relays for the others
- net.hideFrom(1);
-}
+    if (clustered == 0) {
+      faults.remove(Fault.NAT); // it could not relay between its JVMs
+    }
+    if (has(Fault.NAT)) { // only the first host can be dialled, and relays for the others
+      net.hideFrom(1);
+    }
     boolean isMesh = !has(Fault.NAT) && choices.oneIn(4);
     for (int number = 0; number < nodes; number++) {
       Node node = new Node(
@@ -82,7 +89,9 @@ if (has(Fault.NAT)) { // only the first host can be dialled, and relays for the 
           new SimCluster(world, number == clustered),
           new AtomicLong(),
           new HashMap<>());
-      List<ReplicaHost> peers = isMesh || number == 0 ? List.copyOf(hosts) : List.of(has(Fault.NAT) ? hosts.get(0) : anyHost());
+      List<ReplicaHost> peers = isMesh || number == 0
+          ? List.copyOf(hosts)
+          : List.of(has(Fault.NAT) ? hosts.get(0) : anyHost());
       for (String jvm : number == clustered ? List.of("a", "b") : List.of("")) {
         int address = hosts.size();
         net.shape(address, NORMAL_LINK);
@@ -99,7 +108,7 @@ if (has(Fault.NAT)) { // only the first host can be dialled, and relays for the 
     return new JournalOptions(
         Path.of("simulated"),
         draws(Fault.SMALL_KEEP)
-            ? world.choices().among(32 << 10, 12 << 10)
+            ? scale * world.choices().among(32 << 10, 12 << 10)
             : JournalOptions.NONE.keepBytes(),
         draws(Fault.EXPIRY) ? Duration.ofSeconds(world.choices().among(60, 20)) : null,
         JournalOptions.NONE.givePerSecond(),

@@ -13,6 +13,7 @@ import io.fencewire.journal.NetworkFilter;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.reach.ReachOptions;
 import io.fencewire.reach.ReachVerticle;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
@@ -40,6 +41,7 @@ final class ReplicaProcess implements SimServers.Deployer {
 
   private final ReplicaHost host;
   private final World world;
+  private final ReachOptions reach;
   private final SimContext main;
   private final ArrayDeque<Deployment> deployments = new ArrayDeque<>();
   private @Nullable DiskJournal journal;
@@ -51,6 +53,11 @@ final class ReplicaProcess implements SimServers.Deployer {
     this.host = host;
     this.world = network.world;
     this.jvm = jvm;
+    // A node does not relay between its JVMs, so the nodes behind it must name their addresses.
+    this.reach = network.has(ReplicaNetwork.Fault.SEVERAL_JVMS)
+        ? new ReachOptions(
+            ReachOptions.Ask.NETWORK, DEFAULTS.reach().passBytes(), ReachOptions.Tells.ADDRESSES)
+        : DEFAULTS.reach();
     this.main = jvm.newContext("main");
     ServerOptions options =
         ServerOptions.at(SimNet.address(host.address)).withTransport(Transport.PLAIN);
@@ -79,9 +86,8 @@ final class ReplicaProcess implements SimServers.Deployer {
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refreshOptions(), actor)))
-        .compose(done -> deploy(
-            "reach",
-            actor -> new ReachVerticle(node, identity.peerId(), DEFAULTS.reach(), servers)))
+        .compose(done ->
+            deploy("reach", actor -> new ReachVerticle(node, identity.peerId(), reach, servers)))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())))
         .compose(done -> this.<Deployable>deploy("app", actor -> context -> {
           application.accept(jvm.current());

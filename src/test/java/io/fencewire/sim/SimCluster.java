@@ -117,7 +117,8 @@ final class SimCluster {
     if (from == to.jvm()) {
       to.post(() -> arrival.accept(body));
     } else {
-      Object copy = body instanceof BusRecord && ++remoteRecords % 8 == 0 ? throughCodec(body) : body;
+      Object copy =
+          body instanceof BusRecord && ++remoteRecords % 8 == 0 ? throughCodec(body) : body;
       lastArrival =
           Math.max(lastArrival + 1, world.now() + world.choices().among(200_000, 3_000_000));
       world.after(lastArrival - world.now(), () -> to.post(() -> arrival.accept(copy)));
@@ -135,7 +136,8 @@ final class SimCluster {
     return copy;
   }
 
-  private Message<Object> message(SimJvm at, String address, Object body, @Nullable Request request) {
+  private Message<Object> message(
+      SimJvm at, String address, Object body, @Nullable Request request) {
     return new SimMessage(address, body, world.now(), reply -> {
       if (request != null) {
         carry(at, request.context, reply, arrived -> complete(request, arrived));

@@ -1,12 +1,12 @@
 package io.fencewire.sim;
 
-import java.util.function.Consumer;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A message on the simulated bus, as one listener gets it. */
@@ -25,7 +25,7 @@ public final class SimMessage implements Message<Object> {
       SimBus.Reader reader) {
     this(address, body, sentAt, reply -> {
       if (question != null) {
-        reader.reply(question,reply);
+        reader.reply(question, reply);
       }
     });
   }

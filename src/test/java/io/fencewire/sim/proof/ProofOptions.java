@@ -32,7 +32,7 @@ record ProofOptions(
             new Leg("company", node.seeds() / 10),
             new Leg("loops", node.seeds() / 10),
             node,
- new Leg("replica", Long.getLong("proof.replica.seeds", node.seeds()))),
+            new Leg("replica", Long.getLong("proof.replica.seeds", node.seeds()))),
         Long.getLong("proof.from", 0),
         mutantLegs(),
         Set.copyOf(Arrays.stream(System.getProperty("proof.mutants", "").split(","))
@@ -63,7 +63,7 @@ record ProofOptions(
     long nodes = Long.getLong("proof.mutant.node.seeds", 100_000);
     return List.of(
         new Leg("node", nodes / 1_000),
-new Leg("replica", nodes / 500),
+        new Leg("replica", nodes / 500),
         new Leg("loops", nodes / 500),
         new Leg("company", nodes / 10_000),
         new Leg("node", nodes / 100),

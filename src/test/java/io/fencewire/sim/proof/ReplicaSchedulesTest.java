@@ -1,11 +1,12 @@
 package io.fencewire.sim.proof;
 
-import org.junit.jupiter.api.AfterEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Silence;
-import org.junit.jupiter.api.Test;
 import io.fencewire.sim.Trace;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Replays, readers and tables converge under faults. -Dsim.times=10 runs ten times as many seeds. */
 class ReplicaSchedulesTest {
@@ -20,7 +21,8 @@ class ReplicaSchedulesTest {
 
   @Test
   void noScheduleBreaksARule() {
-    Finding finding = new Campaign(Schedules.named("replica"), 2).run(0, SCHEDULES).finding();
+    Finding finding =
+        new Campaign(Schedules.named("replica"), 2).run(0, SCHEDULES).finding();
 
     if (finding != null) {
       System.out.println(trace(finding.seed()));
