@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
+import io.fencewire.message.DirectMessage.BypassRelay;
 import io.fencewire.message.DirectMessage.Reach;
 import io.fencewire.message.DirectMessage.Reached;
 import io.fencewire.message.Holding;
@@ -71,6 +72,7 @@ final class PeerDirectory {
         Replied::failure,
         () -> atHome(
             peer,
+            topic,
             home -> client
                 .ask(home.server, peer, topic, call, body, until - nanoTime.getAsLong())
                 .onSuccess(replied -> {
@@ -96,6 +98,7 @@ final class PeerDirectory {
           Opened::failure,
           () -> atHome(
               peer,
+              topic,
               home -> home.isHere
                   ? client.open(home.server, peer, topic, end)
                   : Future.failedFuture(new PeerException(
@@ -145,7 +148,18 @@ final class PeerDirectory {
   }
 
   private <T> Future<T> atHome(
-      PeerId peer, Function<Home, Future<T>> question, Predicate<T> isAway, T nowhere, long until) {
+      PeerId peer,
+      String topic,
+      Function<Home, Future<T>> send,
+      Predicate<T> isAway,
+      T nowhere,
+      long until) {
+    Function<Home, Future<T>> question = home -> {
+      if (home.usedUntil.isPresent() && !topic.startsWith(TopicMessage.OF_NODES)) {
+        bus.tell(bus.addresses().reach(), new BypassRelay(peer));
+      }
+      return send.apply(home);
+    };
     Home last = homes.computeIfPresent(peer, (same, home) -> isInUse(home) ? home : null);
     Future<T> first = last == null ? Future.succeededFuture(nowhere) : question.apply(last);
     return first.compose(answer -> {

@@ -12,6 +12,7 @@ import io.fencewire.message.BusRecord;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.DirectMessage.AskService;
 import io.fencewire.message.DirectMessage.Asked;
+import io.fencewire.message.DirectMessage.BypassRelay;
 import io.fencewire.message.DirectMessage.Provides;
 import io.fencewire.message.DirectMessage.SearchOverheard;
 import io.fencewire.message.HistoryMessage.Forget;
@@ -22,6 +23,7 @@ import io.fencewire.message.SyncMessage.AskEnds;
 import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.FindReplicas;
 import io.fencewire.message.SyncMessage.LogEnds;
+import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.ReadTable;
 import io.fencewire.message.SyncMessage.ReplicaAddress;
 import io.fencewire.message.SyncMessage.SearchResult;
@@ -34,6 +36,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.Limits;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -237,9 +240,19 @@ public final class HistoryVerticle extends VerticleBase {
           SyncReply.class);
     }
     return signs
-        ? client.send(command)
+        ? client
+            .send(command)
+            .onSuccess(reply -> bypassRelayIfLarge(command.to().peer(), reply))
         : Future.succeededFuture(
             new SyncFailure(FailureKind.UNSUPPORTED, "this network has no signed messages"));
+  }
+
+  private void bypassRelayIfLarge(PeerId peer, SyncReply reply) {
+    if (reply instanceof PullReply pull
+        && pull.batches().stream().mapToInt(one -> one.batch().size()).sum()
+            > Limits.PRIVATE_BODY_MAX) {
+      bus.tell(bus.addresses().reach(), new BypassRelay(peer));
+    }
   }
 
   private <T extends BusRecord> Future<T> askGossip(BusRecord question, Class<T> answer) {

@@ -57,6 +57,9 @@ public sealed interface DirectMessage extends BusRecord {
    */
   record Reach(PeerId peer, long millis) implements DirectMessage {}
 
+  /** If this peer is reached through a relay, a direct connection is worth a try. Not answered. */
+  record BypassRelay(PeerId peer) implements DirectMessage {}
+
   /** There is a connection now, or the reason why there is none. */
   record Reached(boolean connected, String why) implements DirectMessage {}
 

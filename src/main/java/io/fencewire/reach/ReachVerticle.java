@@ -8,6 +8,7 @@ import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage;
 import io.fencewire.message.DirectMessage.AnnounceService;
+import io.fencewire.message.DirectMessage.BypassRelay;
 import io.fencewire.message.DirectMessage.FindProviders;
 import io.fencewire.message.DirectMessage.Reach;
 import io.fencewire.message.DirectMessage.Searched;
@@ -130,7 +131,7 @@ public final class ReachVerticle extends VerticleBase {
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
         neighbours.connected();
-        searches.connected(now.connection().peer());
+        searches.connected(now.connection().peer(), now.connection().address().isThrough());
         handlers.connected();
       }
     });
@@ -145,6 +146,8 @@ public final class ReachVerticle extends VerticleBase {
   private void find(io.vertx.core.eventbus.Message<DirectMessage> message) {
     if (message.body() instanceof Reach reach) {
       searches.reach(reach.peer()).onSuccess(reached -> NodeBus.answer(message, reached));
+    } else if (message.body() instanceof BypassRelay bypass) {
+      searches.bypassRelay(bypass.peer());
     } else if (message.body() instanceof AnnounceService announce) {
       if (options.ask() == ReachOptions.Ask.NETWORK) {
         offer(announce.service());

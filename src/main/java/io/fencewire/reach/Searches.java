@@ -15,6 +15,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ final class Searches {
   private final Cards cards = new Cards();
   private final Map<PeerId, Errand> errands = new HashMap<>();
   private final Map<PeerId, Integer> doubts = new BoundedMap<>(SEARCHES_MAX);
+  private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * SEARCHES_MAX));
   private long failed;
   private long refused;
 
@@ -83,7 +85,12 @@ final class Searches {
   }
 
   /** There is a connection to a peer, whichever end has found the way. */
-  void connected(PeerId peer) {
+  void connected(PeerId peer, boolean isRelayed) {
+    if (isRelayed) {
+      relayed.add(peer);
+    } else {
+      relayed.remove(peer);
+    }
     Errand errand = errands.get(peer);
     if (errand != null) {
       errand.connected();
@@ -256,7 +263,6 @@ final class Searches {
         .onSuccess(answer -> {
           if (answer.refusal() == null) {
             doubts.remove(relay);
-            shorten(peer);
           }
         });
   }
@@ -286,8 +292,14 @@ final class Searches {
     });
   }
 
-  /** Where one end can be dialled, the other dials it: then no relay is needed. */
-  private void shorten(PeerId peer) {
+  /**
+   * Where one end can be dialled, the other dials it: then no relay is needed. It is tried once for
+   * each relayed connection, and not for the polls of an idle node, which would dial every replica.
+   */
+  void bypassRelay(PeerId peer) {
+    if (ask == Ask.OFF || !relayed.remove(peer)) {
+      return;
+    }
     neighbours
         .ask(peer, Questions.WHERE_ARE_YOU.alone())
         .compose(answer -> dial(Questions.address(answer), peer))

@@ -11,6 +11,7 @@ import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PeerStream;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -106,6 +107,15 @@ class ReachTest {
   void aNodeThatCanBeDialledIsDialled() {
     Node alice = hidden(hub);
     Node bob = beside(hub, 30);
+    for (int poll = 0; poll < 200; poll++) {
+      await(alice
+          .network()
+          .request(bob.identity(), TopicMessage.OF_KEEPERS + "sync", QUESTION, BUSY_MACHINE));
+    }
+    assertThat(connections(alice, bob))
+        .as("sync alone stays on the relay")
+        .singleElement()
+        .matches(peer -> peer.connection().address().isThrough());
 
     assertThat(ask(alice, bob)).isEqualTo("42 " + alice.identity());
     long deadline = System.nanoTime() + 10_000_000_000L;
