@@ -79,6 +79,8 @@ final class Link {
   private long told;
   private long judging;
   private long heardAt;
+ private long liveAt;
+ private long repairedAt;
 
   /** The link to a peer. */
   Link(PeerConnection connection, GossipPort port, Journal journal, Tally tally) {
@@ -158,6 +160,8 @@ final class Link {
   /** It may be written to from now on; it reads the journal from here on. */
   void begin(long position, long now) {
     heardAt = now;
+liveAt = now;
+repairedAt = now;
     window.begin(now);
     live = true;
     begunAt = position;
@@ -273,6 +277,21 @@ final class Link {
   /** It has said something. */
   void heard(long now) {
     heardAt = now;
+  }
+
+  /** When it became live. */
+  long liveAt() {
+    return liveAt;
+  }
+
+  /** It has brought a batch that it was asked for. */
+  void repaired(long now) {
+    repairedAt = now;
+  }
+
+  /** When it last did, or else when it became live. */
+  long repairedAt() {
+    return repairedAt;
   }
 
   /** When it last said something. */

@@ -47,6 +47,9 @@ final class Repair {
   /** The same while a link says that it has it: it may be slow. */
   static final long SLOW_NANOS = 30_000_000_000L;
 
+  /** How long a new link's backlog may pause. A request can't be cancelled, so a second one doubles it. */
+  private static final long BACKLOG_NANOS = 10_000_000_000L;
+
   private final Missing missing;
   private final Collection<Link> links;
   private final Tally tally;
@@ -103,6 +106,7 @@ final class Repair {
     private final Set<Link> tried = new HashSet<>();
     private @Nullable Link asked;
     private long askedTo;
+ private boolean isBacklog;
     private long resumedAt = 1;
     private long progressAt;
     private long lookAt;
@@ -138,6 +142,7 @@ final class Repair {
             || begun.getOrDefault(link, 0) < NAMED_MAX / Math.max(1, links.size())) {
       begun.merge(link, 1, Integer::sum);
       Search search = new Search(log, ++begunCount, link, now, now + patience);
+search.isBacklog = patience == 0 && !link.isOurs() && now - link.liveAt() < BACKLOG_NANOS;
       searches.put(log, search);
       due.add(search);
     }
@@ -163,6 +168,9 @@ final class Repair {
     }
     boolean answers = search.asked == link;
     boolean all = number == search.askedTo;
+if (answers) {
+link.repaired(now);
+}
     search.progressAt = now;
     search.tried.remove(link); // a link that was asked in vain is not asked again before the others
     search.asked = all ? null : search.asked;
@@ -201,6 +209,12 @@ final class Repair {
   /** A link answers in its own order: as long as it says anything, the answer is under way. */
   private boolean isUnderWay(Search search, long now) {
     Link asked = search.asked;
+    if (asked != null && search.isBacklog) {
+      search.isBacklog = now - asked.repairedAt() < BACKLOG_NANOS && now - search.progressAt < 2 * SLOW_NANOS;
+      if (search.isBacklog) {
+        return true;
+      }
+    }
     return asked != null
         && now - asked.heardAt() < ANSWER_NANOS
         && now - search.progressAt < LOST_NANOS;
@@ -288,6 +302,7 @@ final class Repair {
     }
     link.hand(new Want(List.of(new LogRange(all.log(), all.from(), to)), follow));
     tally.add(Count.ASKED, to - all.from() + 1);
+search.isBacklog &= to > all.from();
     search.tried.add(link);
     search.asked = link;
     search.askedTo = to;
