@@ -177,7 +177,7 @@ final class Feed {
    */
   private Future<Here> subscribeRemotely(String gossip, Subscribe command) {
     return bus.ask(gossip, new AskInstance(), ANSWER_MILLIS, Here.class).compose(remote -> {
-      Subscribe shifted = command.withClockOffset(remote.reading() - nanoTime.getAsLong());
+      Subscribe shifted = command.forClock(remote.reading(), nanoTime.getAsLong());
       return bus.ask(remote.instance(), shifted, ANSWER_MILLIS, Here.class);
     });
   }

@@ -163,11 +163,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         bus.jvm(),
         topic,
         from != null,
-        begun,
+        0,
         List.copyOf(positions.values()),
         from == null ? 0 : from.last(),
         from == null ? null : from.after(),
-        from == null ? null : new CursorOptions(ageMax, List.copyOf(starts.values()), null));
+        from == null ? null : new CursorOptions(ageMax, List.copyOf(starts.values()), null),
+        begun);
   }
 
   private void take(List<Delivery.Part> parts) {

@@ -43,11 +43,12 @@ final class TableFeed {
             bus.jvm(),
             topic,
             true,
-            environment.nanoTime().getAsLong(),
+            0,
             List.of(),
             0,
             null,
-            new CursorOptions(-1, List.of(), state.get())),
+            new CursorOptions(-1, List.of(), state.get()),
+            null),
         this::take,
         environment.nanoTime());
     feed.onDetach(onDetach);

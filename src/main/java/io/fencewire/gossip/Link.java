@@ -79,8 +79,8 @@ final class Link {
   private long told;
   private long judging;
   private long heardAt;
- private long liveAt;
- private long repairedAt;
+  private long liveAt;
+  private long repairedAt;
 
   /** The link to a peer. */
   Link(PeerConnection connection, GossipPort port, Journal journal, Tally tally) {
@@ -160,8 +160,8 @@ final class Link {
   /** It may be written to from now on; it reads the journal from here on. */
   void begin(long position, long now) {
     heardAt = now;
-liveAt = now;
-repairedAt = now;
+    liveAt = now;
+    repairedAt = now;
     window.begin(now);
     live = true;
     begunAt = position;

@@ -106,7 +106,7 @@ final class Repair {
     private final Set<Link> tried = new HashSet<>();
     private @Nullable Link asked;
     private long askedTo;
- private boolean isBacklog;
+    private boolean isBacklog;
     private long resumedAt = 1;
     private long progressAt;
     private long lookAt;
@@ -142,7 +142,7 @@ final class Repair {
             || begun.getOrDefault(link, 0) < NAMED_MAX / Math.max(1, links.size())) {
       begun.merge(link, 1, Integer::sum);
       Search search = new Search(log, ++begunCount, link, now, now + patience);
-search.isBacklog = patience == 0 && !link.isOurs() && now - link.liveAt() < BACKLOG_NANOS;
+      search.isBacklog = patience == 0 && !link.isOurs() && now - link.liveAt() < BACKLOG_NANOS;
       searches.put(log, search);
       due.add(search);
     }
@@ -168,9 +168,9 @@ search.isBacklog = patience == 0 && !link.isOurs() && now - link.liveAt() < BACK
     }
     boolean answers = search.asked == link;
     boolean all = number == search.askedTo;
-if (answers) {
-link.repaired(now);
-}
+    if (answers) {
+      link.repaired(now);
+    }
     search.progressAt = now;
     search.tried.remove(link); // a link that was asked in vain is not asked again before the others
     search.asked = all ? null : search.asked;
@@ -210,7 +210,8 @@ link.repaired(now);
   private boolean isUnderWay(Search search, long now) {
     Link asked = search.asked;
     if (asked != null && search.isBacklog) {
-      search.isBacklog = now - asked.repairedAt() < BACKLOG_NANOS && now - search.progressAt < 2 * SLOW_NANOS;
+      search.isBacklog =
+          now - asked.repairedAt() < BACKLOG_NANOS && now - search.progressAt < 2 * SLOW_NANOS;
       if (search.isBacklog) {
         return true;
       }
@@ -302,7 +303,7 @@ link.repaired(now);
     }
     link.hand(new Want(List.of(new LogRange(all.log(), all.from(), to)), follow));
     tally.add(Count.ASKED, to - all.from() + 1);
-search.isBacklog &= to > all.from();
+    search.isBacklog &= to > all.from();
     search.tried.add(link);
     search.asked = link;
     search.askedTo = to;

@@ -50,19 +50,20 @@ final class Subscription {
       GossipPort port,
       Joining joining,
       ReplicationEngine replication,
-      Consumer<LogId> loaded) {
+      Consumer<LogId> loaded,
+      long now) {
     this.asked = asked;
     this.out = new DeliveryQueue(asked, port::deliver);
     this.store = replication.store();
     this.disk = replication.newBuffer(loaded, error -> out.add(new Part(null, null, error)));
-    this.since = asked.since();
+    this.since = asked.begunAt(now);
     this.joining = joining;
     for (Position position : asked.positions()) {
       places.put(position.log(), new Place(position.batch(), position.message()));
     }
     Map<LogId, Long> first = new HashMap<>();
     present.forEach(log -> first.put(log.id(), log.settled() + 1));
-    Entry since = journal.from(journal.since(asked.since()));
+    Entry since = journal.from(journal.since(this.since));
     while (since != null) {
       long number = since.number();
       first.computeIfPresent(since.log().id(), (log, next) -> Math.min(next, number));

@@ -57,7 +57,7 @@ final class Subscriptions {
     unsubscribe(asked.id());
     interest.use(asked.topic(), now);
     Subscription one = new Subscription(
-        asked, journal, logs.of(asked.topic()), port, joining, replication, this::stored);
+        asked, journal, logs.of(asked.topic()), port, joining, replication, this::stored, now);
     all.put(asked.id(), one);
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);

@@ -27,11 +27,12 @@ public sealed interface GossipCommand extends BusRecord {
    * @param attempt a higher one each time he subscribes anew
    * @param jvm where he is
    * @param all whether he wants what there is, or what comes from now on
-   * @param since when he began, by the receiver's nanosecond clock. An age would leave out this
-   *     command's transit time, and lose the messages that overtake it
+   * @param age how long ago it began, in nanoseconds; for JVMs of a release
    * @param positions how far he has read already, at this instance or another
    * @param newest of what there is he wants the last so many messages; 0 for all
    * @param after of what there is he wants what came after this one; null for all
+   * @param since when it began, by the receiver's nanosecond clock; null from a JVM of a release. An
+   *     age leaves out this command's transit time, and loses the messages that overtake it
    */
   record Subscribe(
       long id,
@@ -39,30 +40,33 @@ public sealed interface GossipCommand extends BusRecord {
       String jvm,
       String topic,
       boolean all,
-      long since,
+      long age,
       List<Position> positions,
       long newest,
       @Nullable MessageId after,
-      @Nullable CursorOptions cursor)
+      @Nullable CursorOptions cursor,
+      @Nullable Long since)
       implements GossipCommand {
-    /** A subscription that gets no {@link CursorEvent}s. */
-    public Subscribe(
-        long id,
-        long attempt,
-        String jvm,
-        String topic,
-        boolean all,
-        long since,
-        List<Position> positions,
-        long newest,
-        @Nullable MessageId after) {
-      this(id, attempt, jvm, topic, all, since, positions, newest, after, null);
+    /** When it began, by the clock that reads {@code now}. */
+    public long begunAt(long now) {
+      return since != null ? since : now - age;
     }
 
-    /** The same command for a receiver whose clock is ahead by this much. */
-    public Subscribe withClockOffset(long nanos) {
+    /** The same command for another JVM, whose clock had this reading when ours read {@code now}. */
+    public Subscribe forClock(long reading, long now) {
+      long elapsed = now - begunAt(now);
       return new Subscribe(
-          id, attempt, jvm, topic, all, since + nanos, positions, newest, after, cursor);
+          id,
+          attempt,
+          jvm,
+          topic,
+          all,
+          elapsed,
+          positions,
+          newest,
+          after,
+          cursor,
+          reading - elapsed);
     }
   }
 

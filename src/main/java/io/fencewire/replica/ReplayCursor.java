@@ -44,10 +44,11 @@ final class ReplayCursor extends StoreCursor {
       offset(position.log()).moveTo(position);
       offset(position.log()).hasBegun = true;
     }
+    long begunAt = node.clock().toMillis(asked.begunAt(node.clock().nanos()));
     if (options.ageMax() >= 0) {
-      since = node.clock().toMillis(asked.since()) - options.ageMax();
+      since = begunAt - options.ageMax();
     } else if (asked.newest() > 0 && !offsets.isEmpty()) {
-      since = node.clock().toMillis(asked.since());
+      since = begunAt;
     }
     isPositioned = (asked.newest() == 0 && asked.after() == null) || !offsets.isEmpty();
   }

@@ -80,6 +80,11 @@ final class TaskScheduler {
     now = toMillis(nanos);
   }
 
+  /** The time of this turn on the monotonic clock. */
+  long nanos() {
+    return startNanos + MILLI * now;
+  }
+
   /** A reading of the monotonic clock, as a time of this one. */
   long toMillis(long nanos) {
     return Math.floorDiv(nanos - startNanos, MILLI);

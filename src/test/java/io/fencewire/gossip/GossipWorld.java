@@ -666,7 +666,9 @@ final class GossipWorld {
     private void subscribe(long which) {
       var places = List.copyOf(positions.values());
       node.turn(() -> node.gossip.subscribe(
-          new Subscribe(number, which, "", topic, all, begun, places, newest, after, cursor), now));
+          new Subscribe(
+              number, which, "", topic, all, now - begun, places, newest, after, cursor, null),
+          now));
     }
 
     void pause() {
