@@ -210,7 +210,9 @@ final class PullScheduler {
           : beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG));
       if (!ranges.isEmpty()) {
         Row row = gossip.row(log.topic.name);
-        if (Objects.requireNonNull(store.disk()).fetchAgeMax(row) >= 0) {
+        long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(row);
+        if (ageMax >= 0) {
+          transfer.acceptAge(row, ageMax);
           return transfer.add(log, listing, ranges, row, null);
         }
         defer(log);

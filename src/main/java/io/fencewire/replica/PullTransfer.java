@@ -19,6 +19,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +45,7 @@ final class PullTransfer {
   private final Set<LogId> timedOut = new HashSet<>();
   private final Set<LogId> lackedSpace = new HashSet<>();
   private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
+  private final Map<Row, Long> ageLimits = new EnumMap<>(Row.class);
   private @Nullable Row row;
   private @Nullable TableCursor table;
   private String topic = "";
@@ -97,6 +99,11 @@ final class PullTransfer {
     return true;
   }
 
+  /** The folder takes batches of this class up to this age. */
+  void acceptAge(Row of, long ageMax) {
+    ageLimits.put(of, ageMax);
+  }
+
   int size() {
     return ranges.size();
   }
@@ -129,9 +136,7 @@ final class PullTransfer {
 
   void send(int window, Runnable done) {
     sentAt = clock.now();
-    long ageMax = row == null
-        ? Long.MAX_VALUE
-        : Math.max(0, Objects.requireNonNull(store.disk()).fetchAgeMax(row));
+    long ageMax = row == null ? Long.MAX_VALUE : ageLimits.getOrDefault(row, Long.MAX_VALUE);
     PullRequest request = new PullRequest(
         ranges, window, ageMax, table == null ? null : new TableName(topic, table.name()));
     port.send(
