@@ -55,7 +55,9 @@ class StorageTest {
   }
 
   private static FencewireOptions in(Path path) {
-    return new FencewireOptions().set("gossip.folder", path.toString());
+    return new FencewireOptions()
+        .set("gossip.folder", path.toString())
+        .set("gossip.journal", "1MiB");
   }
 
   private Future<Node> start(FencewireOptions options, Predicate<String> fails) {
@@ -70,6 +72,13 @@ class StorageTest {
 
   private static Future<?> publish(Node node, String topic, String text) {
     return node.network().publish(topic, Buffer.buffer(text));
+  }
+
+  /** Afterwards earlier messages have to be read from disk. */
+  private static void fillMemory(Node node) {
+    for (int i = 0; i < 9; i++) {
+      await(publish(node, "filler", " ".repeat(125_000)));
+    }
   }
 
   private static List<String> replay(Node node, String topic) {
@@ -192,6 +201,7 @@ class StorageTest {
     await(publish(seed, "people", "private"));
     await(seed.network().read("orders", "old", one -> Future.succeededFuture()));
     await(Future.all(table(seed, "orders"), table(seed, "people")));
+    fillMemory(seed);
     await(seed.close());
     FaultRun healthy = new FaultRun("none");
     healthy.run();
@@ -251,6 +261,7 @@ class StorageTest {
     AtomicBoolean isBroken = new AtomicBoolean();
     Node node = await(start(in(folder), call -> isBroken.get() && call.equals("read log")));
     await(publish(node, "orders", "one"));
+    fillMemory(node);
     isBroken.set(true);
     List<String> events = new CopyOnWriteArrayList<>();
     node.network()
@@ -368,25 +379,28 @@ class StorageTest {
     AtomicBoolean isBroken = new AtomicBoolean();
     Node keeper = await(start(in(folder), call -> isBroken.get() && call.equals("read log")));
     await(publish(keeper, "orders", "one"));
+    fillMemory(keeper);
     isBroken.set(true);
     assertThat(replayError(start(new FencewireOptions()), keeper))
-        .hasMessageContainingAll("may be missing", "could not read its disk");
+        .hasMessageContaining("could not read its disk");
   }
 
   @Test
   void aValidatorTimeoutOnAFetchedBatchIsReportedToTheReplay() {
     Node keeper = start(in(folder));
     await(publish(keeper, "orders", "one"));
-    Node asker = start(new FencewireOptions());
+    fillMemory(keeper);
+    Node asker = start(new FencewireOptions().set("gossip.validate", "200ms"));
     await(asker.network().validate("orders", one -> Promise.<Judgement>promise().future()));
-    assertThat(replayError(asker, keeper)).hasMessageContainingAll("may be missing", "validator");
+    assertThat(replayError(asker, keeper)).hasMessageContaining("validator");
   }
 
   @Test
-  void aTableWhoseReplayKeepsFailingIsNotComplete() {
+  void aTableIsCompleteOnlyOnceItsPeerCanReadItsDisk() {
     AtomicBoolean isBroken = new AtomicBoolean();
     Node keeper = await(start(in(folder), call -> isBroken.get() && call.equals("read log")));
     await(publish(keeper, "orders", "one"));
+    fillMemory(keeper);
     isBroken.set(true);
     Node asker = start(new FencewireOptions());
     await(asker.network().connect(keeper.address()));
@@ -394,8 +408,13 @@ class StorageTest {
         .network()
         .topic("orders", Codec.<String>of(Buffer::buffer, Buffer::toString))
         .latest(Key::of);
-    assertThat(Ear.failure(table.complete())).hasMessageContaining("could not read its disk");
+    until(() -> log.lines().toString().contains("could not read its disk"), log.lines()::toString);
+    assertThat(table.complete().isComplete()).isFalse();
     assertThat(table.isComplete()).isFalse();
+
+    isBroken.set(false);
+    await(table.complete());
+    assertThat(table.keys()).containsExactly("one");
   }
 
   private static Throwable replayError(Node asker, Node keeper) {

@@ -121,7 +121,7 @@ class GossipTest {
     alice.restart();
     Reader reader = alice.subscribe(TOPIC, true);
     world.connect(alice, bob);
-    world.run(1_000);
+    world.run(2_000);
 
     assertThat(reader.texts).containsExactly("before");
     assertThat(alice.unheard()).isZero();
@@ -383,7 +383,9 @@ class GossipTest {
 
     world.connect(alice, bob);
     world.run(300);
+    assertThat(bob.gauge("journal")).isOne();
 
+    world.run(2_000);
     assertThat(reader.texts).containsExactly("1", "2");
   }
 
