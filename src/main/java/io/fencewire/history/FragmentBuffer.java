@@ -4,6 +4,7 @@ import io.fencewire.history.SyncCodec.Fragment;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Bytes;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class FragmentBuffer {
   static final int FRAGMENT_BYTES = 64 * 1024;
   static final int REPLY_MAX = 8 * 1024 * 1024;
-  static final int BYTES_MAX = 64 * 1024 * 1024;
+  static final int BYTES_MAX = 32 * 1024 * 1024;
 
   /** Longer than the timeout of one fragment. */
   static final long IDLE_MILLIS = 70_000;
@@ -37,21 +38,29 @@ final class FragmentBuffer {
     return (bytes + FRAGMENT_BYTES - 1) / FRAGMENT_BYTES;
   }
 
-  /** Adds a reply and takes its first fragment; null if there is no room. A peer evicts only its own replies. */
+  /** Adds a reply and takes its first fragment; null if it is too long. The largest holder pays. */
   @Nullable
   Fragment add(PeerId peer, long id, Bytes reply, long now) {
     if (reply.size() > REPLY_MAX) {
       return null;
     }
-    Predicate<Key> isOwn = key -> key.peer.equals(peer);
-    while (bytes(isOwn) + reply.size() > REPLY_MAX) {
-      replies.remove(replies.keySet().stream().filter(isOwn).findFirst().orElseThrow());
+    while (bytes(key -> key.peer.equals(peer)) + reply.size() > REPLY_MAX) {
+      evictOldest(peer);
     }
-    if (bytes(any -> true) + reply.size() > BYTES_MAX) {
-      return null;
+    while (bytes(any -> true) + reply.size() > BYTES_MAX) {
+      Map<PeerId, Integer> held = new LinkedHashMap<>();
+      replies.forEach((key, one) -> held.merge(key.peer, one.bytes.size(), Integer::sum));
+      evictOldest(Collections.max(held.entrySet(), Map.Entry.comparingByValue()).getKey());
     }
     replies.put(new Key(peer, id), new Reply(reply));
     return take(peer, id, 0, now);
+  }
+
+  private void evictOldest(PeerId peer) {
+    replies.remove(replies.keySet().stream()
+        .filter(key -> key.peer.equals(peer))
+        .findFirst()
+        .orElseThrow());
   }
 
   private long bytes(Predicate<Key> filter) {

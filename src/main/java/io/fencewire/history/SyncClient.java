@@ -31,6 +31,9 @@ final class SyncClient {
   /** The fragments in flight take 12 s at 128 kbit/s, behind whatever the link has queued. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  /** For all fragments of a reply. Else a peer could hold a round for most of an hour. */
+  private static final long FRAGMENTS_MILLIS = 120_000;
+
   /** Leaves a quarter of the sender's default queue to live messages. */
   private static final int FRAGMENTS_IN_FLIGHT = 3;
 
@@ -83,19 +86,24 @@ final class SyncClient {
   /** Memory grows with what arrives, not with the size that the peer claims. */
   private Future<Bytes> fetchRest(PeerId peer, Fragment first) {
     Bytes[] parts = new Bytes[FragmentBuffer.count(first.total())];
+    long deadline = millis.getAsLong() + FRAGMENTS_MILLIS;
     parts[0] = first.bytes();
     return AsyncSteps.forEach(
             IntStream.range(1, parts.length).boxed().toList(),
             FRAGMENTS_IN_FLIGHT,
-            index -> call(peer, new FragmentCall(first.id(), index))
-                .compose(body -> AsyncSteps.decode(() -> {
-                  Fragment next = SyncCodec.decodeFragment(body, index);
-                  if (next == null || next.id() != first.id() || next.total() != first.total()) {
-                    throw new WireException("the peer no longer has fragment " + index);
-                  }
-                  parts[index] = next.bytes();
-                  return next;
-                })))
+            index -> millis.getAsLong() > deadline
+                ? Future.failedFuture("the reply took more than " + FRAGMENTS_MILLIS / 1_000 + " s")
+                : call(peer, new FragmentCall(first.id(), index))
+                    .compose(body -> AsyncSteps.decode(() -> {
+                      Fragment next = SyncCodec.decodeFragment(body, index);
+                      if (next == null
+                          || next.id() != first.id()
+                          || next.total() != first.total()) {
+                        throw new WireException("the peer no longer has fragment " + index);
+                      }
+                      parts[index] = next.bytes();
+                      return next;
+                    })))
         .map(all -> {
           ByteWriter whole = new ByteWriter(first.total());
           Arrays.stream(parts).forEach(whole::bytes);

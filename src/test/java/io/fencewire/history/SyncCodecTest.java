@@ -144,14 +144,14 @@ class SyncCodecTest {
   }
 
   @Test
-  void aFullBufferRefusesNewPeersUntilRepliesExpire() {
+  void peersThatFillTheBufferKeepNoOtherPeerOut() {
     FragmentBuffer buffer = new FragmentBuffer();
     Bytes reply = Bytes.wrap(new byte[FragmentBuffer.REPLY_MAX]);
     for (int i = 0; i < FragmentBuffer.BYTES_MAX / reply.size(); i++) {
       assertThat(buffer.add(peer(i), i, reply, 0)).isNotNull();
     }
-    assertThat(buffer.add(peer(99), 99, reply, 0)).isNull();
-    assertThat(buffer.add(peer(0), 50, reply, 0)).as("it replaces its own").isNotNull();
+    assertThat(buffer.add(peer(99), 99, reply.slice(0, 200_000), 0)).isNotNull();
+    assertThat(buffer.has(peer(0), 0)).as("the largest holder pays").isFalse();
     assertThat(buffer.take(peer(0), 1, 1, 0)).as("another peer's reply").isNull();
     assertThat(buffer.take(peer(1), 1, 1, 10)).isNotNull();
     assertThat(buffer.take(peer(2), 2, 0, 10)).as("a repeat").isNotNull();

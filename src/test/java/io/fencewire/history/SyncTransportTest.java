@@ -11,6 +11,7 @@ import static io.fencewire.history.SyncSamples.pull;
 import static io.fencewire.history.SyncSamples.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.Ear;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStream;
 import io.fencewire.bus.NodeBus;
@@ -43,14 +44,18 @@ import io.fencewire.peer.Transport;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -218,5 +223,35 @@ class SyncTransportTest {
     new TestNode(2, any -> page(1)).withHistory().connect();
     assertThat(ask(new FindReplicas(List.of(TOPIC))))
         .isEqualTo(new SearchResult(List.of(), true, false));
+  }
+
+  @Test
+  void aPeerThatTricklesFragmentsIsGivenUp() {
+    AtomicLong now = new AtomicLong();
+    FragmentBuffer buffer = new FragmentBuffer();
+    TestNode slow = new TestNode(2, any -> new NoticeReceipt());
+    await(slow.network.handle(
+        SyncServer.TOPIC,
+        request -> AsyncSteps.decode(() -> {
+          now.addAndGet(50_000);
+          var fragment = SyncCodec.decodeCall(Bytes.wrap(request.body().getBytes()))
+                  instanceof SyncCodec.FragmentCall call
+              ? buffer.take(asker.id, 1, call.index(), 0)
+              : buffer.add(asker.id, 1, Bytes.wrap(new byte[FragmentBuffer.REPLY_MAX]), 0);
+          return Buffer.buffer(SyncCodec.encodeFragment(fragment).unwrap());
+        })));
+    SyncClient client = new SyncClient(
+        asker.network,
+        new LegacyClient(vertx, asker.network, new StoreClient(asker.bus), now::get),
+        now::get,
+        () -> {});
+    SendRequest request =
+        new SendRequest(new ReplicaAddress(slow.connect(), ""), 0, LIST, List.of(), List.of());
+
+    Promise<SyncReply> reply = Promise.promise();
+    vertx.runOnContext(turn -> client.send(request).onComplete(reply));
+
+    assertThat(Ear.failure(reply.future())).hasMessageContaining("120 s");
+    assertThat(now.get()).isLessThan(400_000);
   }
 }
