@@ -281,10 +281,12 @@ public final class NodeVerticle extends VerticleBase {
     }
     if (roles.contains(Role.GOSSIP)) {
       GossipOptions gossip = chosen.gossip();
-      parts.add(
-          new HistoryVerticle(node, known.peerId(), gossip.signs(), chosen.journal(), journal));
-      parts.add(
-          new GossipVerticle(node, gossip, known, startNumber, journal).savingStarts(startSaver));
+      HistoryVerticle history =
+          new HistoryVerticle(node, known.peerId(), gossip.signs(), chosen.journal(), journal);
+      parts.add(history);
+      parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
+          .savingStarts(startSaver)
+          .replicating(chosen.journal().givePerSecond(), history.failures()));
     }
     if (roles.contains(Role.SERVER)) {
       servers.add(new PeerServerVerticle(node, chosen.server().share(0), known));

@@ -115,6 +115,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private TimerSet<Role> timer;
 
   private @Nullable MessageConsumer<BusRecord> others;
+  private long givePerSecond;
+  private FailureLog failures;
   private long start;
   private LongConsumer startSaver = number -> {};
   private boolean ended;
@@ -164,6 +166,16 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     this.random = random;
     this.nanoTime = nanoTime;
     this.wallMillis = wallMillis;
+    this.givePerSecond =
+        (journal == null ? JournalOptions.NONE : journal.options()).givePerSecond();
+    this.failures = journal == null ? new FailureLog(node, nanoTime) : journal.failures();
+  }
+
+  /** Sets the rate limit and the error log of replication. A node without a folder has them too. */
+  public GossipVerticle replicating(long bytesPerSecond, FailureLog log) {
+    givePerSecond = bytesPerSecond;
+    failures = log;
+    return this;
   }
 
   /** Sets what stores a start number that was raised. It is called on a worker thread. */
@@ -201,14 +213,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     Batch.Signer signer = options.signs() ? identity::sign : null;
     Author author = new Author(options.network(), identity.peerId(), signer, start, random);
     long instance = random.nextLong();
-    ReplicationPort port = new ReplicationAdapter(
-        vertx,
-        bus,
-        journal == null ? new FailureLog(node, nanoTime) : journal.failures(),
-        wallMillis,
-        this::inTurn);
-    long givePerSecond =
-        (journal == null ? JournalOptions.NONE : journal.options()).givePerSecond();
+    ReplicationPort port = new ReplicationAdapter(vertx, bus, failures, wallMillis, this::inTurn);
     gossip = new Gossip(
         options,
         author,

@@ -107,6 +107,11 @@ public final class HistoryVerticle extends VerticleBase {
     this.failures = journal == null ? new FailureLog(node, this::nanos) : journal.failures();
   }
 
+  /** Logs errors, and counts them in {@code history_errors}. */
+  public FailureLog failures() {
+    return failures;
+  }
+
   @Override
   public Future<?> start() {
     PeerNetwork peers = PeerNetwork.of(vertx, node);
