@@ -66,7 +66,8 @@ record ProofOptions(
         new Leg("replica", nodes / 500),
         new Leg("loops", nodes / 500),
         new Leg("company", nodes / 10_000),
-        new Leg("node", nodes / 100),
+        new Leg("replica", nodes / 50),
+ new Leg("node", nodes / 100),
         new Leg("node", nodes));
   }
 }
