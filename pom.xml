@@ -740,6 +740,7 @@
       <id>proof</id>
       <properties>
         <proof.node.seeds>10000</proof.node.seeds>
+        <proof.replica.seeds>${proof.node.seeds}</proof.replica.seeds>
         <proof.from>0</proof.from>
         <proof.mutants/>
         <proof.mutant.node.seeds>100000</proof.mutant.node.seeds>
@@ -763,6 +764,7 @@
                     <argument>-ea</argument>
                     <argument>-Xmx1g</argument>
                     <argument>-Dproof.node.seeds=${proof.node.seeds}</argument>
+                    <argument>-Dproof.replica.seeds=${proof.replica.seeds}</argument>
                     <argument>-Dproof.from=${proof.from}</argument>
                     <argument>-Dproof.mutants=${proof.mutants}</argument>
                     <argument>-Dproof.mutant.node.seeds=${proof.mutant.node.seeds}</argument>
