@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.message.DirectMessage.Asked;
 import io.fencewire.wire.Bytes;
@@ -10,7 +11,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +23,10 @@ public final class JsonGateway extends VerticleBase {
   private static final int AT_ONCE_MAX = 1_000_000;
 
   private final String node;
-  private final String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
   private final Map<String, MessageStream<Buffer>> streams = new HashMap<>();
   private final Map<String, Subscription> handlers = new HashMap<>();
   private final Map<String, Subscription> readers = new HashMap<>();
+  private String id = "";
 
   @SuppressWarnings("NullAway.Init") // set by start(), before anything is heard
   private NodeBus bus;
@@ -47,6 +47,7 @@ public final class JsonGateway extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    id = Long.toHexString(Environment.of(vertx).random().nextLong());
     bus = new NodeBus(vertx, node);
     network = PeerNetwork.of(vertx, node);
     commands = new JsonCommands(network);

@@ -29,6 +29,7 @@ class ArchitectureTest {
   static final List<ArchRule> RULES = List.of(
       HouseRules.DECISIONS_ARE_PURE,
       HouseRules.DECISIONS_ASK_NOBODY,
+      HouseRules.ADAPTERS_USE_THE_ENVIRONMENT,
       HouseRules.BUS_STAYS_WITH_SHELLS,
       HouseRules.ALL_LISTEN_IN_ONE_PLACE,
       HouseRules.SOCKETS_STAY_WITH_THE_SERVER,
@@ -65,6 +66,11 @@ class ArchitectureTest {
   @MethodSource("rooms")
   void aRoomKnowsNoOtherThanItMay(String room) {
     HouseRules.knowsOnlyWhomItMay(room).check(MAIN);
+  }
+
+  @Test
+  void everyListedExceptionExists() {
+    assertThat(HouseRules.exceptions().filter(name -> !MAIN.contain(name))).isEmpty();
   }
 
   @Test
@@ -135,6 +141,9 @@ class ArchitectureTest {
             List.of(
                 "package io.fencewire; public class Above { io.fencewire.cli.Below x; }",
                 "package io.fencewire.cli; public class Below { io.fencewire.Above x; }")),
+        breach(HouseRules.DECISIONS_ARE_PURE, "unlisted", "io.vertx.core.Vertx x;"),
+        breach(HouseRules.DECISIONS_ARE_PURE, "history", "io.vertx.core.Vertx x;"),
+        breach(HouseRules.ADAPTERS_USE_THE_ENVIRONMENT, "api", "long x = System.nanoTime();"),
         breach(HouseRules.BUS_STAYS_WITH_SHELLS, "devnet", "io.vertx.core.eventbus.EventBus x;"),
         breach(
             HouseRules.ALL_LISTEN_IN_ONE_PLACE,

@@ -45,12 +45,14 @@ final class DependOnlyOnWhatIsPure extends ArchCondition<JavaClass> {
 
   /** Values whose packages are otherwise closed; what they could look up is a forbidden access. */
   private static final Set<String> VALUES = Set.of(
+      "java.io.IOException",
       "java.net.Inet4Address",
       "java.net.Inet6Address",
       "java.net.InetAddress",
       "java.net.UnknownHostException",
       "java.text.Normalizer",
       "java.text.Normalizer$Form",
+      "java.util.concurrent.Callable",
       "java.util.concurrent.TimeUnit");
 
   DependOnlyOnWhatIsPure() {

@@ -33,6 +33,7 @@ final class ForbiddenAccess {
         name.equals("<init>") && parameters(access) == 0;
       case "java.security.SecureRandom" -> SEEDING.contains(name);
       case "java.util.random.RandomGenerator" -> name.equals("getDefault") || name.equals("of");
+      case "java.util.concurrent.ThreadLocalRandom" -> true;
       case "java.util.UUID" -> name.equals("randomUUID");
       case "java.util.Collections" -> name.equals("shuffle") && parameters(access) == 1;
       case "java.net.InetAddress", "java.net.Inet4Address", "java.net.Inet6Address" ->

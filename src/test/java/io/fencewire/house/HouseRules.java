@@ -66,7 +66,8 @@ final class HouseRules {
       "io.fencewire.journal.StartupReader",
       "io.fencewire.journal.StateFile",
       "io.fencewire.journal.TopicPurger",
-      "io.fencewire.journal.BatchStore",
+      "io.fencewire.gossip.ReplicationAdapter",
+      "io.fencewire.history.Readers",
       "io.fencewire.journal.BookmarkFile",
       "io.fencewire.history.TableFile",
       "io.fencewire.gossip.Siblings",
@@ -105,7 +106,8 @@ final class HouseRules {
       // Roles meet on the bus and nowhere else.
       room("server", "aleo bus direct flight handshake identity message net peer text wire"),
       room("heartbeat", "bus message peer wire"),
-      room("gossip", "bus identity journal message peer wire"),
+      room("gossip", "bus identity journal message peer replica wire"),
+      room("replica", "journal message peer wire"),
       room("refresh", "bus message peer text wire"),
       room("journal", "peer wire"),
       room("history", "api bus identity journal message peer wire"),
@@ -152,25 +154,31 @@ final class HouseRules {
   /** Looks whether another JVM's Hazelcast listens, and has nothing to do with peers. */
   private static final String REACHABLE_MEMBERS = "io.fencewire.launcher.ReachableMembers";
 
-  private static final List<String> DECIDING_ROOMS = List.of(
-      BASICS,
-      "server",
-      "heartbeat",
-      "gossip",
-      "refresh",
-      "crawl",
-      "flight",
-      "journal",
-      "message",
-      "direct",
-      "aleo",
-      "handshake",
-      "text",
-      "peer",
-      "wire",
-      "identity",
-      "identity.aleo",
-      "identity.ed25519");
+  /** Packages that exist for I/O: the root, the program around a node, sockets and configuration. */
+  private static final Set<String> IMPURE_ROOMS =
+      Set.of("", "admin", "cli", "devnet", "launcher", "net", "options");
+
+  /** Classes that use Vert.x types, threads or files. Unlike shells, they get no other rights. */
+  private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
+      room(
+          "api",
+          "AnyNode Asking Blocks ChangeListeners Codec Dialer Discovery Feed From"
+              + " JsonCommands JsonGateway JsonRequest JsonTables Key Latest MessageStream"
+              + " NamedReader NodeServers PeerDirectory PeerException PeerNetwork PeerRequest"
+              + " PeerStream Publisher ReaderRegistration Reading Requests StatusListener"
+              + " Streams TableFeed TableProgress TableReplica Topic UndeployHook Validator Ways"
+              + " Work"),
+      room(
+          "bus",
+          "Bookmarks BusCodec Chooser Departures Enrolment Environment Gate JsonCodec"
+              + " JsonForm NodeBus Presence RecordCodec ServerClient Tables TimerSet"),
+      room(
+          "history",
+          "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream ReaderState"
+              + " ReaderStore StateCodec StoreClient SyncClient SyncException SyncServer"
+              + " TableDesk TableStore"),
+      room("reach", "Handlers Neighbours Questions Relay Searches"),
+      room("work", "Desk Desks"));
 
   private static final Set<String> SOCKETS = Set.of(
       "io.vertx.core.net.NetClient",
@@ -186,9 +194,12 @@ final class HouseRules {
   static final DescribedPredicate<JavaClass> SHELLS =
       describe("are shells", type -> isShell(outermost(type)));
 
+  /** Every class is pure unless it is listed here, also in a new package. */
   static final DescribedPredicate<JavaClass> DECISIONS = describe(
       "are decision classes",
-      type -> DECIDING_ROOMS.contains(room(type)) && !isShell(outermost(type)));
+      type -> !IMPURE_ROOMS.contains(room(type))
+          && !isAdapter(outermost(type))
+          && !isShell(outermost(type)));
 
   static final ArchRule DECISIONS_ARE_PURE = classes()
       .that(DECISIONS)
@@ -202,6 +213,14 @@ final class HouseRules {
           "reads a clock, a die, a name server or the process",
           access -> ForbiddenAccess.isForbidden(access, room(access.getOriginOwner()))))
       .because("the time and the random generator are arguments");
+
+  static final ArchRule ADAPTERS_USE_THE_ENVIRONMENT = noClasses()
+      .that(inRooms("api", "history", "reach", "work"))
+      .should()
+      .accessTargetWhere(describe(
+          "reads the system's clock or randomness",
+          access -> ForbiddenAccess.isForbidden(access, room(access.getOriginOwner()))))
+      .because("the simulator runs them with its own Environment");
 
   static final ArchRule BUS_STAYS_WITH_SHELLS = noClasses()
       .that(not(SHELLS)
@@ -311,6 +330,19 @@ final class HouseRules {
     return Stream.concat(Stream.of(unit.getReturnType()), unit.getParameterTypes().stream())
         .flatMap(type -> type.getAllInvolvedRawTypes().stream())
         .allMatch(type -> !isOurs(type) || EXPORTED.contains(room(type)));
+  }
+
+  private static boolean isAdapter(JavaClass type) {
+    return ADAPTERS.getOrDefault(room(type), Set.of()).contains(type.getSimpleName());
+  }
+
+  /** The full names of the classes that are listed as impure. */
+  static Stream<String> exceptions() {
+    return Stream.concat(
+        NAMED_SHELLS.stream(),
+        ADAPTERS.entrySet().stream()
+            .flatMap(room -> room.getValue().stream()
+                .map(name -> "io.fencewire." + room.getKey() + "." + name)));
   }
 
   private static boolean isShell(JavaClass type) {
