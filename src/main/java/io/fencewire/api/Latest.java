@@ -65,6 +65,9 @@ public final class Latest<T> {
 
   private static final long TIMER_MILLIS_MAX = 3_600_000;
 
+  /** While messages are ahead, the wall clock is read so often: it may be corrected. */
+  private static final long CLOCK_POLL_MILLIS = 1_000;
+
   private final NodeBus bus;
   private final ContextInternal context;
 
@@ -100,6 +103,7 @@ public final class Latest<T> {
   private boolean hasLoggedFull;
   private boolean hasLoggedStale;
   private long sinceSaved;
+  private boolean isArmed;
   private long timer = -1;
   private volatile boolean over;
 
@@ -452,19 +456,20 @@ public final class Latest<T> {
     long now;
     synchronized (this) {
       Table table = replica.table();
-      if (table.nextDue().isEmpty() || over) {
+      if (table.nextDue().isEmpty() || over || isArmed) {
         return;
       }
       next = table.nextDue().getAsLong();
       now = table.now(wallMillis.getAsLong());
     }
-    context.owner().cancelTimer(timer);
-    long millis = Math.max(1, Math.min(TIMER_MILLIS_MAX, next - now));
+    isArmed = true;
+    long millis = Math.max(1, Math.min(CLOCK_POLL_MILLIS, next - now));
     timer = context
         .owner()
         .setTimer(
             millis,
             due -> inTurn(() -> {
+              isArmed = false;
               update(epoch.get(), replica::wake);
               settle();
             }));
