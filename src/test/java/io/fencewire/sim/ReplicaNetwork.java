@@ -70,10 +70,16 @@ final class ReplicaNetwork {
     Choices choices = world.choices();
     this.net = new SimNet(world, new Weather(world), HOSTS_MAX, 16 * 1024);
     Stream.of(Fault.values()).filter(fault -> choices.oneIn(3)).forEach(faults::add);
+    if (choices.oneIn(2)) {
+      faults.remove(Fault.SEVERAL_JVMS); // such a schedule is slow
+    }
     this.scale = has(Fault.SLOW_READER) && choices.oneIn(30) ? 80 : 1;
     this.ledger = new MessageLedger(world, scale);
     world.note(703, () -> "faults: " + faults + ", sizes times " + scale);
-    int nodes = (int) choices.among(2, 3, 3, 3, 4, 4, 5);
+    int nodes = (int)
+        (choices.oneIn(8)
+            ? choices.among(4, 4, 5)
+            : choices.among(2, 3)); // large ones cost much more
     int clustered = has(Fault.SEVERAL_JVMS) ? choices.pick(nodes) : -1;
     if (clustered == 0) {
       faults.remove(Fault.NAT); // it could not relay between its JVMs

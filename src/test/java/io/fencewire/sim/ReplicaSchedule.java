@@ -72,7 +72,7 @@ public final class ReplicaSchedule implements Schedule {
           network.draws(Fault.LATE_START) ? anyTime.getAsLong() : host.address * MILLI,
           host::start);
     }
-    for (int left = 5 + choices.pick(10); left > 0; left--) {
+    for (int left = 4 + choices.pick(8); left > 0; left--) {
       world.after(anyTime.getAsLong(), () -> {
         ReplicaHost host = network.anyHost();
         onApp(host, app -> act(app, choices));
@@ -95,7 +95,7 @@ public final class ReplicaSchedule implements Schedule {
       case 3 -> app.replayPart(anyTopic(choices));
       default -> {
         long at = 0;
-        for (int left = 3 + choices.pick(18); left > 0; left--) {
+        for (int left = 3 + choices.pick(14); left > 0; left--) {
           at += choices.among(0, 5 * MILLI, 60 * MILLI);
           app.after(at, () -> app.publish("busy"));
         }

@@ -67,7 +67,7 @@ record ProofOptions(
         new Leg("loops", nodes / 500),
         new Leg("company", nodes / 10_000),
         new Leg("replica", nodes / 50),
- new Leg("node", nodes / 100),
+        new Leg("node", nodes / 100),
         new Leg("node", nodes));
   }
 }
