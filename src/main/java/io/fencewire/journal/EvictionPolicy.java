@@ -28,11 +28,11 @@ final class EvictionPolicy {
     this.keepBytes = keepBytes;
   }
 
-  /** The next segment to evict while the journal is too large; null if there is none. */
+  /** The next segment to evict while the journal is too large with these bytes; null if none. */
   @Nullable
-  SegmentInfo surplus() {
+  SegmentInfo surplus(long extraBytes) {
     long others = index.bytes(Row.OTHERS);
-    return others + index.bytes(Row.WANTED) <= keepBytes
+    return others + index.bytes(Row.WANTED) + extraBytes <= keepBytes
         ? null
         : oldest(Row.tooLarge(others, keepBytes), List.of(), false);
   }

@@ -356,6 +356,7 @@ final class JournalWriter {
     }
     files.close();
     store.removeMissing();
+    files.reserveSpace();
   }
 
   /** The message of a file system's exception may be a path alone; its class names the cause. */

@@ -79,17 +79,25 @@ final class OpenFiles {
       }
     }
     rollOld();
-    long fileMax = Math.min(FILE_MAX, options.keepBytes() / FILES_MIN);
     for (QueuedRecord item : group) {
       Open file = open(item.kind);
       file.put(item);
-      if (file.segment.size() >= fileMax) {
+      if (file.segment.size() >= fileMax()) {
         roll(file);
       }
     }
     for (Open file : List.copyOf(open.values())) {
       force(file);
     }
+  }
+
+  private long fileMax() {
+    return Math.min(FILE_MAX, options.keepBytes() / FILES_MIN);
+  }
+
+  /** Evicts early if the volume lacks space for one segment of each kind. */
+  void reserveSpace() {
+    store.evictIfFreeBelow(SegmentKind.values().length * fileMax());
   }
 
   private void rollOld() throws IOException {
@@ -166,6 +174,7 @@ final class OpenFiles {
     empty.remove(file.info);
     close(file);
     store.tidy();
+    reserveSpace();
   }
 
   /**

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -312,8 +313,27 @@ final class SegmentStore {
           remove(one, Removal.DISCARDED);
         }
       }
-      for (SegmentInfo one = eviction.surplus(); one != null; one = eviction.surplus()) {
+    }
+    evict(Map.of());
+  }
+
+  /** On a nearly full volume, index files count too. Else it could fill before anything is evicted. */
+  void evictIfFreeBelow(long bytes) {
+    if (disk.freeBytes() < bytes) {
+      Map<SegmentInfo, Long> sizes = new LinkedHashMap<>();
+      for (SegmentInfo one : index.segments()) {
+        sizes.put(one, Objects.requireNonNullElse(readIndex(one, Disk.Input::size), 0L));
+      }
+      evict(sizes);
+    }
+  }
+
+  private void evict(Map<SegmentInfo, Long> indexSizes) {
+    long extra = indexSizes.values().stream().mapToLong(Long::longValue).sum();
+    synchronized (index) {
+      for (SegmentInfo one = eviction.surplus(extra); one != null; one = eviction.surplus(extra)) {
         remove(one, Removal.DISCARDED);
+        extra -= indexSizes.getOrDefault(one, 0L);
       }
     }
     tryDeleteRemoved();

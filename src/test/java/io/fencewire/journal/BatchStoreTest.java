@@ -47,6 +47,41 @@ class BatchStoreTest {
   }
 
   @Test
+  void indexFilesDoNotFillAVolumeThatHasSpaceForTheMessages() throws IOException {
+    StoreFixture store = new StoreFixture(MIB);
+    store.disk.resize(MIB + MIB / 8);
+
+    addSmallBatches(store);
+
+    assertThat(store.journal.failures().count()).isZero();
+    assertThat(store.journal.bytes()).isGreaterThan(MIB * 3 / 4);
+  }
+
+  @Test
+  void aVolumeThatIndexFilesHaveFilledOpensWholeAndRecovers() throws IOException {
+    StoreFixture store = new StoreFixture(MIB);
+    addSmallBatches(store);
+    store.restart();
+    List<Long> before = store.numbers(1);
+    store.disk.resize(MIB + MIB / 16);
+    store.restart();
+    assertThat(store.numbers(1)).isEqualTo(before);
+
+    store.live(2, 1, 1, Row.WANTED);
+    store.pass(10_000);
+
+    assertThat(store.journal.trouble()).isEmpty();
+  }
+
+  private static void addSmallBatches(StoreFixture store) throws IOException {
+    for (int number = 1; number <= 8_000; number++) {
+      store.journal.addLive(batch(1, number, 10), number, Row.WANTED, false);
+      store.pass(10);
+    }
+    store.journal.awaitKept();
+  }
+
+  @Test
   void fetchedBatchesWaitUntilOwnOnesHaveAReplica() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
     store.live(0, 1, 880, Row.WANTED);

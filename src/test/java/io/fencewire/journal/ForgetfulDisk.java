@@ -22,6 +22,7 @@ public final class ForgetfulDisk implements Disk {
   private final Map<String, Content> files = new TreeMap<>();
   private Map<String, Content> forcedNames = new HashMap<>();
   private long room = Long.MAX_VALUE;
+  private long capacity = Long.MAX_VALUE;
   private final AtomicLong bytesRead = new AtomicLong();
   private volatile boolean failsReads;
 
@@ -39,6 +40,17 @@ public final class ForgetfulDisk implements Disk {
   /** From now on it takes no more than so many bytes. */
   synchronized void leave(long bytes) {
     room = bytes;
+  }
+
+  /** From now on its files have so many bytes at most. */
+  synchronized void resize(long bytes) {
+    capacity = bytes;
+  }
+
+  @Override
+  public synchronized long freeBytes() {
+    return capacity
+        - files.values().stream().mapToLong(one -> one.written.length).sum();
   }
 
   /** Changes one byte of a file. */
@@ -150,7 +162,7 @@ public final class ForgetfulDisk implements Disk {
       @Override
       public void write(ByteBuffer bytes, long position) throws IOException {
         synchronized (ForgetfulDisk.this) {
-          if (bytes.remaining() > room) {
+          if (bytes.remaining() > Math.min(room, freeBytes())) {
             throw new IOException("No space left on device");
           }
           if (position % block != 0 || bytes.remaining() % block != 0) {
