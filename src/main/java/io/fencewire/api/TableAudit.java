@@ -29,6 +29,9 @@ final class TableAudit {
   private final Map<LogId, TreeMap<Long, List<Version>>> suspects = new LinkedHashMap<>();
   private final List<Version> values;
   private final List<LogRange> ignored;
+  private final Map<LogId, Long> dropTimes;
+  // The time of each batch that was read directly behind an unread one.
+  private final Map<LogId, TreeMap<Long, Long>> timesAfterHoles = new LinkedHashMap<>();
   private final long imports;
   private final BatchSet unread; // with its tombstones
   private final BatchSet uncovered; // not even by a compacted table
@@ -40,11 +43,18 @@ final class TableAudit {
   /**
    * Checks these values against these ranges.
    *
+   * @param dropTimes for each log, the latest time of a dropped tombstone
    * @param imports how many horizons the table had imported; a further one voids the result
    */
-  TableAudit(List<Version> values, List<LogRange> ranges, List<LogRange> ignored, long imports) {
+  TableAudit(
+      List<Version> values,
+      List<LogRange> ranges,
+      List<LogRange> ignored,
+      Map<LogId, Long> dropTimes,
+      long imports) {
     this.values = values;
     this.ignored = ignored;
+    this.dropTimes = dropTimes;
     this.imports = imports;
     this.unread = new BatchSet(ranges);
     this.uncovered = new BatchSet(ranges);
@@ -80,6 +90,11 @@ final class TableAudit {
   private void read(Batch batch, @Nullable FromSnapshot source) {
     LogRange range = BatchSet.rangeOf(batch);
     read(range);
+    if (unread.next(batch.log(), batch.number() - 1) < batch.number()) {
+      timesAfterHoles
+          .computeIfAbsent(batch.log(), none -> new TreeMap<>())
+          .put(batch.number(), batch.time());
+    }
     if (source != null) {
       BitSet mask = BitSet.valueOf(source.mask().toArray());
       within(range).filter(value -> mask.get(value.index())).forEach(inReply::add);
@@ -117,15 +132,25 @@ final class TableAudit {
 
   /** The values that no dropped tombstone beats, unless the audit has just applied it. */
   List<Version> confirmed() {
-    if (unread.size() == 0) {
-      return values;
+    long unreadTime = latestTombstone(unread);
+    long uncoveredTime = latestTombstone(uncovered);
+    return values.stream()
+        .filter(value -> value.batch().time() > uncoveredTime)
+        .filter(value -> value.batch().time() > Math.min(unreadTime, horizon)
+            || (held.contains(value) && !disputed.contains(value)))
+        .toList();
+  }
+
+  /** No dropped tombstone in these batches is later: a log's times ascend. */
+  private long latestTombstone(BatchSet batches) {
+    long latest = Long.MIN_VALUE;
+    for (LogRange range : batches.ranges()) {
+      TreeMap<Long, Long> times = timesAfterHoles.get(range.log());
+      Map.Entry<Long, Long> next = times == null ? null : times.higherEntry(range.to());
+      long dropped = dropTimes.getOrDefault(range.log(), Long.MAX_VALUE);
+      latest = Math.max(latest, next == null ? dropped : Math.min(dropped, next.getValue()));
     }
-    return uncovered.size() > 0
-        ? List.of()
-        : values.stream()
-            .filter(value -> value.batch().time() > horizon
-                || (held.contains(value) && !disputed.contains(value)))
-            .toList();
+    return latest;
   }
 
   /** The values that a compacted table covers and does not hold. */

@@ -123,6 +123,7 @@ final class TableProgress {
         refused.ranges(),
         forgotten.ranges(),
         horizon.ranges(),
+        horizon.times(),
         horizon.time(),
         coveredAt,
         staleKeys);

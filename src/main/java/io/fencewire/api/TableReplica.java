@@ -168,10 +168,11 @@ final class TableReplica {
     if (claimed == Compaction.NO_HORIZON || progress.known().has(range)) {
       return;
     }
-    horizon.addRange(range);
+    long time = Math.min(claimed, table.now(wall) + Table.AHEAD_MILLIS);
+    horizon.addRange(range, time);
     if (claimed != importedHorizon) {
       importedHorizon = claimed;
-      suspect(Math.min(claimed, table.now(wall) + Table.AHEAD_MILLIS));
+      suspect(time);
     }
   }
 
@@ -200,6 +201,7 @@ final class TableReplica {
         stale.stream().map(key -> Objects.requireNonNull(table.get(key))).toList(),
         settled.without(ignored),
         ignored,
+        horizon.times(),
         imports);
   }
 
@@ -310,7 +312,9 @@ final class TableReplica {
     }
     if (coverage != null && (isNews || settled.size() == 0)) {
       progress.restore(coverage);
-      coverage.dropped().forEach(horizon::addRange);
+      for (LogRange range : coverage.dropped()) {
+        horizon.addRange(range, coverage.dropTimes().getOrDefault(range.log(), coverage.horizon()));
+      }
       coveredAt = Math.max(coveredAt, coverage.coveredAt());
       coverage.staleKeys().stream().filter(key -> table.get(key) != null).forEach(stale::add);
     }

@@ -5,7 +5,9 @@ import io.fencewire.message.SyncMessage.Compaction;
 import io.fencewire.peer.LogId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** How recent the tombstones are that a table, or one that it copied, has dropped; and where they are. */
@@ -13,6 +15,7 @@ final class TombstoneHorizon {
   private static final long NONE = Compaction.NO_HORIZON;
 
   private final BatchSet ranges = new BatchSet();
+  private final Map<LogId, Long> times = new LinkedHashMap<>();
   private long earlier = NONE;
   // The latest drops, while they are of one log. Within it, numbers are exact where times may be
   // equal.
@@ -34,7 +37,7 @@ final class TombstoneHorizon {
     logTime = Math.max(logTime, batch.time());
     logNumber = Math.max(logNumber, version.number());
     if (version.isRemoved()) {
-      addRange(BatchSet.rangeOf(batch));
+      addRange(BatchSet.rangeOf(batch), batch.time());
     }
   }
 
@@ -44,7 +47,9 @@ final class TombstoneHorizon {
     imported = horizon;
   }
 
-  void addRange(LogRange range) {
+  /** This range may have a dropped tombstone, of this time at most. */
+  void addRange(LogRange range, long time) {
+    times.merge(range.log(), time, Math::max);
     ranges.add(ranges.span(range));
   }
 
@@ -63,6 +68,11 @@ final class TombstoneHorizon {
   /** The latest author's time of anything dropped. */
   long time() {
     return Math.max(earlier, Math.max(logTime, imported));
+  }
+
+  /** For each log of {@link #ranges}, the latest time of a dropped tombstone. */
+  Map<LogId, Long> times() {
+    return new LinkedHashMap<>(times);
   }
 
   /** One range for each log in which a dropped tombstone may be. */

@@ -2,6 +2,7 @@ package io.fencewire.bus;
 
 import io.fencewire.message.SyncMessage.PullRequest;
 import io.fencewire.message.SyncMessage.SyncReply;
+import io.fencewire.peer.LogId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
 import io.vertx.core.Future;
@@ -9,6 +10,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,7 @@ public interface Tables extends Shareable {
    * @param refused batches that it had no space for
    * @param forgotten batches that {@code forget} deleted
    * @param dropped ranges in which a dropped tombstone may be
+   * @param dropTimes for each of their logs, the latest time of such a tombstone
    * @param horizon the latest author's time of what was dropped
    * @param coveredAt the time when a range was last covered
    * @param staleKeys keys that a dropped tombstone may have removed
@@ -68,6 +71,7 @@ public interface Tables extends Shareable {
       List<LogRange> refused,
       List<LogRange> forgotten,
       List<LogRange> dropped,
+      Map<LogId, Long> dropTimes,
       long horizon,
       long coveredAt,
       List<String> staleKeys) {
@@ -79,6 +83,7 @@ public interface Tables extends Shareable {
           refused,
           forgotten,
           dropped,
+          dropTimes,
           horizon,
           wallMillis,
           staleKeys);

@@ -4,6 +4,7 @@ import io.fencewire.bus.Tables.Coverage;
 import io.fencewire.bus.Tables.Kept;
 import io.fencewire.bus.Tables.Mark;
 import io.fencewire.bus.Tables.Saved;
+import io.fencewire.peer.LogId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteReader;
 import io.fencewire.wire.ByteWriter;
@@ -12,7 +13,9 @@ import io.fencewire.wire.LogRange;
 import io.fencewire.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,8 @@ final class TableFile {
       ranges.forEach(
           range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
     }
+    out.u32(coverage.dropTimes().size());
+    coverage.dropTimes().forEach((log, time) -> StateCodec.writeLog(out, log).u64(time));
     out.u64(coverage.horizon())
         .u64(coverage.coveredAt())
         .u32(coverage.staleKeys().size());
@@ -88,6 +93,7 @@ final class TableFile {
           readRanges(in),
           readRanges(in),
           readRanges(in),
+          readTimes(in),
           in.u64("horizon"),
           in.u64("time"),
           readKeys(in));
@@ -103,6 +109,14 @@ final class TableFile {
       ranges.add(new LogRange(StateCodec.readLog(in), in.u64("first"), in.u64("last")));
     }
     return ranges;
+  }
+
+  private static Map<LogId, Long> readTimes(ByteReader in) throws WireException {
+    Map<LogId, Long> times = new LinkedHashMap<>();
+    for (long left = in.u32("logs"); left > 0; left--) {
+      times.put(StateCodec.readLog(in), in.u64("time"));
+    }
+    return times;
   }
 
   private static List<String> readKeys(ByteReader in) throws WireException {

@@ -153,6 +153,27 @@ class TableReplicaTest {
   }
 
   @Test
+  void aLateValueIsConfirmedIfOnlyOlderTombstonesHaveExpired() {
+    publish(3, "of an author that has left");
+    churn();
+    Batch uncertain = publish(2, "tea=1");
+    publish(1, "tea");
+    int expired = log.size();
+    churn();
+    Batch sound = publish(2, "milk=1");
+    churn();
+    List<Batch> late = List.of(uncertain, sound);
+    TableReplica table =
+        table(SMALL, parts(log.stream().filter(one -> !late.contains(one)).toList()));
+    table = take(restart(table, SMALL), parts(late));
+    assertThat(table.staleKeys()).containsExactly("tea", "milk");
+
+    audit(table, parts(log.subList(expired, log.size())), false);
+
+    assertThat(table.staleKeys()).containsExactly("tea");
+  }
+
+  @Test
   void aFalseClaimRemovesNothingAndTheLogRefutesIt() {
     publish(1, "tea=1");
     TableReplica table = table(SMALL, parts(log));
@@ -215,6 +236,7 @@ class TableReplicaTest {
           case 2 -> audit(tables[one], snapshot(tables[random.nextInt(tables.length)]), false);
           case 3, 4 ->
             take(tables[one], parts(log.subList(from, from + random.nextInt(log.size() - from))));
+          case 5 -> audit(tables[one], parts(log.subList(from, log.size())), false);
           default -> {}
         }
       }
