@@ -256,7 +256,12 @@ final class PullTransfer {
     if (!replica.isDown()) {
       replica.up();
     }
-    reply.absent().forEach(this::unlist);
+    for (LogRange range : reply.absent()) {
+      AskedLog known = asked(range.log());
+      if (table == null || !table.rememberHole(known.log, known.listing, range)) {
+        unlist(range);
+      }
+    }
     // An honest replica may have evicted the start of a range, but then it sends what follows.
     LogId first = ranges.get(0).log();
     if (reply.absent().stream().anyMatch(this::isFirst)

@@ -51,6 +51,9 @@ final class TableCursor extends StoreCursor {
     private final Map<ReplicaState, LogIndex.Listing> merged = new HashMap<>();
 
     private long revision;
+
+    /** Whether it ever had more ranges than a catalog entry names. */
+    private boolean wasFragmented;
   }
 
   /** The catalog is told of each log whose coverage has changed. */
@@ -194,7 +197,8 @@ final class TableCursor extends StoreCursor {
       if (replica.isDown()
           && !replica.isReplaced
           && replica.score.hasDelivered(log.id.author())
-          && (listing.table() == null || name.equals(listing.table()))
+          && (listing.table() == null
+              || !snapshotRanges(log, listing, covered, 1).isEmpty())
           && listing.ranges().all().entrySet().stream()
               .anyMatch(run -> covered.nextAbsent(run.getKey()) <= run.getValue())) {
         unreachable.add(log.id);
@@ -214,7 +218,16 @@ final class TableCursor extends StoreCursor {
       has.revision = node.clock().tick();
     }
     has.applied.add(number);
-    has.covered.add(number);
+    markCovered(log, number, number);
+  }
+
+  private void markCovered(LogIndex log, long from, long to) {
+    LogCoverage has = of(log.id);
+    has.wasFragmented |= has.covered.all().size() >= SyncMessage.RANGES_MAX;
+    if (has.wasFragmented && has.covered.nextAbsent(from) <= Math.min(to, has.covered.last())) {
+      has.revision = node.clock().tick(); // replicas may remember this hole
+    }
+    has.covered.add(from, to);
     catalog.accept(log);
   }
 
@@ -304,7 +317,19 @@ final class TableCursor extends StoreCursor {
             range.from(),
             Math.min(has.applied.nextAbsent(range.to() + 1), has.suspects.next(range.to() + 1))
                 - 1);
-    has.covered.add(range.from(), range.to());
-    catalog.accept(log);
+    markCovered(log, range.from(), range.to());
+  }
+
+  /**
+   * A full catalog entry hides the holes in its last range, each time it is sent. They are asked for
+   * once per revision. Returns false if this absent range is no such hole.
+   */
+  boolean rememberHole(LogIndex log, LogIndex.Listing listing, LogRange absent) {
+    boolean isHidden = listing.ranges().all().size() >= SyncMessage.RANGES_MAX
+        && absent.to() < listing.ranges().last();
+    if (isHidden) {
+      merged(log, listing).add(absent.from(), absent.to());
+    }
+    return isHidden;
   }
 }

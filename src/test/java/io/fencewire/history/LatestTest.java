@@ -11,7 +11,14 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Latest.Change;
 import io.fencewire.api.Topic;
+import io.fencewire.bus.Tables;
+import io.fencewire.journal.Disk;
+import io.fencewire.journal.NetworkFilter;
+import io.fencewire.message.SyncMessage;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.storm.Patience;
+import io.fencewire.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -20,9 +27,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +123,32 @@ class LatestTest {
     assertThat(again.size()).isEqualTo(100);
     assertThat(cents(again, "a99")).isEqualTo(999);
     assertThat(cents(again, "a0")).isEqualTo(5);
+  }
+
+  /** An upgraded table knows only the batches that it holds, so it has a hole for each key. */
+  @Test
+  void aTableWithMoreHolesThanACatalogNamesIsCopied() throws Exception {
+    int holes = 50_000;
+    LogId log = new LogId(PeerId.of(new byte[PeerId.SIZE]), 1);
+    List<LogRange> covered = LongStream.rangeClosed(1, holes)
+        .mapToObj(i -> new LogRange(log, 2 * i, 2 * i))
+        .toList();
+    List<LogRange> none = List.of();
+    Tables.Coverage coverage = new Tables.Coverage(
+        none, covered, none, none, none, Map.of(), SyncMessage.Compaction.NO_HORIZON, 0, List.of());
+    try (Disk disk = Disk.folder(folder.resolve("shop"))) {
+      new TableStore(disk, NetworkFilter.any())
+          .save("prices", "", () -> new Tables.Saved(List.of(), coverage));
+    }
+    Node shop = keeping("shop");
+    table(shop);
+    Node till = keeping("till");
+    await(till.network().connect(shop.address()));
+
+    Latest<JsonObject> copy = table(till);
+
+    assertThat(copy.uncovered()).hasSize(holes);
+    assertThat(copy.isComplete()).isTrue();
   }
 
   @Test
