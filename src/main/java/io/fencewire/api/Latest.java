@@ -6,6 +6,7 @@ import io.fencewire.bus.Tables;
 import io.fencewire.bus.Tables.Kept;
 import io.fencewire.bus.Tables.Mark;
 import io.fencewire.bus.Tables.Saved;
+import io.fencewire.message.CursorEvent.RangesCovered;
 import io.fencewire.message.CursorEvent.StatusChanged;
 import io.fencewire.message.CursorOptions.TableState;
 import io.fencewire.message.Delivery;
@@ -100,6 +101,7 @@ public final class Latest<T> {
   private long auditTimer = -1;
   private long auditPauseMillis = AUDIT_PAUSE_MILLIS;
   private boolean isLoaded;
+  private boolean isChanged;
   private boolean hasLoggedFull;
   private boolean hasLoggedStale;
   private long sinceSaved;
@@ -313,6 +315,7 @@ public final class Latest<T> {
       }
       changed = step.apply(wallMillis.getAsLong());
       changed.forEach(decoded::remove);
+      isChanged |= !changed.isEmpty();
       if (replica.progress().isFull() && !hasLoggedFull) {
         hasLoggedFull = true;
         LOG.warn(
@@ -330,6 +333,7 @@ public final class Latest<T> {
     List<Version> versions = versions(part.batch());
     update(readIn, wall -> {
       hasCaughtUp |= part.equals(Feed.CAUGHT_UP);
+      isChanged |= part.batch() != null || part.event() instanceof RangesCovered;
       return replica.take(part, versions, wall);
     });
     if (part.event() instanceof StatusChanged changed) {
@@ -620,6 +624,15 @@ public final class Latest<T> {
     }
 
     @Override
+    public boolean takeChanged() {
+      synchronized (Latest.this) {
+        boolean wasChanged = isChanged;
+        isChanged = false;
+        return wasChanged;
+      }
+    }
+
+    @Override
     public Saved save() {
       synchronized (Latest.this) {
         return replica.save();
@@ -654,6 +667,7 @@ public final class Latest<T> {
         epoch.incrementAndGet();
         Collection<String> removed = replica.table().keys();
         replica.forget();
+        isChanged = false;
         decoded.clear();
         inTurn(() -> {
           if (feed != null) {

@@ -27,6 +27,9 @@ public interface Tables extends Shareable {
     /** Whether it has taken in its file. Saving it before that would lose the file's values. */
     boolean isLoaded();
 
+    /** Whether it has taken in anything since the last call. */
+    boolean takeChanged();
+
     /** What it has now. */
     Saved save();
 

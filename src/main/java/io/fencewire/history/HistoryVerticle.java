@@ -144,6 +144,7 @@ public final class HistoryVerticle extends VerticleBase {
           Tables.holders(vertx, node).keySet().forEach(Tables.Holder::nodeHasStarted);
           vertx.setPeriodic(SECOND_MILLIS, due -> {
             known.everySecond();
+            tables.everySecond();
             server.expire();
           });
           return bus.listen(bus.addresses().history(bus.jvm()), this::heard)

@@ -12,13 +12,20 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
 final class TableDesk implements Tables {
+  /** The pause after a background save: this, and a second for so many bytes. */
+  private static final long SAVE_PAUSE_SECONDS = 10;
+
+  private static final long SAVE_BYTES_PER_SECOND = 64 * 1024;
+
   private final Vertx vertx;
   private final BiConsumer<String, Boolean> onTopic;
   private final @Nullable TableStore store;
@@ -27,6 +34,12 @@ final class TableDesk implements Tables {
 
   private final Map<Key, Holder> holders = new LinkedHashMap<>();
   private final Map<Holder, Key> keys = new LinkedHashMap<>(); // also those that share a name
+  // Only the one running background save uses these two.
+  private final Map<Key, Long> pausedUntil = new LinkedHashMap<>();
+  private final Set<Key> failedSaves = new LinkedHashSet<>();
+  private long seconds;
+  private boolean isSaving;
+  private boolean hasEnded;
 
   private record Key(String topic, String name) {}
 
@@ -147,11 +160,58 @@ final class TableDesk implements Tables {
     return save(topic, name, holder).onComplete(saved -> remove(new Key(topic, name), holder));
   }
 
+  /** Saves the changed tables, one at a time. After a crash, the journal may lack their messages. */
+  synchronized void everySecond() {
+    TableStore files = store;
+    long now = ++seconds;
+    if (files != null && !isSaving && !holders.isEmpty()) {
+      List<Key> all = List.copyOf(holders.keySet());
+      isSaving = true;
+      vertx
+          .executeBlocking(
+              () -> {
+                pausedUntil.values().removeIf(until -> until <= now);
+                all.forEach(key -> saveIfDue(files, key, now));
+                return all;
+              },
+              false)
+          .onFailure(problem -> failures.report("save a table", problem))
+          .onComplete(done -> {
+            synchronized (this) {
+              isSaving = false;
+            }
+          });
+    }
+  }
+
+  private void saveIfDue(TableStore files, Key key, long now) {
+    synchronized (files) { // so no save follows the table's or the node's last one
+      Holder holder = pausedUntil.containsKey(key) ? null : runningHolder(key);
+      if (holder != null
+          && holder.isLoaded()
+          && (failedSaves.remove(key) || holder.takeChanged())) {
+        long bytes = 0;
+        try {
+          bytes = files.save(key.topic, key.name, holder::save);
+        } catch (IOException problem) {
+          failedSaves.add(key);
+          failures.report("save a table", problem);
+        }
+        pausedUntil.put(key, now + SAVE_PAUSE_SECONDS + bytes / SAVE_BYTES_PER_SECOND);
+      }
+    }
+  }
+
+  private synchronized @Nullable Holder runningHolder(Key key) {
+    return hasEnded ? null : holders.get(key);
+  }
+
   /** The node ends: each table is kept for the next start. */
   void end() {
     Map<Key, Holder> all;
     List<Holder> open;
     synchronized (this) {
+      hasEnded = true;
       all = new LinkedHashMap<>(holders);
       open = List.copyOf(keys.keySet());
     }

@@ -69,9 +69,11 @@ final class TableStore {
     return ours.isEmpty() ? null : new Saved(ours, null);
   }
 
-  /** Takes the snapshot under the lock, so that an older one never follows a newer one. */
-  synchronized void save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
-    disk.replace(fileName(topic, name), TableFile.encode(snapshot.get(), network.id()));
+  /** Takes the snapshot under the lock, so that an older one never follows a newer one. Returns its size. */
+  synchronized int save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
+    byte[] content = TableFile.encode(snapshot.get(), network.id());
+    disk.replace(fileName(topic, name), content);
+    return content.length;
   }
 
   /** Deletes the tables of a topic, and damaged files, which may hold its messages. */

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -287,6 +288,24 @@ class TableAndReaderRecoveryTest {
     deleteSegments();
     start("shop", "1MiB");
     assertThat(completeTable().keys()).containsExactly("milk", "tea");
+  }
+
+  @Test
+  void anOpenTableIsSavedSoThatACrashLosesNoValueThatHasLeftTheJournal() throws IOException {
+    start("shop", "1MiB");
+    completeTable();
+    publish("tea=1");
+    Path shop = folder.resolve("shop");
+    Supplier<String[]> files = () -> shop.toFile().list((parent, name) -> name.endsWith(".table"));
+    Patience.until(() -> files.get().length > 0, () -> "the table is not saved");
+
+    String file = files.get()[0];
+    Files.copy(
+        shop.resolve(file), Files.createDirectory(folder.resolve("crashed")).resolve(file));
+    start("crashed", "1MiB");
+    Latest<String> table = prices("crashed").latest(text -> Key.of(text.split("=", -1)[0]));
+    await(table.complete());
+    assertThat(table.keys()).containsExactly("tea");
   }
 
   private Node start(String name, String tableSize) {
