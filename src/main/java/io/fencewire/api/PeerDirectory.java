@@ -125,7 +125,7 @@ final class PeerDirectory {
       long millis = (until - nanoTime.getAsLong()) / 1_000_000;
       return failure.apply(answer) != Failure.NOT_CONNECTED || isForPeers(topic) || millis < 1
           ? Future.succeededFuture(answer)
-          : reach(peer, millis)
+          : reach(new Reach(peer, millis, topic.startsWith(TopicMessage.OF_KEEPERS)))
               .compose(reached -> reached.connected()
                   ? question.get()
                   : Future.failedFuture(new PeerException(
@@ -138,8 +138,8 @@ final class PeerDirectory {
     return topic.startsWith(TopicMessage.OF_NODES) && !topic.startsWith(TopicMessage.OF_KEEPERS);
   }
 
-  private Future<Reached> reach(PeerId peer, long millis) {
-    return bus.askNear(bus.addresses().reach(), new Reach(peer, millis), millis, Reached.class)
+  private Future<Reached> reach(Reach wanted) {
+    return bus.askNear(bus.addresses().reach(), wanted, wanted.millis(), Reached.class)
         .otherwise(problem -> new Reached(
             false,
             NodeBus.isAbsence(problem)

@@ -54,8 +54,9 @@ public sealed interface DirectMessage extends BusRecord {
    * with {@link Reached}.
    *
    * @param millis how long the application waits
+   * @param isForSync whether replication asks, and no application
    */
-  record Reach(PeerId peer, long millis) implements DirectMessage {}
+  record Reach(PeerId peer, long millis, boolean isForSync) implements DirectMessage {}
 
   /** If this peer is reached through a relay, a direct connection is worth a try. Not answered. */
   record BypassRelay(PeerId peer) implements DirectMessage {}

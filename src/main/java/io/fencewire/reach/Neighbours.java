@@ -56,8 +56,8 @@ final class Neighbours {
     return listed;
   }
 
-  /** There is a new connection, which the last list may lack. */
-  void connected() {
+  /** A connection has begun or ended, so the last list is out of date. */
+  void changed() {
     listedAt = Long.MIN_VALUE;
   }
 

@@ -130,9 +130,11 @@ public final class ReachVerticle extends VerticleBase {
     network.subscribe(CARDS).exceptionHandler(this::failed).handler(this::heard);
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
-        neighbours.connected();
+        neighbours.changed();
         searches.connected(now.connection().peer(), now.connection().address().isThrough());
         handlers.connected();
+      } else if (event instanceof PeerEvent.Disconnected) {
+        neighbours.changed();
       }
     });
     return Future.all(
@@ -145,7 +147,10 @@ public final class ReachVerticle extends VerticleBase {
 
   private void find(io.vertx.core.eventbus.Message<DirectMessage> message) {
     if (message.body() instanceof Reach reach) {
-      searches.reach(reach.peer()).onSuccess(reached -> NodeBus.answer(message, reached));
+      (reach.isForSync()
+              ? searches.reachForSync(reach.peer(), reach.millis() / 2)
+              : searches.reach(reach.peer()))
+          .onSuccess(reached -> NodeBus.answer(message, reached));
     } else if (message.body() instanceof BypassRelay bypass) {
       searches.bypassRelay(bypass.peer());
     } else if (message.body() instanceof AnnounceService announce) {

@@ -1,13 +1,17 @@
 package io.fencewire.reach;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerStatus;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.bus.Environment;
 import io.fencewire.message.DirectMessage.Reached;
 import io.fencewire.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.reach.ReachOptions.Ask;
 import io.vertx.core.AsyncResult;
@@ -35,6 +39,8 @@ final class Searches {
 
   /** A connection that has won over another one is there after this time. */
   private static final long ANOTHER_MILLIS = 2_000;
+
+  private static final long SLOT_POLL_MILLIS = 250;
 
   private static final Set<CloseReason> LATE =
       Set.of(CloseReason.HANDSHAKE_TIMEOUT, CloseReason.SOCKET_CLOSED, CloseReason.SOCKET_FAILED);
@@ -217,6 +223,36 @@ final class Searches {
   private static boolean isLate(AsyncResult<ConnectAnswer> answer) {
     CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
     return refusal != null && LATE.contains(refusal);
+  }
+
+  /**
+   * As {@link #reach}, but first waits up to so long for a free stream at the relays, and leaves one
+   * to applications. A full relay would make a replica look unreachable.
+   */
+  Future<Reached> reachForSync(PeerId peer, long waitMillis) {
+    return neighbours.peers().otherwise(List.of()).compose(all -> {
+      Map<PeerId, Integer> streams = new HashMap<>();
+      for (PeerStatus one : all) {
+        PeerConnection connection = one.connection();
+        if (connection.peer().equals(peer) && one.state() == ConnectionState.LIVE) {
+          return Future.succeededFuture(new Reached(true, ""));
+        }
+        if (connection.address().isThrough() && connection.direction() == Direction.OUTBOUND) {
+          streams.merge(Objects.requireNonNull(connection.address().relay()), 1, Integer::sum);
+        }
+      }
+      int taken = errands.size() + streams.values().stream().reduce(0, Math::max);
+      if (taken < Relay.STREAMS_OF_ONE_MAX - 1 || waitMillis <= 0 || errands.containsKey(peer)) {
+        return reach(peer);
+      }
+      Promise<Reached> later = Promise.promise();
+      context
+          .owner()
+          .setTimer(
+              SLOT_POLL_MILLIS,
+              due -> reachForSync(peer, waitMillis - SLOT_POLL_MILLIS).onComplete(later));
+      return later.future();
+    });
   }
 
   /** Looks for a way to this peer. */

@@ -28,7 +28,7 @@ final class Promotion {
   static final long GUEST_NANOS = 60_000_000_000L;
 
   /** The same if no application has used it. */
-  static final long SYNC_GUEST_NANOS = 10_000_000_000L;
+  static final long SYNC_GUEST_NANOS = 5_000_000_000L;
 
   private final boolean areGuests;
   private final Set<Role> prepared;

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,24 @@ class ReachTest {
     await(hub.close());
     await(film.write(QUESTION));
     await(heard.future()); // it does not need the hub
+  }
+
+  @Test
+  void syncReachesMoreNodesThanARelayHasStreamsForOnePeer() {
+    Node alice = hidden(hub);
+    List<Node> others = IntStream.rangeClosed(0, Relay.STREAMS_OF_ONE_MAX)
+        .mapToObj(i -> hidden(hub))
+        .toList();
+    List<Future<Buffer>> replies = others.stream()
+        .map(other -> alice
+            .network()
+            .request(
+                other.identity(),
+                TopicMessage.OF_KEEPERS + "sync",
+                QUESTION,
+                Duration.ofMinutes(1)))
+        .toList();
+    assertThat(replies).allMatch(reply -> await(reply).length() > 0);
   }
 
   /** So both ends of each pair look for the other at the same time. */

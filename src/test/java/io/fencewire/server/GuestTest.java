@@ -45,7 +45,7 @@ class GuestTest {
   @Test
   void itStaysForAMinuteAfterTheLastRequestHoweverShortThatWas() {
     Connection connection = guest.dial(host);
-    network.advance(Duration.ofSeconds(9));
+    network.advance(Duration.ofSeconds(4));
     Ask ask =
         new Ask(host.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);
     guest.server().exchange(network.now(), all -> all.ask(ask, network.now(), answer -> {}));
