@@ -5,6 +5,7 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Outcome;
 import jdk.jfr.Category;
 import jdk.jfr.Event;
+import jdk.jfr.FlightRecorder;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
@@ -20,16 +21,21 @@ final class JfrEvents {
 
   private JfrEvents() {}
 
+  /** Loading an event class loads all of JFR's metadata, which would block the first handshake. */
+  private static boolean mayRecord() {
+    return THERE && FlightRecorder.isInitialized();
+  }
+
   /** A connection has changed its state. */
   static void transition(Connection connection, ConnectionState from, String why) {
-    if (THERE) {
+    if (mayRecord()) {
       Transition.record(connection, from, why);
     }
   }
 
   /** A command was refused. */
   static void refused(ConnectionToken token, Outcome outcome) {
-    if (THERE) {
+    if (mayRecord()) {
       Refusal.record(token, outcome);
     }
   }
