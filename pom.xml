@@ -826,6 +826,41 @@
       </build>
     </profile>
 
+    <!--
+      Replication on real processes that are killed, stopped and partitioned:
+      mvn -Pblackbox -DskipTests verify. docs/PROOF.md explains the properties.
+    -->
+    <profile>
+      <id>blackbox</id>
+      <properties>
+        <blackbox.jar>${project.build.directory}/fencewire.jar</blackbox.jar>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.0</version>
+            <executions>
+              <execution>
+                <id>blackbox</id>
+                <phase>verify</phase>
+                <goals><goal>java</goal></goals>
+                <configuration>
+                  <mainClass>io.fencewire.blackbox.BlackBoxRunner</mainClass>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>${blackbox.jar}</argument>
+                    <argument>${project.build.directory}/blackbox</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The program in JVMs of its own, and nodes of several: mvn -Pcluster test. -->
     <profile>
       <id>cluster</id>
