@@ -18,7 +18,7 @@ import java.util.List;
 record Machine(long wallNanos, long cpuNanos, long busyNanos, long bytes) {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-  private static final long TICK_NANOS = 10_000_000L;
+  static final long TICK_NANOS = 10_000_000L;
 
   static Machine now() {
     return new Machine(System.nanoTime(), SYSTEM.getProcessCpuTime(), busy(), loopback());
@@ -56,7 +56,7 @@ record Machine(long wallNanos, long cpuNanos, long busyNanos, long bytes) {
         .orElse(0);
   }
 
-  private static List<String> lines(String file) {
+  static List<String> lines(String file) {
     try {
       return Files.readAllLines(Path.of(file));
     } catch (IOException e) {
