@@ -73,11 +73,11 @@ final class LastMessages<E> {
     return authors.computeIfAbsent(author, none -> new AuthorTail<>());
   }
 
-  /** The messages in delivery order, and each gap that may have been among the newest. */
+  /** The messages, oldest first, and each gap that may have been among the newest. */
   List<E> result() {
     long oldest = isFull ? newest.element().order : -1;
     List<E> result = new ArrayList<>();
-    newest.stream().sorted(Comparator.comparingLong(Candidate::order)).forEach(one -> {
+    newest.stream().sorted(newest.comparator()).forEach(one -> {
       if (one.order != oldest) {
         result.addAll(one.gaps);
       }
