@@ -37,6 +37,7 @@ public final class LocalStore {
   private final GossipView gossip;
   private final PeerId self;
   private final Observer observer;
+  private final ReadCache cache;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
@@ -66,6 +67,7 @@ public final class LocalStore {
     this.gossip = gossip;
     this.self = self;
     this.observer = observer;
+    this.cache = new ReadCache(clock, this);
   }
 
   /** Takes over what the folder holds. */
@@ -92,6 +94,10 @@ public final class LocalStore {
   @Nullable
   BatchStore disk() {
     return disk;
+  }
+
+  ReadCache cache() {
+    return cache;
   }
 
   boolean isOwn(LogIndex log) {
@@ -257,6 +263,7 @@ public final class LocalStore {
 
   /** Keeps the background from fetching what is known of a purged log. */
   void purge(LogIndex log) {
+    cache.clear();
     if (log.highest > 0) {
       raiseFloor(log, log.highest);
     }

@@ -141,20 +141,22 @@ public final class ReadBuffer {
     int share = BYTES_MAX / 4 / (windows.size() + wanted.size());
     long readIn = generation;
     isReading = true;
-    store.read(
-        ranges,
-        Math.max(1, Math.min(READ_BYTES, Math.max(1_024, share) * ranges.size())),
-        batches -> {
-          if (readIn == generation) {
-            batches.forEach(this::put);
-          }
-          finished(ranges);
-        },
-        cause -> {
-          retryAt = clock.now() + RETRY_MILLIS;
-          errors.accept(cause);
-          finished(ranges);
-        });
+    store
+        .cache()
+        .read(
+            ranges,
+            Math.max(1, Math.min(READ_BYTES, Math.max(1_024, share) * ranges.size())),
+            batches -> {
+              if (readIn == generation) {
+                batches.forEach(this::put);
+              }
+              finished(ranges);
+            },
+            cause -> {
+              retryAt = clock.now() + RETRY_MILLIS;
+              errors.accept(cause);
+              finished(ranges);
+            });
   }
 
   private void finished(List<LogRange> ranges) {

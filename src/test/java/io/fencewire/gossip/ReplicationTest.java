@@ -243,6 +243,17 @@ class ReplicationTest {
   }
 
   @Test
+  void manyReadersOfOneTopicShareTheirDiskReads() {
+    store(author, 2_000, " ".repeat(100));
+    List<Reader> readers =
+        Stream.generate(() -> author.subscribe(TOPIC, true)).limit(100).toList();
+    world.run(5_000);
+
+    readers.forEach(reader -> assertHas(reader, 1, 2_000));
+    assertThat(author.sync.diskReads).isLessThan(10);
+  }
+
+  @Test
   void aNodeThatNeitherStoresNorReadsSendsNothing() {
     Node plain = world.node(MIB);
     plain.subscribe(TOPIC);

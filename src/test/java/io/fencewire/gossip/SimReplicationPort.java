@@ -37,6 +37,7 @@ final class SimReplicationPort implements ReplicationPort {
   boolean isDialing;
   boolean searchFails;
   int searches;
+  int diskReads;
 
   private final GossipWorld world;
   private final GossipWorld.Node node;
@@ -102,6 +103,7 @@ final class SimReplicationPort implements ReplicationPort {
   @Override
   public <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure) {
     try {
+      diskReads++;
       T value = task.call();
       turnAfter(1).accept(() -> result.accept(value));
     } catch (Exception problem) {
