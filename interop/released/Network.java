@@ -138,6 +138,11 @@ public final class Network {
     replica.must("dial " + hub.address, hub.identity);
     Member reader = start("reader-" + row, reading, small, "peers.inbound=0");
     reader.must("dial " + hub.address, hub.identity);
+    if (reading.name.equals("second")) {
+      // It waits 1.2 s for offers, and misses one that is queued behind the hub's backlog.
+      replica.must("publish " + MESSAGES, MESSAGES);
+      reader.hears(replica);
+    }
     reader.must("replay " + OLD_MESSAGES, OLD_MESSAGES);
     reader.must("table", PRICES);
     System.out.println(serving.name + " has served a replay and a table through " + relaying.name
