@@ -132,7 +132,7 @@ public final class HistoryVerticle extends VerticleBase {
         vertx,
         journal == null ? null : new TableStore(journal.disk(), journal.network()),
         failures,
-        options.tableBytes(),
+        options,
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
     return vertx
         .executeBlocking(() ->
@@ -144,7 +144,7 @@ public final class HistoryVerticle extends VerticleBase {
           Tables.holders(vertx, node).keySet().forEach(Tables.Holder::nodeHasStarted);
           vertx.setPeriodic(SECOND_MILLIS, due -> {
             known.everySecond();
-            tables.everySecond();
+            tables.everySecond(journal == null ? 0 : journal.addedBytes());
             server.expire();
           });
           return bus.listen(bus.addresses().history(bus.jvm()), this::heard)

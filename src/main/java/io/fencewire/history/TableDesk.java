@@ -3,6 +3,7 @@ package io.fencewire.history;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.Tables;
 import io.fencewire.journal.FailureLog;
+import io.fencewire.journal.JournalOptions;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
 import io.fencewire.message.SyncMessage.SyncReply;
@@ -11,6 +12,7 @@ import io.fencewire.wire.Batch;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,16 +32,19 @@ final class TableDesk implements Tables {
   private final BiConsumer<String, Boolean> onTopic;
   private final @Nullable TableStore store;
   private final FailureLog failures;
-  private final long bytesMax;
+  private final JournalOptions options;
 
   private final Map<Key, Holder> holders = new LinkedHashMap<>();
   private final Map<Holder, Key> keys = new LinkedHashMap<>(); // also those that share a name
   // Only the one running background save uses these two.
-  private final Map<Key, Long> pausedUntil = new LinkedHashMap<>();
+  private final Map<Key, JournalTime> pausedUntil = new LinkedHashMap<>();
   private final Set<Key> failedSaves = new LinkedHashSet<>();
   private long seconds;
   private boolean isSaving;
   private boolean hasEnded;
+
+  /** The seconds since the start, and the bytes that the journal has taken in them. */
+  private record JournalTime(long seconds, long bytes) {}
 
   private record Key(String topic, String name) {}
 
@@ -52,18 +57,18 @@ final class TableDesk implements Tables {
       Vertx vertx,
       @Nullable TableStore store,
       FailureLog failures,
-      long bytesMax,
+      JournalOptions options,
       BiConsumer<String, Boolean> onTopic) {
     this.vertx = vertx;
     this.onTopic = onTopic;
     this.store = store;
     this.failures = failures;
-    this.bytesMax = bytesMax;
+    this.options = options;
   }
 
   @Override
   public long bytesMax() {
-    return bytesMax;
+    return options.tableBytes();
   }
 
   @Override
@@ -161,16 +166,18 @@ final class TableDesk implements Tables {
   }
 
   /** Saves the changed tables, one at a time. After a crash, the journal may lack their messages. */
-  synchronized void everySecond() {
+  synchronized void everySecond(long journalBytes) {
     TableStore files = store;
-    long now = ++seconds;
+    JournalTime now = new JournalTime(++seconds, journalBytes);
     if (files != null && !isSaving && !holders.isEmpty()) {
       List<Key> all = List.copyOf(holders.keySet());
       isSaving = true;
       vertx
           .executeBlocking(
               () -> {
-                pausedUntil.values().removeIf(until -> until <= now);
+                pausedUntil
+                    .values()
+                    .removeIf(until -> until.seconds <= now.seconds || until.bytes <= now.bytes);
                 all.forEach(key -> saveIfDue(files, key, now));
                 return all;
               },
@@ -184,7 +191,7 @@ final class TableDesk implements Tables {
     }
   }
 
-  private void saveIfDue(TableStore files, Key key, long now) {
+  private void saveIfDue(TableStore files, Key key, JournalTime now) {
     synchronized (files) { // so no save follows the table's or the node's last one
       Holder holder = pausedUntil.containsKey(key) ? null : runningHolder(key);
       if (holder != null
@@ -197,9 +204,18 @@ final class TableDesk implements Tables {
           failedSaves.add(key);
           failures.report("save a table", problem);
         }
-        pausedUntil.put(key, now + SAVE_PAUSE_SECONDS + bytes / SAVE_BYTES_PER_SECOND);
+        pausedUntil.put(key, pauseEnd(now, bytes));
       }
     }
+  }
+
+  /** A pause ends early, before the journal expires or evicts what came during it. */
+  private JournalTime pauseEnd(JournalTime now, long fileBytes) {
+    Duration keepFor = options.keepFor();
+    long pause = SAVE_PAUSE_SECONDS + fileBytes / SAVE_BYTES_PER_SECOND;
+    return new JournalTime(
+        now.seconds + (keepFor == null ? pause : Math.min(pause, keepFor.toSeconds() / 2)),
+        now.bytes + Math.max(fileBytes, options.keepBytes() / 4));
   }
 
   private synchronized @Nullable Holder runningHolder(Key key) {

@@ -336,6 +336,11 @@ public final class DiskJournal implements BatchStore, Closeable {
     return store.damaged();
   }
 
+  /** How many bytes were added since the start. */
+  public long addedBytes() {
+    return writer.addedBytes();
+  }
+
   /** The size of all segments. */
   public long bytes() {
     return bytes(Row.WANTED) + bytes(Row.OTHERS);

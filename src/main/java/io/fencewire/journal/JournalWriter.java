@@ -55,6 +55,7 @@ final class JournalWriter {
   private String trouble = "";
   private long troubleAt;
   private long dropped;
+  private long addedBytes;
   private long expiredAt;
 
   // For each log, the last message that was dropped while the disk failed.
@@ -99,6 +100,7 @@ final class JournalWriter {
     record.queuedMillis = store.context.wallMillis().getAsLong();
     record.queuedUptimeMillis = store.retention.uptimeMillis();
     store.index.enqueue(record);
+    addedBytes += record.size();
     waiting.add(record);
     count(record, 1);
     while (!trouble.isEmpty()
@@ -188,6 +190,10 @@ final class JournalWriter {
 
   synchronized String trouble() {
     return trouble;
+  }
+
+  synchronized long addedBytes() {
+    return addedBytes;
   }
 
   synchronized long dropped() {
