@@ -211,7 +211,7 @@ final class ReplayCursor extends StoreCursor {
       if (number == offset.batch) {
         track.hole = 0;
       } else if (!GapPolicy.isGap(node, track, offset, recheck)) {
-        await(track);
+        awaitRound(track, offset.batch);
         return null;
       }
       RefusedBatch refused = log.stored.has(number) ? null : log.refused.get(number);
@@ -244,7 +244,7 @@ final class ReplayCursor extends StoreCursor {
       boolean needsGossip = track.orderRound.isPartial() || node.replicas().hasGossipOnlyPeer();
       if (!track.orderRound.await(recheck)
           || (needsGossip && node.gossip().awaitsEarlierRun(log.id))) {
-        await(track);
+        awaitRound(track, offset.batch);
         return false;
       }
       offset.isInRunOrder = true;

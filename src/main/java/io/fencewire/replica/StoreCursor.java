@@ -31,6 +31,9 @@ abstract class StoreCursor {
   /** For so long after its start, old messages wait for older ones that are being fetched. */
   private static final long MERGE_MILLIS = 5_000;
 
+  /** A log that waits for a round holds back the others for no longer. */
+  private static final long HOLD_MILLIS = 45_000;
+
   private static final long ERROR_INTERVAL_MILLIS = 400;
   private static final int PREFETCH_LOGS = 64;
 
@@ -54,6 +57,10 @@ abstract class StoreCursor {
   private final TreeSet<LogTrack> ready = new TreeSet<>(LogTrack.BY_ARRIVAL);
   private final Set<LogTrack> loading = new HashSet<>();
   private final Set<LogTrack> waiting = new LinkedHashSet<>();
+
+  // Waiting logs that hold back the others, and until when.
+  private final Set<LogTrack> holding = new HashSet<>();
+  private long holdUntil = Long.MAX_VALUE;
 
   // The batch that a log has to pass: before "caught up", and before "in sync".
   private final Map<LogTrack, Long> targets = new HashMap<>();
@@ -282,6 +289,25 @@ abstract class StoreCursor {
     waiting.add(track);
   }
 
+  /**
+   * A log waits for a round. In a new replay its stored batches keep their place in the arrival
+   * order. Otherwise {@code From.after} a message that overtook them would skip them.
+   */
+  void awaitRound(LogTrack track, long from) {
+    await(track);
+    if (!isCaughtUp
+        && asked.positions().isEmpty()
+        && (track.log.stored.next(from) != Ranges.NONE || laterRun(track) != null)) {
+      holding.add(track);
+    }
+  }
+
+  /** The next run of the same author that has something left, or null. */
+  @Nullable
+  LogTrack laterRun(LogTrack track) {
+    return sameAuthor(track, byRun.higher(track));
+  }
+
   /** An earlier run of the same author that has something left, or null. */
   @Nullable
   LogTrack earlierRun(LogTrack track) {
@@ -305,7 +331,7 @@ abstract class StoreCursor {
   private void settle(LogTrack track) {
     targets.remove(track);
     missing.remove(track);
-    LogTrack later = byRun.remove(track) ? sameAuthor(track, byRun.higher(track)) : null;
+    LogTrack later = byRun.remove(track) ? laterRun(track) : null;
     if (later != null) {
       changed(later.log);
     }
@@ -323,6 +349,7 @@ abstract class StoreCursor {
     ready.remove(track);
     loading.remove(track);
     waiting.remove(track);
+    holding.remove(track);
   }
 
   // A turn.
@@ -357,14 +384,21 @@ abstract class StoreCursor {
         changed.remove(track);
         enqueue(track, look(track));
       }
-      if (ready.isEmpty() || !loading.isEmpty() || !out.hasCredit() || !deliverOldest()) {
+      if (isHeld() || ready.isEmpty() || !loading.isEmpty() || !out.hasCredit() || !deliverOldest()) {
         return targets.isEmpty();
       }
     }
   }
 
+  private boolean isHeld() {
+    long now = node.clock().now();
+    holdUntil = holding.isEmpty() ? Long.MAX_VALUE : Math.min(holdUntil, now + HOLD_MILLIS);
+    return !holding.isEmpty() && now < holdUntil;
+  }
+
   private @Nullable StoredBatch look(LogTrack track) {
     track.demand = null;
+    holding.remove(track);
     return next(track);
   }
 

@@ -446,4 +446,27 @@ class ReplicationTest {
 
     assertThat(read).containsExactlyInAnyOrderElementsOf(ids.keySet());
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStoredLogThatWaitsForARoundKeepsItsPlaceInTheArrivalOrder(boolean isRestarted) {
+    if (isRestarted) {
+      author.restart();
+    } else {
+      shop.validator = question -> question.first() == 1 ? Ruling.IGNORE : Ruling.ACCEPT;
+      author.publish(TOPIC, "0");
+    }
+    Node till = world.node(MIB).storing(64 * MIB);
+    connect(author, shop);
+    connect(shop, till);
+    publish(author, TOPIC, 5, "");
+    world.run(20_000);
+    publish(till, TOPIC, 5, "");
+
+    Reader reader = till.subscribe(TOPIC, true);
+    world.run(5_000);
+
+    // Otherwise From.after the first page would skip 1 to 5.
+    assertThat(reader.texts).containsExactly("1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
+  }
 }
