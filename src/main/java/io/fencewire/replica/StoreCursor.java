@@ -71,6 +71,7 @@ abstract class StoreCursor {
   private boolean isCaughtUp;
   private boolean wasCatchingUp;
   private boolean isClosed;
+  private boolean isThrottled;
   private long errorAt = TaskScheduler.NEVER;
   private SyncStatus nodeStatus = SyncStatus.ALONE;
   private @Nullable SyncStatus reported;
@@ -170,6 +171,10 @@ abstract class StoreCursor {
 
   /** What it wants now of the batches that a replica lists. */
   List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
+    if (isBacklogged()) {
+      isThrottled = true;
+      return List.of();
+    }
     LogTrack track = tracks.get(log.id);
     LogRange demand =
         track == null || listing.table() != null || !waiting.contains(track) ? null : track.demand;
@@ -179,6 +184,11 @@ abstract class StoreCursor {
             log.id,
             demand.from(),
             Math.min(demand.to(), listing.ranges().nextAbsent(demand.from()) - 1)));
+  }
+
+  /** Whether more batches would only evict those that wait for the subscriber. */
+  private boolean isBacklogged() {
+    return !ready.isEmpty() && buffer.isHalfFull();
   }
 
   /** Tells the subscriber of a failure that is retried. */
@@ -370,7 +380,10 @@ abstract class StoreCursor {
     if (isReached) {
       out.add(new Delivery.Part(null, null));
     }
-    if (!waiting.isEmpty()) {
+    if (isThrottled && !isBacklogged()) {
+      isThrottled = false;
+      recheck.soon();
+    } else if (!waiting.isEmpty()) {
       recheck.after(POLL_MILLIS + waiting.size() / 10);
     }
     out.flush();

@@ -469,4 +469,28 @@ class ReplicationTest {
     // Otherwise From.after the first page would skip 1 to 5.
     assertThat(reader.texts).containsExactly("1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
   }
+
+  @Test
+  void aSlowReaderWithoutAFolderPullsManyLogsOnce() {
+    for (int i = 0; i < 100; i++) {
+      Node writer = world.node(MIB);
+      Wire wire = connect(writer, shop);
+      publish(writer, TOPIC, 1, " ".repeat(120_000));
+      world.run(300);
+      wire.cut();
+    }
+    shop.subscribe(TOPIC);
+    store(shop, 0, "");
+    Node till = world.node(MIB);
+    connect(shop, till);
+    Reader reader = till.subscribe(TOPIC, true);
+    for (int i = 0; i < 50; i++) {
+      reader.pause();
+      world.run(3_000);
+      reader.resume();
+    }
+
+    assertThat(reader.caughtUpAt).isEqualTo(100);
+    assertThat(pulled(till)).isLessThanOrEqualTo(100);
+  }
 }
