@@ -222,9 +222,20 @@ final class ReplayCursor extends StoreCursor {
         reportGap(log, offset, refused.firstMessage());
         offset.pass(number, refused.nextMessage());
       } else {
-        return obtain(track, number, Ranges.NONE);
+        return obtainWithLaterRuns(track, number);
       }
     }
+  }
+
+  /** Short runs share a pull. Otherwise each would cost a round trip. */
+  private @Nullable StoredBatch obtainWithLaterRuns(LogTrack track, long number) {
+    StoredBatch stored = obtain(track, number, Ranges.NONE);
+    LogTrack later = track.demand == null ? null : laterRun(track);
+    for (int i = 0; later != null && i < PREFETCH_LOGS; i++) {
+      demandAhead(later, offset(later.log.id).batch);
+      later = laterRun(later);
+    }
+    return stored;
   }
 
   /** Whether nothing is still to come that the author wrote before this log. */

@@ -35,7 +35,7 @@ abstract class StoreCursor {
   private static final long HOLD_MILLIS = 45_000;
 
   private static final long ERROR_INTERVAL_MILLIS = 400;
-  private static final int PREFETCH_LOGS = 64;
+  static final int PREFETCH_LOGS = 64;
 
   final CursorContext node;
   final Subscribe asked;
@@ -274,6 +274,20 @@ abstract class StoreCursor {
         log.id, from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
     node.pulls().demand(log);
     await(track);
+  }
+
+  /** Fetches the start of a run that waits for an earlier one. */
+  void demandAhead(LogTrack track, long from) {
+    LogIndex log = track.log;
+    if (track.demand == null
+        && !changed.contains(track)
+        && !ready.contains(track)
+        && !loading.contains(track)
+        && !buffer.isHalfFull()
+        && Math.min(log.nextLocal(from), buffer.next(log.id, from)) != from
+        && nextAvailable(log, from) == from) {
+      demand(track, from, Ranges.NONE);
+    }
   }
 
   /** Asks for a batch that only a suspect lists. Returns false if there is none that does. */

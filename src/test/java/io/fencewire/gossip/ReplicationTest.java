@@ -493,4 +493,25 @@ class ReplicationTest {
     assertThat(reader.caughtUpAt).isEqualTo(100);
     assertThat(pulled(till)).isLessThanOrEqualTo(100);
   }
+
+  @Test
+  void shortRunsOfOneAuthorShareTheirPulls() {
+    for (int run = 0; run < 50; run++) {
+      publish(author, TOPIC, 2, "");
+      author.restart();
+    }
+    author.subscribe(TOPIC);
+    store(author, 0, "");
+    Node till = world.node(MIB);
+    connect(author, till);
+    Reader reader = till.subscribe(TOPIC, true);
+    world.run(20_000);
+
+    assertHas(reader, 1, 100);
+    assertThat(pulls(till)).isLessThan(10);
+  }
+
+  private static long pulls(Node node) {
+    return node.sync.requests.stream().filter(one -> one.request() instanceof PullRequest).count();
+  }
 }
