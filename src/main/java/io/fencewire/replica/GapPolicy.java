@@ -1,5 +1,7 @@
 package io.fencewire.replica;
 
+import io.fencewire.basics.Ranges;
+
 /** Decides when a hole that no replica lists becomes a gap. */
 final class GapPolicy {
   /** Live batches overtake each other. A hole that is younger than this starts no round. */
@@ -18,7 +20,11 @@ final class GapPolicy {
     if (track.hole != offset.batch) {
       track.hole = offset.batch;
       track.holeSince = now;
-      track.round = null;
+      Ranges decided = track.roundHoles;
+      long end = Math.min(log.nextLocal(offset.batch), log.nextListed(offset.batch));
+      if (decided == null || decided.nextAbsent(offset.batch) < end) {
+        track.round = null;
+      }
     }
     long waited = now - track.holeSince;
     boolean isPending = node.gossip().isPending(log.id, offset.batch);
@@ -33,6 +39,7 @@ final class GapPolicy {
     if (round == null || round.wasDoneBefore(now - RoundScheduler.VALID_MILLIS)) {
       round = node.rounds().after(log.holeTick, SyncRound.Purpose.HOLE, log.topic.name);
       track.round = round;
+      track.roundHoles = log.holes();
     }
     boolean mayTurnUp =
         isPending || node.replicas().hasUnlisted() || !node.rounds().hasSearched();

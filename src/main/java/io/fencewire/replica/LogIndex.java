@@ -111,6 +111,15 @@ final class LogIndex {
     return all;
   }
 
+  /** The batches before the last known one that are neither stored nor listed. */
+  Ranges holes() {
+    Ranges holes = new Ranges();
+    holes.add(0, lastKnown());
+    holes.removeAll(stored);
+    holes.removeAll(listed());
+    return holes;
+  }
+
   /** The last batch that was here, or that a replica lists in a log or a table. */
   long lastKnown() {
     long last = highest;

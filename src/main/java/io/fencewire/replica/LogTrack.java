@@ -1,5 +1,6 @@
 package io.fencewire.replica;
 
+import io.fencewire.basics.Ranges;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.LogRange;
 import io.fencewire.wire.Run;
@@ -36,6 +37,10 @@ final class LogTrack {
 
   @Nullable
   SyncRound round;
+
+  /** The holes that the log had before that round. It decides them all. */
+  @Nullable
+  Ranges roundHoles;
 
   /** The round that looks for the ends of the author's earlier runs. */
   @Nullable

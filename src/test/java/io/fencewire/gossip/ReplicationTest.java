@@ -514,4 +514,31 @@ class ReplicationTest {
   private static long pulls(Node node) {
     return node.sync.requests.stream().filter(one -> one.request() instanceof PullRequest).count();
   }
+
+  /** A node behind the shop, which has refused every second message. */
+  private Node behindHoles(Node till, int holes) {
+    shop.validator = question ->
+        question.first() % 2 == 1 && question.first() < 2L * holes ? Ruling.IGNORE : Ruling.ACCEPT;
+    connect(author, shop);
+    publish(author, TOPIC, 2 * holes, "");
+    world.run(1_000);
+    shop.subscribe(TOPIC);
+    store(shop, 0, "");
+    connect(shop, till);
+    world.run(60_000);
+    return till;
+  }
+
+  @Test
+  void theHolesOfALiveLogShareOneSearch() {
+    Node till = behindHoles(world.node(MIB), 200);
+    publish(author, TOPIC, 1, "");
+    world.run(60_000);
+    till.sync.searches = 0;
+    Reader reader = till.subscribe(TOPIC, true);
+    publish(author, TOPIC, 1_000, "");
+
+    assertThat(reader.gaps).hasSize(200);
+    assertThat(till.sync.searches).isLessThan(4);
+  }
 }
