@@ -198,6 +198,7 @@ final class SyncCodec {
     long next = in.number("next page");
     StoreKind kind = in.bytes.flag("folder") ? StoreKind.FOLDER : StoreKind.MEMORY;
     List<CatalogEntry> entries = new ArrayList<>();
+    int rangesLeft = SyncMessage.PAGE_RANGES_MAX;
     for (int left = in.count("entries", SyncMessage.PAGE_ENTRIES); left > 0; left--) {
       String topic = TopicMessage.decode(in.bytes);
       LogId log = in.log();
@@ -207,7 +208,8 @@ final class SyncCodec {
           in.number("time"),
           in.bytes.flag("table") ? in.text() : null,
           in.number("revision"),
-          in.ranges(log, SyncMessage.RANGES_MAX)));
+          in.ranges(log, rangesLeft)));
+      rangesLeft -= entries.get(entries.size() - 1).ranges().size();
     }
     List<Long> siblings = new ArrayList<>();
     for (int left = in.count("other stores", CatalogPage.SIBLINGS_MAX); left > 0; left--) {

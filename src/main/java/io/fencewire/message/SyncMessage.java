@@ -18,7 +18,10 @@ public sealed interface SyncMessage extends BusRecord {
   /** The most entries in one {@link CatalogPage}. */
   int PAGE_ENTRIES = 1_024;
 
-  /** The most ranges in one {@link CatalogEntry} or {@link PullRequest}. */
+  /** The most ranges in one {@link CatalogPage}. */
+  int PAGE_RANGES_MAX = 1_048_576;
+
+  /** The most ranges in one {@link PullRequest}. */
   int RANGES_MAX = 1_024;
 
   /** The most bytes that a {@link PullRequest} asks for. One more batch may be sent. */

@@ -21,6 +21,9 @@ final class StoreCatalog {
   /** A page ends after so many ranges. */
   private static final int PAGE_RANGES = 8 * SyncMessage.RANGES_MAX;
 
+  /** Each batch that a validator refuses may split a range. */
+  private static final int LOG_RANGES_MAX = 65_536;
+
   private static final int TABLES_MAX = 64;
 
   private final long epoch;
@@ -104,19 +107,19 @@ final class StoreCatalog {
         0,
         logs.stream()
             .filter(log -> !log.stored.isEmpty())
-            .map(log -> entry(log, null, 0, log.stored))
+            .map(log -> entry(log, null, 0, log.stored, SyncMessage.RANGES_MAX))
             .toList());
   }
 
   private static List<CatalogEntry> entries(LogIndex log, boolean withEmpty) {
     List<CatalogEntry> entries = new ArrayList<>(1);
     if (withEmpty || !log.stored.isEmpty()) {
-      entries.add(entry(log, null, 0, log.stored));
+      entries.add(entry(log, null, 0, log.stored, LOG_RANGES_MAX));
     }
     Set<String> names = new HashSet<>();
     for (TableCursor table : log.topic.tables()) {
       if (table.isServed() && names.size() < TABLES_MAX && names.add(table.name())) {
-        entries.add(entry(log, table.name(), table.revision(log.id), table.coverage(log.id)));
+        entries.add(entry(log, table.name(), table.revision(log.id), table.coverage(log.id), SyncMessage.RANGES_MAX));
       }
     }
     return entries;
@@ -124,11 +127,11 @@ final class StoreCatalog {
 
   /** Beyond the limit, the last range includes holes. A pull then reports them as absent. */
   private static CatalogEntry entry(
-      LogIndex log, @Nullable String table, long revision, Ranges numbers) {
+      LogIndex log, @Nullable String table, long revision, Ranges numbers, int rangesMax) {
     List<LogRange> ranges = new ArrayList<>(1);
     long from = numbers.next(1);
     while (from != Ranges.NONE) {
-      long to = ranges.size() == SyncMessage.RANGES_MAX - 1
+      long to = ranges.size() == rangesMax - 1
           ? numbers.last()
           : numbers.nextAbsent(from) - 1;
       ranges.add(new LogRange(log.id, from, to));

@@ -541,4 +541,18 @@ class ReplicationTest {
     assertThat(reader.gaps).hasSize(200);
     assertThat(till.sync.searches).isLessThan(4);
   }
+
+  @Test
+  void thousandsOfHolesAreNotPulledAgainAfterEachChange() {
+    Node till = behindHoles(world.node(MIB).storing(64 * MIB), 4_000);
+    till.sync.requests.clear();
+    for (int i = 0; i < 40; i++) {
+      publish(author, TOPIC, 1, "");
+      world.run(3_000);
+    }
+
+    assertThat(till.replication().status())
+        .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
+    assertThat(pulls(till)).isZero();
+  }
 }

@@ -114,7 +114,7 @@ class SyncCodecTest {
         page(1, new LogRange(LOG, 1, 4), new LogRange(LOG, 4, 5)),
         page(
             1,
-            IntStream.rangeClosed(0, SyncMessage.RANGES_MAX)
+            IntStream.rangeClosed(0, SyncMessage.PAGE_RANGES_MAX)
                 .mapToObj(i -> new LogRange(LOG, i + 1, i + 1))
                 .toArray(LogRange[]::new)),
         new CatalogPage(
