@@ -213,6 +213,8 @@ final class ReplayCursor extends StoreCursor {
       } else if (!GapPolicy.isGap(node, track, offset, recheck)) {
         awaitRound(track, offset.batch);
         return null;
+      } else if (offset.message == 0 && !findMessage(track, offset)) {
+        return null;
       }
       RefusedBatch refused = log.stored.has(number) ? null : log.refused.get(number);
       if (number == Ranges.NONE) {
@@ -225,6 +227,20 @@ final class ReplayCursor extends StoreCursor {
         return obtainWithLaterRuns(track, number);
       }
     }
+  }
+
+  /** A gap needs its first message. Returns false while the batch before it is being read. */
+  private boolean findMessage(LogTrack track, LogOffset offset) {
+    long before = offset.batch - 1;
+    if (!track.log.stored.has(before)) {
+      offset.message = offset.batch; // a lower bound: each batch has a message
+      return true;
+    }
+    StoredBatch stored = obtain(track, before, before);
+    if (stored != null) {
+      offset.message = stored.batch().first() + stored.batch().count();
+    }
+    return stored != null;
   }
 
   /** Short runs share a pull. Otherwise each would cost a round trip. */

@@ -555,4 +555,30 @@ class ReplicationTest {
         .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
     assertThat(pulls(till)).isZero();
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void fromAfterReportsAListedHoleThatNeverArrives(int before) {
+    Node till = world.node(MIB).storing(64 * MIB);
+    shop.validator = question -> question.first() == before + 1 ? Ruling.IGNORE : Ruling.ACCEPT;
+    connect(author, shop);
+    connect(shop, till);
+    if (before > 0) {
+      author.publish(TOPIC, "two in", "one batch");
+      world.run(100);
+    }
+    publish(author, TOPIC, 2, "");
+    world.run(20_000);
+    MessageId last = publish(till, TOPIC, 1, "").get(0);
+    world.misers.add(author);
+    author.sync.answers = (request, reply) -> request instanceof PullRequest ? null : reply;
+    Wire wire = connect(author, till);
+    Reader reader = till.replay(one -> one.after = last);
+    world.run(5_000);
+    wire.cut();
+    world.run(120_000);
+
+    assertThat(reader.texts).containsExactly("2");
+    assertThat(reader.gaps).extracting(Gap::from).containsExactly(before + 1L);
+  }
 }
