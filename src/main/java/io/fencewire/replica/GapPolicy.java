@@ -31,6 +31,9 @@ final class GapPolicy {
     boolean mayBeAtPeer = !node.store().isOwn(log)
         && (offset.hasBegun || offset.batch > node.store().floor(log));
     if ((isPending && waited < REORDER_MILLIS)
+        || (offset.hasBegun
+            && !node.replicas().hasLinks()
+            && node.rounds().awaitsPeers(SyncRound.Purpose.START))
         || (mayBeAtPeer && node.replicas().isBrieflyAlone())) {
       track.round = null;
       return false;

@@ -124,11 +124,16 @@ final class RoundScheduler {
   }
 
   private boolean awaitsPeers(SyncRound round) {
+    return awaitsPeers(round.purpose);
+  }
+
+  /** Whether a round of this purpose would wait for the first peers. */
+  boolean awaitsPeers(SyncRound.Purpose purpose) {
     return discovery == null
         || replicas.isGathering()
         || (!discovery.hasPeers()
             && discovery.isDialing()
-            && clock.now() < replicas.aloneSince() + round.purpose.peerMillis);
+            && clock.now() < replicas.aloneSince() + purpose.peerMillis);
   }
 
   /** Released nodes are found by topic. That takes long, so it is awaited only if there are any. */

@@ -26,8 +26,8 @@ final class SyncRound {
     LOCAL(0),
     /** An author's new run waits for the ends of the earlier ones. */
     RUN_ORDER(3_000),
-    /** A gap. It has a search of its own. */
-    HOLE(ReplicaSet.FIRST_PEER_MILLIS);
+    /** A gap. It has a search of its own. {@link GapPolicy} may wait longer for a peer. */
+    HOLE(3_000);
 
     /** How long it waits for a peer that the node is dialling. */
     final long peerMillis;

@@ -13,9 +13,13 @@ import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.CatalogEntry;
 import io.fencewire.message.SyncMessage.CatalogPage;
 import io.fencewire.message.SyncMessage.CatalogRequest;
+import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.ReplicaAddress;
+import io.fencewire.message.SyncMessage.ServeRequest;
 import io.fencewire.message.SyncMessage.StoreKind;
+import io.fencewire.message.SyncMessage.SyncFailure;
 import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
@@ -580,5 +584,18 @@ class ReplicationTest {
 
     assertThat(reader.texts).containsExactly("2");
     assertThat(reader.gaps).extracting(Gap::from).containsExactly(before + 1L);
+  }
+
+  @Test
+  void anOfflineNodeReplaysALogWithAnExpiredStartAfterThreeSeconds() {
+    Node small = world.node(MIB).storing(MIB);
+    small.sync.isDialing = true;
+    publish(small, TOPIC, 200, PADDING);
+    small.restart();
+    Reader reader = small.subscribe(TOPIC, true);
+    world.run(3_500);
+
+    assertThat(reader.gaps).hasSize(1);
+    assertThat(reader.texts).endsWith(200 + PADDING);
   }
 }
