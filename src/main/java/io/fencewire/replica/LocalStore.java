@@ -32,6 +32,9 @@ public final class LocalStore {
 
   private static final int REFUSED_MAX = 65_536;
 
+  /** Makes the order key of an evicted batch negative. */
+  private static final long EVICTED_OFFSET = 1L << 60;
+
   private final TaskScheduler clock;
   private final ReplicationPort port;
   private final GossipView gossip;
@@ -219,8 +222,11 @@ public final class LocalStore {
     if (log == null || log.stored.has(batch.number())) {
       return AddResult.STORED;
     }
-    StoredBatch stored = new StoredBatch(
-        batch, fetched.age(), log.topic.nextOrder(port.wallMillis(), fetched.age()));
+    boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
+    long order = wasEvicted
+        ? Math.max(0, port.wallMillis() - fetched.age()) * BatchStore.ORDER_PER_MILLI
+        : log.topic.nextOrder(port.wallMillis(), fetched.age());
+    StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
     AddResult result =
         disk == null ? AddResult.TOO_OLD : disk.addFetched(stored, gossip.row(batch.topic()));
     if (result == AddResult.STORED) {
@@ -228,7 +234,11 @@ public final class LocalStore {
       update(log, false, () -> log.stored.add(batch.number()));
       gossip.stored(log.id);
     }
-    log.topic.cursors.forEach(cursor -> cursor.offer(log, stored));
+    // What was evicted came before all that is stored.
+    StoredBatch offered = result != AddResult.STORED && wasEvicted
+        ? new StoredBatch(batch, fetched.age(), order - EVICTED_OFFSET)
+        : stored;
+    log.topic.cursors.forEach(cursor -> cursor.offer(log, offered));
     return result;
   }
 

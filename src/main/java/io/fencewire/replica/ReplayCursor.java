@@ -211,7 +211,7 @@ final class ReplayCursor extends StoreCursor {
       if (number == offset.batch) {
         track.hole = 0;
       } else if (!GapPolicy.isGap(node, track, offset, recheck)) {
-        awaitRound(track, offset.batch);
+        awaitInOrder(track, offset.batch);
         return null;
       } else if (offset.message == 0 && !findMessage(track, offset)) {
         return null;
@@ -246,6 +246,9 @@ final class ReplayCursor extends StoreCursor {
   /** Short runs share a pull. Otherwise each would cost a round trip. */
   private @Nullable StoredBatch obtainWithLaterRuns(LogTrack track, long number) {
     StoredBatch stored = obtain(track, number, Ranges.NONE);
+    if (track.demand != null && number <= node.store().floor(track.log)) {
+      awaitInOrder(track, number);
+    }
     LogTrack later = track.demand == null ? null : laterRun(track);
     for (int i = 0; later != null && i < PREFETCH_LOGS; i++) {
       demandAhead(later, offset(later.log.id).batch);
@@ -271,7 +274,7 @@ final class ReplayCursor extends StoreCursor {
       boolean needsGossip = track.orderRound.isPartial() || node.replicas().hasGossipOnlyPeer();
       if (!track.orderRound.await(recheck)
           || (needsGossip && node.gossip().awaitsEarlierRun(log.id))) {
-        awaitRound(track, offset.batch);
+        awaitInOrder(track, offset.batch);
         return false;
       }
       offset.isInRunOrder = true;

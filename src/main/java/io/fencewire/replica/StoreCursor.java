@@ -31,7 +31,7 @@ abstract class StoreCursor {
   /** For so long after its start, old messages wait for older ones that are being fetched. */
   private static final long MERGE_MILLIS = 5_000;
 
-  /** A log that waits for a round holds back the others for no longer. */
+  /** A waiting log holds back the others for no longer without progress. */
   private static final long HOLD_MILLIS = 45_000;
 
   private static final long ERROR_INTERVAL_MILLIS = 400;
@@ -171,7 +171,7 @@ abstract class StoreCursor {
 
   /** What it wants now of the batches that a replica lists. */
   List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
-    if (isBacklogged()) {
+    if (isBacklogged() && !(hasCredit() && holding.contains(tracks.get(log.id)))) {
       isThrottled = true;
       return List.of();
     }
@@ -314,14 +314,16 @@ abstract class StoreCursor {
   }
 
   /**
-   * A log waits for a round. In a new replay its stored batches keep their place in the arrival
+   * A log waits. In a new replay its stored and evicted batches keep their place in the arrival
    * order. Otherwise {@code From.after} a message that overtook them would skip them.
    */
-  void awaitRound(LogTrack track, long from) {
+  void awaitInOrder(LogTrack track, long from) {
     await(track);
     if (!isCaughtUp
         && asked.positions().isEmpty()
-        && (track.log.stored.next(from) != Ranges.NONE || laterRun(track) != null)) {
+        && (track.log.stored.next(from) != Ranges.NONE
+            || laterRun(track) != null
+            || track.log.nextListed(from) <= node.store().floor(track.log))) {
       holding.add(track);
     }
   }
@@ -420,7 +422,14 @@ abstract class StoreCursor {
   private boolean isHeld() {
     long now = node.clock().now();
     holdUntil = holding.isEmpty() ? Long.MAX_VALUE : Math.min(holdUntil, now + HOLD_MILLIS);
-    return !holding.isEmpty() && now < holdUntil;
+    if (holding.isEmpty() || ready.isEmpty() || now >= holdUntil) {
+      return false;
+    }
+    boolean isStored = ready.first().log.stored.has(ready.first().number);
+    if (!isStored) {
+      holdUntil = Long.MAX_VALUE; // From.after such a batch skips nothing of other authors
+    }
+    return isStored;
   }
 
   private @Nullable StoredBatch look(LogTrack track) {

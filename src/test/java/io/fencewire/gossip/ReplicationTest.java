@@ -598,4 +598,20 @@ class ReplicationTest {
     assertThat(reader.gaps).hasSize(1);
     assertThat(reader.texts).endsWith(200 + PADDING);
   }
+
+  @Test
+  void evictedMessagesAreReplayedBeforeStoredOnes() {
+    Node small = world.node(MIB).storing(MIB);
+    connect(author, shop);
+    connect(shop, small);
+    small.subscribe(TOPIC);
+    publish(author, TOPIC, 200, PADDING);
+    world.run(5_000);
+    publish(shop, TOPIC, 10, "");
+    world.run(5_000);
+    Reader reader = small.subscribe(TOPIC, true);
+    world.run(5_000);
+
+    assertHas(reader, 1, 210); // From.after a stored message skips what was evicted
+  }
 }
