@@ -22,6 +22,9 @@ import java.util.function.Consumer;
 
 /** Answers the pulls of other stores in their order, within {@code gossip.give}. */
 final class PullServer {
+  /** Up to this length the queue takes a peer's first pull. Refusals make a replica a suspect. */
+  private static final int PEERS_MAX = 1_024;
+
   private static final int QUEUED_MAX = 128;
   private static final int QUEUED_PER_PEER = 8;
   private static final int READS_MAX = 2;
@@ -48,8 +51,8 @@ final class PullServer {
   }
 
   void serve(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {
-    if (queue.size() >= QUEUED_MAX
-        || queue.stream().filter(pull -> pull.from.equals(from)).count() >= QUEUED_PER_PEER) {
+    long queued = queue.stream().filter(pull -> pull.from.equals(from)).count();
+    if (queue.size() >= (queued == 0 ? PEERS_MAX : QUEUED_MAX) || queued >= QUEUED_PER_PEER) {
       reply.accept(new SyncFailure(FailureKind.TEMPORARY, "too many pulls are waiting"));
     } else {
       queue.add(new QueuedPull(from, request, reply));

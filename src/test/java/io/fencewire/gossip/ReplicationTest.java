@@ -614,4 +614,19 @@ class ReplicationTest {
 
     assertHas(reader, 1, 210); // From.after a stored message skips what was evicted
   }
+
+  @Test
+  void aBusyHubQueuesTheFirstPullOfEachPeer() {
+    LogId log = publish(author, TOPIC, 1, "").get(0).log();
+    PullRequest pull = new PullRequest(List.of(new LogRange(log, 1, 1)), MIB, Long.MAX_VALUE, null);
+    List<Object> replies = new ArrayList<>();
+    author.turn(() -> {
+      for (int i = 0; i < 300; i++) {
+        ReplicaAddress from = new ReplicaAddress(world.node(MIB).id, "");
+        author.replication().handle(new ServeRequest(from, pull), replies::add);
+      }
+    });
+
+    assertThat(replies).hasSize(300).hasOnlyElementsOfType(PullReply.class);
+  }
 }
