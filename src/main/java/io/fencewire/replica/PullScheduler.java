@@ -271,7 +271,7 @@ final class PullScheduler {
 
   private void finished(SourceQueue source, PullTransfer transfer) {
     source.isBusy = false;
-    if (transfer.millis() > 8_000) {
+    if (transfer.millis() > 8_000 || transfer.answers() == 0) {
       source.window = Math.max(WINDOW_MIN, source.window / 2);
     } else if (transfer.millis() < 2_000 && transfer.bytes() > source.window / 8) {
       source.window = Math.min(SyncMessage.PULL_BYTES, 2 * source.window);

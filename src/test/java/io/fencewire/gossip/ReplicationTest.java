@@ -629,4 +629,18 @@ class ReplicationTest {
 
     assertThat(replies).hasSize(300).hasOnlyElementsOfType(PullReply.class);
   }
+
+  @Test
+  void aFailedPullIsRetriedWithASmallerWindow() {
+    store(author, 200, PADDING);
+    author.sync.answers = (request, reply) ->
+        request instanceof PullRequest pull && pull.bytesMax() > MIB / 4
+            ? new SyncFailure(FailureKind.TEMPORARY, "the reply was dropped")
+            : reply;
+    connect(author, shop);
+    Reader reader = shop.subscribe(TOPIC, true);
+    world.run(20_000);
+
+    assertHas(reader, 1, 200);
+  }
 }
