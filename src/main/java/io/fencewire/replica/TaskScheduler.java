@@ -10,6 +10,9 @@ final class TaskScheduler {
   /** A time long before the start. */
   static final long NEVER = Long.MIN_VALUE / 4;
 
+  /** A timer that is this late shows that the process was suspended. */
+  private static final long SUSPENDED_MILLIS = 5_000;
+
   private static final long MILLI = 1_000_000;
 
   private final long startNanos;
@@ -17,6 +20,7 @@ final class TaskScheduler {
       Comparator.<Task>comparingLong(task -> task.dueAt).thenComparingLong(task -> task.number));
   private final ArrayDeque<Task> ready = new ArrayDeque<>();
   private long now;
+  private long resumedAt;
   private long tasks;
   private long ticks;
 
@@ -78,6 +82,14 @@ final class TaskScheduler {
 
   void setNanos(long nanos) {
     now = toMillis(nanos);
+    if (!timers.isEmpty() && now - timers.first().dueAt > SUSPENDED_MILLIS) {
+      resumedAt = now;
+    }
+  }
+
+  /** When the process started, or last continued after it was suspended. */
+  long resumedAt() {
+    return resumedAt;
   }
 
   /** The time of this turn on the monotonic clock. */

@@ -136,12 +136,17 @@ final class GossipWorld {
     });
   }
 
+  /** Time passes while no node runs. */
+  void suspend(long millis) {
+    now += millis * MILLI;
+  }
+
   /** Lets so much time pass. */
   void run(long millis) {
     long end = now + millis * MILLI;
     for (Event next = events.peek(); next != null && next.at <= end; next = events.peek()) {
       events.remove();
-      now = next.at;
+      now = Math.max(now, next.at);
       next.what.run();
     }
     now = end;

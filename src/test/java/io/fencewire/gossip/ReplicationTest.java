@@ -643,4 +643,22 @@ class ReplicationTest {
 
     assertHas(reader, 1, 200);
   }
+
+  @Test
+  void aSuspendedNodeWaitsForItsPeerBeforeItReportsAGap() {
+    publish(author, TOPIC, 600, PADDING);
+    Wire wire = connect(author, shop);
+    Reader reader = shop.subscribe(TOPIC, true);
+    reader.pause();
+    runUntil(() -> pulled(shop) > 300);
+    wire.cut();
+    reader.resume();
+    world.run(1_000);
+    world.suspend(200_000);
+    world.run(5_000);
+    connect(author, shop);
+    world.run(10_000);
+
+    assertHas(reader, 1, 600);
+  }
 }
