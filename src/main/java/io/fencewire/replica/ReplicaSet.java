@@ -104,7 +104,9 @@ final class ReplicaSet {
   boolean isBrieflyAlone() {
     return links == 0
         && clock.now()
-            < Math.max(clock.resumedAt() + FIRST_PEER_MILLIS, aloneSince == 0 ? 0 : aloneSince + ReplicaState.GRACE_MILLIS);
+            < Math.max(
+                clock.resumedAt() + FIRST_PEER_MILLIS,
+                aloneSince == 0 ? 0 : aloneSince + ReplicaState.GRACE_MILLIS);
   }
 
   /** Whether a request may be sent to it, once its backoff is over. */

@@ -119,7 +119,12 @@ final class StoreCatalog {
     Set<String> names = new HashSet<>();
     for (TableCursor table : log.topic.tables()) {
       if (table.isServed() && names.size() < TABLES_MAX && names.add(table.name())) {
-        entries.add(entry(log, table.name(), table.revision(log.id), table.coverage(log.id), SyncMessage.RANGES_MAX));
+        entries.add(entry(
+            log,
+            table.name(),
+            table.revision(log.id),
+            table.coverage(log.id),
+            SyncMessage.RANGES_MAX));
       }
     }
     return entries;
@@ -131,9 +136,7 @@ final class StoreCatalog {
     List<LogRange> ranges = new ArrayList<>(1);
     long from = numbers.next(1);
     while (from != Ranges.NONE) {
-      long to = ranges.size() == rangesMax - 1
-          ? numbers.last()
-          : numbers.nextAbsent(from) - 1;
+      long to = ranges.size() == rangesMax - 1 ? numbers.last() : numbers.nextAbsent(from) - 1;
       ranges.add(new LogRange(log.id, from, to));
       from = numbers.next(to + 1);
     }

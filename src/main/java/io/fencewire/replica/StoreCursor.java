@@ -413,7 +413,11 @@ abstract class StoreCursor {
         changed.remove(track);
         enqueue(track, look(track));
       }
-      if (isHeld() || ready.isEmpty() || !loading.isEmpty() || !out.hasCredit() || !deliverOldest()) {
+      if (isHeld()
+          || ready.isEmpty()
+          || !loading.isEmpty()
+          || !out.hasCredit()
+          || !deliverOldest()) {
         return targets.isEmpty();
       }
     }

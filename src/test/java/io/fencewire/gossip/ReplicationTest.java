@@ -516,7 +516,9 @@ class ReplicationTest {
   }
 
   private static long pulls(Node node) {
-    return node.sync.requests.stream().filter(one -> one.request() instanceof PullRequest).count();
+    return node.sync.requests.stream()
+        .filter(one -> one.request() instanceof PullRequest)
+        .count();
   }
 
   /** A node behind the shop, which has refused every second message. */
