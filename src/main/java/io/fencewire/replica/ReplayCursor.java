@@ -193,6 +193,9 @@ final class ReplayCursor extends StoreCursor {
     LogIndex log = track.log;
     LogOffset offset = offset(log.id);
     if (!offset.hasBegun && !findStart(track, offset)) {
+      if (track.demand != null && asked.after() != null) {
+        awaitInOrder(track, offset.batch);
+      }
       return null;
     }
     while (true) {

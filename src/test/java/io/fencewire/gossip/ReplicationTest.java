@@ -607,7 +607,7 @@ class ReplicationTest {
     connect(author, shop);
     connect(shop, small);
     small.subscribe(TOPIC);
-    publish(author, TOPIC, 200, PADDING);
+    List<MessageId> ids = publish(author, TOPIC, 200, PADDING);
     world.run(5_000);
     publish(shop, TOPIC, 10, "");
     world.run(5_000);
@@ -615,6 +615,11 @@ class ReplicationTest {
     world.run(5_000);
 
     assertHas(reader, 1, 210); // From.after a stored message skips what was evicted
+
+    Reader resumed = small.replay(one -> one.after = ids.get(99));
+    world.run(5_000);
+
+    assertHas(resumed, 101, 210);
   }
 
   @Test
