@@ -4,6 +4,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.MessageStream;
+import io.fencewire.message.DirectMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -120,5 +122,17 @@ final class ReplicaGroup implements AutoCloseable {
         Files.delete(file);
       }
     }
+  }
+
+  /** Counts the requests that nodes get from their peers from now on. All sync traffic is requests. */
+  AtomicLong countRequests() {
+    AtomicLong count = new AtomicLong();
+    vertx.eventBus().addOutboundInterceptor(delivery -> {
+      if (delivery.body() instanceof DirectMessage.Asked) {
+        count.incrementAndGet();
+      }
+      delivery.next();
+    });
+    return count;
   }
 }

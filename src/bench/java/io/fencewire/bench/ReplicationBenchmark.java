@@ -247,16 +247,20 @@ public final class ReplicationBenchmark {
     repeat(10_000, 250, i -> nodes.get(0).network().publish(TOPIC + i, body(i)));
     // Gossip announces the logs in memory again, at doubling intervals. Leave it only one.
     publish(nodes.get(0), "other", 2_048);
+    var requests = group.countRequests();
     Machine unconnected = Machine.now();
     connect(nodes.get(1), nodes.get(0));
     group.replay(nodes.get(1), TOPIC + 9_999, 1, true);
     awaitQuiet();
     Machine before = Machine.now();
+    long toSync = requests.getAndSet(0);
     TimeUnit.SECONDS.sleep(70);
-    return "%,d bytes to get in sync, then %,d bytes in 70 s; %d peer"
+    return "%,d bytes and %d requests to get in sync, then %,d bytes and %d requests in 70 s; %d peer"
         .formatted(
             before.since(unconnected).bytes(),
+            toSync,
             Machine.now().since(before).bytes(),
+            requests.get(),
             nodes.get(0).network().peers().await().size());
   }
 
