@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ final class FaultSchedule {
   private final Map<Integer, Repair> repairs = new TreeMap<>();
   private final Map<List<Integer>, Integer> cuts = new HashMap<>();
   private final List<Path> copies = new ArrayList<>();
+  private final CountDownLatch crashed = new CountDownLatch(1);
   private int starts;
 
   FaultSchedule(ProcessPool pool, Path folder, long seed) {
@@ -65,13 +67,13 @@ final class FaultSchedule {
       }
       awaitTraffic();
       for (int step = 0; step < steps; step++) {
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(2 * stepMillis));
+        runFor(random.nextInt(2 * stepMillis));
         step();
         sendToAll("step");
       }
       // A later message reveals a hole. Without one, only anti-entropy finds the tail of a log.
       boolean endsQuietly = random.nextBoolean();
-      TimeUnit.MILLISECONDS.sleep(stepMillis);
+      runFor(stepMillis);
       if (endsQuietly) {
         sendToAll("quiet");
       }
@@ -79,7 +81,7 @@ final class FaultSchedule {
         repair.run();
       }
       sendToAll("step");
-      TimeUnit.MILLISECONDS.sleep(endsQuietly ? 0 : 1_000);
+      runFor(endsQuietly ? 0 : 1_000);
       awaitConvergence(timeout);
       for (NodeProcess process : processes.values()) {
         pool.release(process);
@@ -96,7 +98,7 @@ final class FaultSchedule {
     start(1, pool.launch(archiving));
     awaitTraffic();
     process(1).send("burst orders");
-    TimeUnit.SECONDS.sleep(3);
+    runFor(3_000);
     process(1).exit();
   }
 
@@ -105,13 +107,19 @@ final class FaultSchedule {
     for (NodeProcess process : processes.values()) {
       process.awaitReply();
     }
-    for (int polls = 0;
-        Math.min(nodesWith("peers"), nodesWith("deliver")) < processes.size();
-        polls++) {
-      if (polls == 1_200) {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    while (Math.min(nodesWith("peers"), nodesWith("deliver")) < processes.size()) {
+      if (System.nanoTime() - deadline > 0) {
         throw new IOException("the nodes have not connected in 2 minutes");
       }
-      TimeUnit.MILLISECONDS.sleep(100);
+      runFor(100);
+    }
+  }
+
+  /** Lets the nodes run. How long a fault lasts is part of the schedule; a crash ends it early. */
+  private void runFor(long millis) throws IOException, InterruptedException {
+    if (crashed.await(millis, TimeUnit.MILLISECONDS)) {
+      throw new IOException("a node has crashed");
     }
   }
 
@@ -233,7 +241,7 @@ final class FaultSchedule {
     // Twice in a row, because an audit may still be adding to what is known to be stored.
     for (int passed = 0; passed < 2 && System.nanoTime() - since < timeout.toNanos(); ) {
       sendToAll("table");
-      TimeUnit.MILLISECONDS.sleep(400);
+      runFor(400);
       List<Violation> violations = HistoryChecker.check(List.copyOf(history));
       if (seen.addAll(violations.stream().filter(FaultSchedule::mayHeal).toList())) {
         since = System.nanoTime(); // something has moved, and a slow machine is no fault
@@ -261,6 +269,9 @@ final class FaultSchedule {
   private void record(int node, String event) {
     history.add(HistoryEvent.parse(
         (System.nanoTime() - begunNanos) / 1_000_000 + " " + address(node) + " " + event));
+    if (event.startsWith("crashed")) {
+      crashed.countDown();
+    }
   }
 
   private static String host(int node) {
