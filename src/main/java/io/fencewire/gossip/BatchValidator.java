@@ -68,6 +68,9 @@ final class BatchValidator {
           batch,
           from,
           (ruling, then) -> {
+            if (ruling == Ruling.REJECT || ruling == Ruling.IGNORE) {
+              tally.add(ruling == Ruling.REJECT ? Count.REJECTED : Count.IGNORED);
+            }
             if (ruling != Ruling.EXPIRED) {
               fetched.put(batch.signature(), ruling);
             }

@@ -366,6 +366,7 @@ class ReplicationTest {
 
     shop.validator = question -> question.first() == 3 ? Ruling.REJECT : Ruling.ACCEPT;
     world.run(40_000);
+    assertThat(shop.count(Count.REJECTED)).isOne();
     shop.restart();
     shop.sync.replies.clear();
     connect(author, shop);
