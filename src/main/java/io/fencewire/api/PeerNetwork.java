@@ -311,7 +311,8 @@ public final class PeerNetwork {
   /**
    * Judges the messages of a topic before they are delivered or passed on, and what is published
    * here. Messages that an author has published together live or die together. If a judgement
-   * fails, they are ignored. If it takes longer than {@code gossip.validate}, they are a gap.
+   * fails, they are ignored. If it takes longer than {@code gossip.validate}, they are a gap for
+   * plain subscribers, and are retried for replays, readers and tables.
    *
    * @return fails with an {@link IllegalStateException} if the topic has a validator
    */
