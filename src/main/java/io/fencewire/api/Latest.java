@@ -610,7 +610,7 @@ public final class Latest<T> {
     IllegalStateException problem = new IllegalStateException(why);
     complete.tryFail(problem);
     readable.tryFail(problem);
-    for (Promise<Void> rebuild : rebuilds) {
+    for (Promise<Void> rebuild : List.copyOf(rebuilds)) {
       rebuilds.remove(rebuild);
       rebuild.tryFail(problem);
     }

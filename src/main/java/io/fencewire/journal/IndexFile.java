@@ -91,7 +91,9 @@ final class IndexFile {
 
   /** Mark and position expose blocks of another file, which a power cut may leave. */
   private static int entryChecksum(ByteBuffer bytes, int at, int mark, long position) {
-    return checksum(bytes.array(), at, ENTRY - Integer.BYTES) + mark + (int) position;
+    return checksum(bytes.array(), bytes.arrayOffset() + at, ENTRY - Integer.BYTES)
+        + mark
+        + (int) position;
   }
 
   static int checksum(byte[] bytes, int from, int length) {

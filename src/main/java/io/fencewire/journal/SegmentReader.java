@@ -144,7 +144,8 @@ final class SegmentReader implements Closeable {
         && bytes.getInt(at) == mark
         && bytes.getInt(at + 4) == entry.size()
         && bytes.getInt(at + 8) == Segment.crc(entry.offset(), bytes, at, entry.size());
-    return isIntact ? decode(new ByteReader(bytes.array(), body, body + entry.size())) : null;
+    int from = bytes.arrayOffset() + body;
+    return isIntact ? decode(new ByteReader(bytes.array(), from, from + entry.size())) : null;
   }
 
   /** The record's batch; null if it has none. */

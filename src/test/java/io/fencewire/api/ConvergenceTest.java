@@ -171,8 +171,7 @@ class ConvergenceTest {
         .u32(0);
     CRC32C checksum = new CRC32C();
     checksum.update(wrong.toArray());
-    Files.write(
-        files("shop", "table").get(0), wrong.u32((int) checksum.getValue()).toArray());
+    Files.write(files("shop", "table").get(0), wrong.u32(checksum.getValue()).toArray());
     assertThat(table(start("shop")).keys()).containsExactly("tea");
   }
 
