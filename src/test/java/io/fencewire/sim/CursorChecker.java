@@ -4,6 +4,7 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.Message;
+import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.SimFolder.BatchRecord;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
@@ -23,6 +24,9 @@ final class CursorChecker {
 
   /** How long a connected replica may take to list what it stores. */
   private static final long LISTING_NANOS = 3 * SECOND;
+
+  /** How long an evicted segment may stay on disk. */
+  private static final long DELETION_NANOS = 1_100 * MILLI;
 
   private final ReplicaNetwork network;
   private final World world;
@@ -122,16 +126,30 @@ final class CursorChecker {
             && batch.first() <= gap.to()
             && batch.first() + batch.count() > gap.from()
             && wasAvailable(holder, record)) {
-          fail(
-              "D3",
-              "got %s, but %s has stored #%d since %.3f s"
-                  .formatted(gap, holder, batch.first(), record.storedAt() / 1e9));
+          wrongGap(gap, holder, record);
         }
       }
     }
     for (long number = gap.from(); number <= gap.to(); number++) {
       handled(new MessageId(gap.log(), number));
     }
+  }
+
+  /** An evicted segment leaves the index at once, and the disk with the journal's next write. */
+  private void wrongGap(Gap gap, ReplicaHost holder, BatchRecord record) {
+    long seenAt = world.now();
+    String what = "got %s, but %s has stored #%d since %.3f s"
+        .formatted(gap, holder, record.batch().first(), record.storedAt() / 1e9);
+    if (holder.journal.keepBytes() == JournalOptions.NONE.keepBytes()) {
+      fail("D3", what);
+      return;
+    }
+    world.after(DELETION_NANOS, () -> {
+      boolean hasRun = holder.app() != null && holder.disturbedUntil() < seenAt;
+      if (hasRun && holder.folder.records().contains(record)) {
+        fail("D3", what);
+      }
+    });
   }
 
   /** Whether the record was within reach at the earliest time at which the gap can have been declared. */
