@@ -159,7 +159,7 @@ public final class SimFolder {
     }
     CRC32C checksum = new CRC32C();
     checksum.update(ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(0, at));
-    checksum.update(bytes.array(), at + 12, RECORD - 12 + length);
+    checksum.update(bytes.slice(at + 12, RECORD - 12 + length));
     return (int) checksum.getValue() == bytes.getInt(at + 8);
   }
 
