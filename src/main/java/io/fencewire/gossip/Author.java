@@ -35,6 +35,7 @@ final class Author {
   private final Map<String, Pen> pens = new HashMap<>();
   private long waitingBytes;
   private int waiting;
+  private boolean hasSibling;
 
   /**
    * Without a signer nothing is signed: such batches never leave the node. Peers get what is in
@@ -63,6 +64,7 @@ final class Author {
     private final ArrayDeque<Draft> drafts = new ArrayDeque<>();
     private long batches;
     private long messages;
+    private long time = Long.MIN_VALUE;
 
     private Pen(LogId log) {
       this.log = log;
@@ -123,12 +125,25 @@ final class Author {
    */
   void observe(LogId log) {
     if (signs && Run.start(log) > start && log.author().equals(self)) {
-      start = Run.start(log);
-      for (Pen pen : pens.values()) {
-        pen.log = new LogId(self, Run.of(start, pen.log.run())); // keeps the bits of the topic
-        pen.batches = 0;
-        pen.messages = 0;
-      }
+      raiseStart(Run.start(log));
+    }
+  }
+
+  /**
+   * Another JVM of this node writes, too. Logs with one start number are ordered by time, so a clock
+   * that goes back needs a new number. Otherwise the order has a cycle, and tables differ.
+   */
+  void sawSibling() {
+    hasSibling = true;
+  }
+
+  private void raiseStart(long number) {
+    start = number;
+    for (Pen pen : pens.values()) {
+      pen.log = new LogId(self, Run.of(start, pen.log.run())); // keeps the bits of the topic
+      pen.batches = 0;
+      pen.messages = 0;
+      pen.time = Long.MIN_VALUE;
     }
   }
 
@@ -180,6 +195,10 @@ final class Author {
   }
 
   private List<Batch> write(String topic, Pen pen, Draft draft) {
+    if (signs && hasSibling && draft.time < pen.time && start < Run.START_MAX) {
+      raiseStart(start + 1);
+    }
+    pen.time = draft.time;
     List<Bytes> good = new ArrayList<>();
     List<Long> numbers = new ArrayList<>();
     String problem = "";

@@ -209,6 +209,9 @@ final class Gossip {
   }
 
   private void begin(Link link, long now) {
+    if (link.isOurs()) {
+      author.sawSibling();
+    }
     links.add(link);
     publishing.met(now);
     joining.met(now);
