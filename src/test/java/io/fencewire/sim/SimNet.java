@@ -139,7 +139,10 @@ public final class SimNet {
 
   /** How long it takes to put so many bytes on the link. */
   long transmitNanos(int from, int to, int bytes) {
-    return bytes * 1_000L * MILLI / Math.min(uplink(from).bytesPerSecond, uplink(to).bytesPerSecond);
+    return bytes
+        * 1_000L
+        * MILLI
+        / Math.min(uplink(from).bytesPerSecond, uplink(to).bytesPerSecond);
   }
 
   /** Something waits for a link to heal. */
