@@ -2,6 +2,7 @@ package io.fencewire.reach;
 
 import io.fencewire.peer.PeerId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -43,6 +44,9 @@ final class Search {
   private final Deque<Way> ways = new ArrayDeque<>();
   private final Set<Way> seen = new HashSet<>();
   private final Set<Way> tried = new HashSet<>();
+
+  // Ways through a relay that is being tried. A second connection would replace the first.
+  private final List<Way> deferred = new ArrayList<>();
   private @Nullable Way remembered;
   private final long answersUntil;
   private long nextWayAt;
@@ -124,6 +128,8 @@ final class Search {
   /** A way has led nowhere. */
   void lost(Way way, long now) {
     tried.remove(way);
+    ways.addAll(deferred);
+    deferred.clear();
     settle(now);
   }
 
@@ -140,6 +146,8 @@ final class Search {
         if (seen.add(way)) {
           ways.add(way);
         }
+      } else if (!ways.isEmpty() && isRelayInUse(ways.element())) {
+        deferred.add(ways.remove());
       } else if (!ways.isEmpty()) {
         Way way = ways.remove();
         tried.add(way);
@@ -156,6 +164,11 @@ final class Search {
         return; // all that is under way ends by itself
       }
     }
+  }
+
+  private boolean isRelayInUse(Way way) {
+    PeerId relay = way.relay();
+    return relay != null && tried.stream().anyMatch(other -> relay.equals(other.relay()));
   }
 
   private boolean waits(long now) {

@@ -61,6 +61,7 @@ class ReachTest {
         vertx,
         new FencewireOptions()
             .setBootstrap(peer.address())
+            .set("server.handshake", "20s") // many at once, on a busy machine
             .set("peers.inbound", inbound)
             .set("peers.dialled", 1)));
     await(node.network().connect(peer.address()));

@@ -104,6 +104,19 @@ class SearchTest {
   }
 
   @Test
+  void aSlowRelayIsTriedAgainOnlyAfterItHasFailed() {
+    Search search = search(ANN);
+    search.answered(ANN, true, now);
+    later(search);
+    search.told(new Card(List.of(new Way(ANN, OWN.address()))), now);
+    assertThat(events).containsExactly("ask 1", "through 1", "publish 1");
+
+    search.lost(THROUGH_ANN, now);
+
+    assertThat(events).endsWith("publish 1", "through 1");
+  }
+
+  @Test
   void aNeighbourWhosePromisesLedNowhereIsTriedLast() {
     doubtful.add(ANN);
     Search search = search(ANN, BEN, peer(3));
