@@ -39,6 +39,18 @@ class StartNumberTest {
   }
 
   @Test
+  void theClockOfOneOfTwoJvmsGoesBack() {
+    world.sibling(author);
+    world.connect(author, peer);
+    write(author, "1");
+    author.wall -= 3_600_000;
+    write(author, "2");
+
+    assertThat(reader.texts).containsExactly("1", "2");
+    assertOrdered();
+  }
+
+  @Test
   void aRestoredBackupContinuesWithTheNumberThatPeersHave() {
     author.starts = 9;
     author.restart();
