@@ -364,7 +364,8 @@ class ReplicationTest {
     assertThat(first.errors).isNotEmpty();
     assertThat(first.caughtUpAt).isNegative();
 
-    shop.validator = question -> question.first() == 3 ? Ruling.REJECT : Ruling.ACCEPT;
+    shop.validator = question ->
+        question.topic().equals(TOPIC) && question.first() == 3 ? Ruling.REJECT : Ruling.ACCEPT;
     world.run(40_000);
     assertThat(shop.count(Count.REJECTED)).isOne();
     shop.restart();
