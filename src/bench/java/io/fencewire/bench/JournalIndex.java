@@ -4,13 +4,17 @@ import io.fencewire.journal.BatchStore;
 import io.fencewire.journal.BatchStore.LogSummary;
 import io.fencewire.journal.BatchStore.StoredBatch;
 import io.fencewire.journal.DiskJournal;
+import io.fencewire.journal.JournalContext;
 import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.NetworkFilter;
 import io.fencewire.journal.Row;
+import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -20,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -46,9 +51,15 @@ public final class JournalIndex {
     }
   }
 
+  /** The segments name the default network. A node would leave out those of any other. */
   private static DiskJournal open(Path folder) throws IOException {
+    NetworkFilter network =
+        new NetworkFilter(NodeOptions.fromJson(new JsonObject()).gossip().network(), batch -> true);
     return DiskJournal.open(
-        JournalOptions.NONE.in(folder).keeping(2 * GIB), 1 << 28, System::currentTimeMillis);
+        io.fencewire.journal.Disk.folder(folder),
+        JournalOptions.NONE.in(folder).keeping(2 * GIB),
+        new JournalContext(
+            network, null, 1 << 28, System::currentTimeMillis, System::nanoTime, new Random()));
   }
 
   /** The topics take turns, with one message in each batch. That needs the largest index. */
