@@ -27,6 +27,11 @@ class LargeNetworkTest {
         world.nodes.get(author * 37 % NODES).publish(TOPIC, "text");
         world.run(1_000 / AUTHORS);
       }
+      for (Reader reader : readers) { // 2.4 million deliveries must fit into the heap
+        reader.parts.clear();
+        reader.delays.clear();
+        reader.texts.replaceAll(text -> text.equals("text") ? "text" : text);
+      }
     }
     world.run(10_000);
 
