@@ -117,7 +117,7 @@ public final class ReplicationBenchmark {
     Buffer body = Buffer.buffer(new byte[200]);
     List<String> results = new ArrayList<>();
     for (int atOnce : new int[] {1, 256}) {
-      int count = atOnce == 1 ? 1_000 : 40_000;
+      int count = atOnce == 1 ? 1_000 : 120_000;
       double micros = median(5, 5, round -> {
         CountDownLatch all = new CountDownLatch(2 * count);
         missing.set(all);

@@ -253,22 +253,26 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     Instant time = Instant.ofEpochMilli(batch.time());
     for (int i = 0; i <= last; i++) {
       MessageId name = new MessageId(batch.log(), batch.first() + i);
-      byte[] body = batch.message(i);
+      Buffer body = batch.message(i, MessageStream::copy);
       int bytes = i == last ? batch.size() : 0;
       if (name.number() < first
-          || (items != null && !items.add(TopicMessage.solutionId(Bytes.wrap(body))))) {
+          || (items != null && !items.add(TopicMessage.solutionId(Bytes.wrap(body.getBytes()))))) {
         feed.took(bytes);
       } else if (newest != null) {
         feed.took(bytes);
         newest.add(
-            new Waiting(name, batch.number(), time, Buffer.buffer(body), 0),
+            new Waiting(name, batch.number(), time, body, 0),
             batch.log(),
             publishTime,
-            body.length);
+            body.length());
       } else {
-        waiting.add(new Waiting(name, batch.number(), time, Buffer.buffer(body), bytes));
+        waiting.add(new Waiting(name, batch.number(), time, body, bytes));
       }
     }
+  }
+
+  private static Buffer copy(byte[] source, int from, int to) {
+    return Buffer.buffer(to - from).appendBytes(source, from, to - from);
   }
 
   /** The first message of a log that is neither before the offset nor before the replay's start. */

@@ -57,7 +57,7 @@ final class NamedReader<T> {
 
   /** What waits of one author. */
   private static final class Author<T> {
-    private final ArrayDeque<Item<T>> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Item<T>> waiting = new ArrayDeque<>(1);
     private boolean isBusy;
     private long busySince;
     private boolean isResting;

@@ -208,8 +208,20 @@ public final class Batch implements Message {
 
   /** A copy of one of its messages. */
   public byte[] message(int index) {
+    return message(index, Arrays::copyOfRange);
+  }
+
+  /** A copy of one message, of the caller's type. */
+  public <T> T message(int index, RangeCopier<T> copier) {
     int start = index == 0 ? begin : ends[index - 1];
-    return Arrays.copyOfRange(bytes, start + Integer.BYTES, ends[index]);
+    return copier.copy(bytes, start + Integer.BYTES, ends[index]);
+  }
+
+  /** Copies a part of an array, which it must neither change nor keep. */
+  @FunctionalInterface
+  public interface RangeCopier<T> {
+    /** The end is exclusive. */
+    T copy(byte[] source, int from, int to);
   }
 
   /** Copies of all its messages. */
