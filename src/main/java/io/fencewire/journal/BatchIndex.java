@@ -76,17 +76,21 @@ final class BatchIndex {
     return logFor(batch.log(), batch.topic(), batch.number(), batch.time());
   }
 
-  /** Lists a segment that was found at the start. */
-  synchronized void load(SegmentInfo segment, SegmentSummary summary) {
+  /** Lists a segment that was found at the start. Its logs share the ids in {@code authors}. */
+  synchronized void load(SegmentInfo segment, SegmentSummary summary, Map<PeerId, PeerId> authors) {
+    List<LogId> ids = new ArrayList<>(summary.logs.size());
     for (SegmentSummary.LogExtents one : summary.logs) {
-      LogLocations log = logFor(one.log(), one.topic(), one.extents().get(0).from(), one.time());
+      LogId id = new LogId(
+          authors.computeIfAbsent(one.log().author(), first -> first), one.log().run());
+      LogLocations log = logFor(id, one.topic(), one.extents().get(0).from(), one.time());
+      ids.add(log.id);
       for (Extent extent : one.extents()) {
         log.add(extent);
         segment.oldestIndexed = Math.min(segment.oldestIndexed, extent.oldest());
       }
     }
     update(segment, summary);
-    close(segment, summary);
+    close(segment, summary, ids);
   }
 
   /** Lists a segment with its present size. */
@@ -96,12 +100,8 @@ final class BatchIndex {
     segment.update(summary);
   }
 
-  private void close(SegmentInfo segment, SegmentSummary summary) {
-    segment.logs = summary.logs.stream()
-        .map(one -> logs.get(one.log()))
-        .filter(Objects::nonNull)
-        .map(log -> log.id)
-        .toList();
+  private void close(SegmentInfo segment, SegmentSummary summary, List<LogId> ids) {
+    segment.logs = List.copyOf(ids);
     segment.ownLogs =
         segment.logs.stream().filter(log -> log.author().equals(self)).toList();
     segment.close(summary);
@@ -154,7 +154,12 @@ final class BatchIndex {
       report(log, before, Removal.LOST);
     }
     update(segment, entries.summary);
-    close(segment, entries.summary);
+    List<LogId> ids = entries.summary.logs.stream()
+        .map(one -> logs.get(one.log()))
+        .filter(Objects::nonNull)
+        .map(log -> log.id)
+        .toList();
+    close(segment, entries.summary, ids);
   }
 
   // Removing.
@@ -207,7 +212,7 @@ final class BatchIndex {
   synchronized void purge(String topic) {
     for (LogLocations log : logsOf(topic)) {
       Ranges before = log.batches(1, LogLocations.NUMBER_MAX, kind -> true);
-      log.extents().removeIf(one -> !one.segment().isOpen());
+      log.extents().removeSegments(segment -> !segment.isOpen());
       report(log, before, Removal.DISCARDED);
     }
   }

@@ -32,7 +32,7 @@ final class LogLocations {
   Ranges replicated;
 
   // Sorted by first batch. They may overlap, so a search starts earlier by the longest one.
-  private final List<Extent> extents = new ArrayList<>(1);
+  private final ExtentList extents = new ExtentList();
   private int longest;
   private @Nullable TreeMap<Long, QueuedRecord> queued;
 
@@ -69,20 +69,18 @@ final class LogLocations {
   private int countBelow(long number) {
     int low = 0;
     int high = extents.size();
+    if (high == 0 || extents.from(high - 1) < number) {
+      return high; // most batches are appended
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (extents.get(middle).from() < number) {
+      if (extents.from(middle) < number) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
     return low;
-  }
-
-  /** All extents that overlap a range, and some before it. */
-  private List<Extent> near(long from, long to) {
-    return extents.subList(countBelow(from - longest + 1), countBelow(to + 1));
   }
 
   void add(Extent extent) {
@@ -122,36 +120,45 @@ final class LogLocations {
   @Nullable
   Extent extentAt(SegmentInfo segment, long number) {
     for (int i = countBelow(number + 1) - 1; i >= 0; i--) {
-      Extent one = extents.get(i);
-      if (one.segment().equals(segment) || one.from() + longest <= number) {
-        return one.to() >= number ? one : null; // those of one segment don't overlap
+      if (extents.segment(i).equals(segment) || extents.from(i) + longest <= number) {
+        return extents.to(i) >= number
+            ? extents.get(i)
+            : null; // those of one segment don't overlap
       }
     }
     return null;
   }
 
-  List<Extent> extents() {
+  ExtentList extents() {
     return extents;
   }
 
   List<Extent> extents(SegmentInfo segment) {
-    return extents.stream().filter(one -> one.segment().equals(segment)).toList();
+    List<Extent> found = new ArrayList<>(1);
+    for (int i = 0; i < extents.size(); i++) {
+      if (extents.segment(i).equals(segment)) {
+        found.add(extents.get(i));
+      }
+    }
+    return found;
   }
 
   /** Removes the extents of a segment, and returns their batches. */
   Ranges removeAll(SegmentInfo segment) {
     Ranges numbers = new Ranges();
     extents(segment).forEach(one -> numbers.add(one.from(), one.to()));
-    extents.removeIf(one -> one.segment().equals(segment));
+    extents.removeSegments(segment::equals);
     return numbers;
   }
 
   /** The batches of a range that have a copy of such a kind. */
   Ranges batches(long from, long to, Predicate<SegmentKind> kinds) {
     Ranges numbers = new Ranges();
-    for (Extent one : near(from, to)) {
-      if (one.to() >= from && kinds.test(one.segment().kind)) {
-        numbers.add(Math.max(from, one.from()), Math.min(to, one.to()));
+    int end = countBelow(to + 1);
+    for (int i = countBelow(from - longest + 1); i < end; i++) {
+      long last = extents.to(i);
+      if (last >= from && kinds.test(extents.segment(i).kind)) {
+        numbers.add(Math.max(from, extents.from(i)), Math.min(to, last));
       }
     }
     if (queued != null) {
@@ -172,14 +179,15 @@ final class LogLocations {
     long from = number;
     Extent best = null;
     for (int i = countBelow(number - longest + 1); i < extents.size(); i++) {
-      Extent one = extents.get(i);
-      if (best != null && one.from() > from) {
-        end = Math.min(end, one.from());
+      long first = extents.from(i);
+      if (best != null && first > from) {
+        end = Math.min(end, first);
         break;
       }
-      if (one.to() >= from && (best == null || one.segment().number > best.segment().number)) {
-        best = one;
-        from = Math.max(from, one.from());
+      if (extents.to(i) >= from
+          && (best == null || extents.segment(i).number > best.segment().number)) {
+        best = extents.get(i);
+        from = Math.max(from, first);
       }
     }
     if (best != null && from < end) {

@@ -3,12 +3,14 @@ package io.fencewire.journal;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.journal.BatchIndex.Removal;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.WireException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,10 +68,11 @@ final class SegmentStore {
     state = new StateFile(disk, context.random(), failures);
     index = new BatchIndex(context.self(), state::raiseFloor);
     eviction = new EvictionPolicy(index, retention, options.keepBytes());
+    Map<PeerId, PeerId> authors = new HashMap<>();
     for (String name : disk.names()) {
       SegmentInfo segment = SegmentInfo.of(name);
       if (segment != null) {
-        load(segment);
+        load(segment, authors);
       }
     }
     if (retention.start(index.segments())) {
@@ -90,7 +93,7 @@ final class SegmentStore {
     saveState();
   }
 
-  private void load(SegmentInfo segment) throws IOException {
+  private void load(SegmentInfo segment, Map<PeerId, PeerId> authors) throws IOException {
     lastNumber = Math.max(lastNumber, segment.number);
     SegmentSummary summary = readSummary(segment);
     if (summary == null) {
@@ -108,7 +111,7 @@ final class SegmentStore {
       toDelete.add(segment);
     } else {
       notes.putAll(summary.notes); // each file begins with all that held then
-      index.load(segment, summary);
+      index.load(segment, summary, authors);
     }
   }
 
