@@ -8,6 +8,7 @@ import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -55,7 +56,7 @@ final class Log {
 
   private final Ranges numbers = new Ranges(); // of what is held
 
-  private final TreeMap<Long, Refused> refused = new TreeMap<>();
+  private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
   private long activeAt;
 
@@ -84,11 +85,11 @@ final class Log {
     this.firstAt = now;
     this.begunAt = now - OLD_NANOS;
     this.activeAt = now;
-    Map.Entry<Long, Long> last = known.batches().all().lastEntry();
-    this.seen = last.getValue();
+    long first = known.batches().next(0);
+    this.seen = known.batches().last();
     this.settled = Math.max(0, seen - WINDOW);
     for (long number = settled + 1; number <= seen; number++) {
-      if (known.batches().has(number) || number < known.batches().all().firstKey()) {
+      if (known.batches().has(number) || number < first) {
         settle(number);
       }
     }
@@ -136,12 +137,12 @@ final class Log {
 
   /** How far a subscriber may read whose next batch is this one. */
   long settledFrom(long next) {
-    return next > backlogEnd() ? settled : backlog.all().firstKey() - 1;
+    return next > backlogEnd() ? settled : backlog.next(0) - 1;
   }
 
   /** The last batch of the backlog; 0 if there is none. */
   long backlogEnd() {
-    return backlog.isEmpty() ? 0 : backlog.all().lastEntry().getValue();
+    return backlog.last();
   }
 
   /** Moves the window to this batch. Those that are missing before it become the backlog. */
@@ -214,6 +215,9 @@ final class Log {
   }
 
   private void stepOver(Batch batch, long untold) {
+    if (refused.isEmpty()) {
+      refused = new TreeMap<>();
+    }
     refused.put(batch.number(), new Refused(untold, batch.first() + batch.count()));
     refused.headMap(settled() - WINDOW).clear();
     if (refused.size() > 4 * WINDOW) { // a backlog holds settled() back
@@ -328,11 +332,11 @@ final class Log {
    * to be gone, and then the newest.
    */
   List<LogRange> ranges(int most) {
+    if (backlog.isEmpty() && numbers.rangeCount() == 1) {
+      return List.of(new LogRange(id, numbers.next(0), numbers.last()));
+    }
     NavigableMap<Long, Long> runs =
         backlog.isEmpty() ? numbers.all() : numbers.all().headMap(backlogEnd(), true);
-    if (runs.size() == 1) {
-      return List.of(new LogRange(id, runs.firstKey(), runs.firstEntry().getValue()));
-    }
     int others = Math.max(0, Math.min(most, runs.size()) - 1);
     return Stream.concat(
             runs.entrySet().stream().limit(1),

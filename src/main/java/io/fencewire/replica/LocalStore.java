@@ -253,9 +253,7 @@ public final class LocalStore {
 
   private boolean remember(RefusedBatch batch, long time) {
     LogIndex log = prove(batch.topic(), batch.log(), time, batch.number(), batch.nextMessage());
-    if (log == null
-        || log.stored.has(batch.number())
-        || log.refused.put(batch.number(), batch) != null) {
+    if (log == null || log.stored.has(batch.number()) || !log.addRefused(batch)) {
       return false;
     }
     refusals.add(batch);
@@ -263,7 +261,7 @@ public final class LocalStore {
       RefusedBatch oldest = refusals.remove();
       LogIndex itsLog = signed.get(oldest.log());
       if (itsLog != null) {
-        itsLog.refused.remove(oldest.number());
+        itsLog.removeRefused(oldest.number());
         raiseFloor(itsLog, oldest.number()); // else it would be fetched and refused for ever
       }
     }

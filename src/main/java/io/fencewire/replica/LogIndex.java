@@ -5,8 +5,10 @@ import io.fencewire.journal.BatchStore.RefusedBatch;
 import io.fencewire.peer.LogId;
 import io.fencewire.wire.LogRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,10 @@ final class LogIndex {
   final Ranges stored = new Ranges();
 
   final Ranges onDisk = new Ranges();
-  final TreeMap<Long, RefusedBatch> refused = new TreeMap<>();
+
+  /** Most logs have none, and share the empty map. */
+  NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
+
   final List<Listing> listings = new ArrayList<>(0);
 
   /** The highest correctly signed batch that was here, and the message number after it. */
@@ -72,6 +77,20 @@ final class LogIndex {
     this.time = time;
     this.createdTick = tick;
     this.holeTick = tick;
+  }
+
+  /** Remembers a verdict. Returns false if the batch had one. */
+  boolean addRefused(RefusedBatch batch) {
+    if (refused.isEmpty()) {
+      refused = new TreeMap<>();
+    }
+    return refused.put(batch.number(), batch) == null;
+  }
+
+  void removeRefused(long number) {
+    if (!refused.isEmpty()) {
+      refused.remove(number);
+    }
   }
 
   /** The first batch from this one on that is stored or was refused. */
@@ -151,14 +170,14 @@ final class LogIndex {
       Listing old = all.next();
       if (old.replica == listing.replica && Objects.equals(old.table, listing.table)) {
         tooOld = old.tooOld;
-        old.replica.listedRanges -= old.ranges.all().size();
+        old.replica.listedRanges -= old.ranges.rangeCount();
         all.remove();
       } else if (old.ranges.last() == shared.last() && old.ranges.all().equals(shared.all())) {
         shared = old.ranges;
       }
     }
     if (!shared.isEmpty()) {
-      listing.replica.listedRanges += shared.all().size();
+      listing.replica.listedRanges += shared.rangeCount();
       listings.add(new Listing(
           listing.replica, listing.epoch, listing.table, listing.revision, shared, tooOld));
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 /** The logs and cursors of one topic, and its arrival order. */
 final class TopicIndex {
   final String name;
-  final Map<LogId, LogIndex> logs = new LinkedHashMap<>();
+  final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
   final List<StoreCursor> cursors = new ArrayList<>(0);
 
   private long highestOrder;
