@@ -1,5 +1,8 @@
 package io.fencewire.bench;
 
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
 import io.fencewire.journal.BatchStore;
 import io.fencewire.journal.BatchStore.LogSummary;
 import io.fencewire.journal.BatchStore.StoredBatch;
@@ -14,6 +17,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -25,12 +30,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.slf4j.LoggerFactory;
 
 /**
  * Times the start and reads of a journal of 1 GiB, and measures its memory: {@code JournalIndex
  * FOLDER MESSAGE_BYTES TOPICS [BATCHES_PER_LOG]}. The first run fills the folder, so that later ones
- * start in a cold JVM.
+ * start in a cold JVM. {@code JournalIndex FOLDER node MEMORY} measures a whole node on the folder,
+ * with that {@code gossip.journal}.
  */
 public final class JournalIndex {
   private static final long GIB = 1L << 30;
@@ -38,9 +46,11 @@ public final class JournalIndex {
   private JournalIndex() {}
 
   /** Fills the folder if it is missing, else measures it. */
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws IOException, JMException {
     Path folder = Path.of(args[0]);
-    if (Files.exists(folder)) {
+    if (args.length == 3 && args[1].equals("node")) {
+      measureNode(folder, args[2]);
+    } else if (Files.exists(folder)) {
       measure(folder);
     } else {
       fill(
@@ -126,6 +136,29 @@ public final class JournalIndex {
       timed("recover 64 MiB", () -> journal.recover(64 << 20));
       long batches = timed("read each log", () -> readAll(journal, logs));
       System.out.printf("%,d logs, %,d batches%n", logs.size(), batches);
+    }
+  }
+
+  private static void measureNode(Path folder, String memory) throws IOException, JMException {
+    Vertx vertx = Vertx.vertx();
+    try {
+      FencewireOptions options = new FencewireOptions()
+          .set("gossip.folder", folder.toString())
+          .set("gossip.keep", "2GiB")
+          .set("gossip.journal", memory);
+      Node node = timed("start", () -> Fencewire.start(vertx, options).await());
+      node.network().publish("probe", Buffer.buffer("the start is over")).await();
+      System.out.printf("%,d KiB of heap%n", heap() / 1024);
+      Object histogram = ManagementFactory.getPlatformMBeanServer()
+          .invoke(
+              new ObjectName("com.sun.management:type=DiagnosticCommand"),
+              "gcClassHistogram",
+              new Object[] {null},
+              new String[] {String[].class.getName()});
+      histogram.toString().lines().limit(22).forEach(System.out::println);
+      node.close().await();
+    } finally {
+      vertx.close().await();
     }
   }
 
