@@ -233,7 +233,10 @@ record DuplicateConnections(
   /** Both connections of one peer are alive. */
   private void met(Connection newer, Connection older, long now) {
     PeerId peer = newer.handshake().proven().peer();
-    boolean elsewhere = !newer.remote().ip().equals(older.remote().ip());
+    // A relayed connection's address names the relay, not the peer's machine.
+    boolean elsewhere = !newer.remote().isThrough()
+        && !older.remote().isThrough()
+        && !newer.remote().ip().equals(older.remote().ip());
     if (elsewhere && twins.met(peer, now)) {
       port.twins(peer, older.remote(), newer.remote());
     }

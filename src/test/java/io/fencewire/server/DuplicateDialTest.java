@@ -148,6 +148,20 @@ class DuplicateDialTest {
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
   }
 
+  @Test
+  void aPeerThatComesThroughTwoRelaysIsNoTwin() {
+    a.ip =
+        ListenAddress.through(new ToyServer(network, 4).identity().peerId(), 1).ip();
+    a.dial(b);
+    ToyServer again = new ToyServer(network, 3, 1, options(3));
+    again.ip =
+        ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
+    for (int i = 0; i < 3 * Twins.MEETINGS; i++) {
+      redial(again);
+    }
+    assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
+  }
+
   private void redial(ToyServer peer) {
     network.advance(Duration.ofSeconds(10));
     peer.dial(b);
