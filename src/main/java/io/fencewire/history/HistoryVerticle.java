@@ -55,6 +55,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryVerticle extends VerticleBase {
   private static final long TIMEOUT_MILLIS = 10_000;
+
+  /** Shorter than the timeout of a scrape, so that the other figures still arrive. */
+  private static final long STATS_TIMEOUT_MILLIS = 1_500;
+
   private static final long SECOND_MILLIS = 1_000;
 
   private final String node;
@@ -225,7 +229,7 @@ public final class HistoryVerticle extends VerticleBase {
         message.fail(0, "topic '" + forget.topic() + "' is not fully deleted: " + problem);
       });
     } else if (record instanceof AskStats ask) {
-      askGossip(ask, RoleStats.class)
+      bus.askHere(bus.addresses().role(Role.GOSSIP), ask, STATS_TIMEOUT_MILLIS, RoleStats.class)
           .onComplete(stats -> NodeBus.answer(
               message, figures(stats.succeeded() ? stats.result().gauges() : Map.of())));
     }
@@ -293,10 +297,11 @@ public final class HistoryVerticle extends VerticleBase {
         .compose(deleted -> askGossip(command, Taken.class)); // drops what was read meanwhile
   }
 
+  /** A gauge that gossip has not supplied is left out. */
   private RoleStats figures(Map<String, Long> ofGossip) {
     Map<String, Long> gauges = new HashMap<>(tables.gauges());
-    gauges.put("readers", ofGossip.getOrDefault("cursors", 0L));
-    gauges.put("waiting", ofGossip.getOrDefault("cursors_waiting", 0L));
+    gauges.compute("readers", (name, none) -> ofGossip.get("cursors"));
+    gauges.compute("waiting", (name, none) -> ofGossip.get("cursors_waiting"));
     gauges.put("streams", server.open() + legacyServer.open());
     gauges.put("named_readers", readers == null ? 0 : readers.reading());
     gauges.put("lag", readers == null ? 0 : readers.lag());

@@ -17,8 +17,10 @@ import io.fencewire.api.PeerStream;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.identity.Ed25519Identity;
 import io.fencewire.journal.JournalOptions;
+import io.fencewire.message.RoleAnswer.RoleStats;
 import io.fencewire.message.RoleAnswer.ServersAnswer;
 import io.fencewire.message.RoleQuestion.AskServers;
+import io.fencewire.message.RoleQuestion.AskStats;
 import io.fencewire.message.SyncMessage;
 import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.CatalogPage;
@@ -147,6 +149,13 @@ class SyncTransportTest {
       return reply(List.of(batch(LOG, request.ranges().get(0).from(), 20_000, 0)));
     }
     return page(1, ALL);
+  }
+
+  @Test
+  void theGaugesOfCursorsAreLeftOutIfGossipDoesNotAnswer() {
+    RoleStats stats = await(asker.bus.askHere(
+        asker.bus.addresses().history(""), new AskStats(), 20_000, RoleStats.class));
+    assertThat(stats.gauges()).containsKey("tables").doesNotContainKeys("readers", "waiting");
   }
 
   @Test
