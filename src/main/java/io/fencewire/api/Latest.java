@@ -263,11 +263,15 @@ public final class Latest<T> {
 
   private synchronized TableState cursor() {
     isServed = mayServe();
-    return replica.progress().cursor(name, isServed);
+    return replica.progress().cursor(name, mayList(), replica.isStale());
   }
 
   private synchronized boolean mayServe() {
-    return node != null && isLoaded && !replica.isStale() && name.length() <= SERVED_NAME_MAX;
+    return mayList() && !replica.isStale();
+  }
+
+  private synchronized boolean mayList() {
+    return node != null && isLoaded && name.length() <= SERVED_NAME_MAX;
   }
 
   /** Another function, or another codec, finds other keys: then the table is made anew. */
@@ -516,7 +520,8 @@ public final class Latest<T> {
   /**
    * Done when the table has all that this node and the reachable replicas listed; {@link #status} says
    * whether there were any. It fails if the table or the node is closed before that, or if the
-   * table's file can't be read.
+   * table's file can't be read. It does not wait for what only tables with stale keys have; {@link
+   * #isComplete} is false then.
    */
   public Future<Void> complete() {
     return complete.future();

@@ -73,7 +73,7 @@ final class TableAudit {
   TableState cursor(String name) {
     List<LogRange> spans = new ArrayList<>();
     suspects.forEach((log, some) -> spans.add(new LogRange(log, some.firstKey(), some.lastKey())));
-    return new TableState(name, List.of(), List.of(), ignored, spans, false);
+    return new TableState(name, List.of(), List.of(), ignored, spans, false, false);
   }
 
   /** Takes a part from the audit's cursor. The caller applies the removals in it. */

@@ -109,11 +109,17 @@ final class TableProgress {
     return refused.size() > 0;
   }
 
-  TableState cursor(String name, boolean isServed) {
+  TableState cursor(String name, boolean isListed, boolean isStale) {
     List<LogRange> ignored = new ArrayList<>(forgotten.ranges());
     ignored.addAll(refusedSinceOpen.ranges());
     return new TableState(
-        name, applied.ranges(), known.without(applied.ranges()), ignored, List.of(), isServed);
+        name,
+        applied.ranges(),
+        known.without(applied.ranges()),
+        ignored,
+        List.of(),
+        isListed,
+        isStale);
   }
 
   Coverage save(TombstoneHorizon horizon, long coveredAt, List<String> staleKeys) {

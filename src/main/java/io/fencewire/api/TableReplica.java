@@ -10,8 +10,10 @@ import io.fencewire.message.CursorEvent.RangeRefused;
 import io.fencewire.message.CursorEvent.RangesCovered;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.SyncMessage.Compaction;
-import io.fencewire.message.SyncMessage.PullReply;
+import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.SyncFailure;
+import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
 import java.util.ArrayList;
@@ -241,9 +243,9 @@ final class TableReplica {
   }
 
   /** Answers another node's pull. */
-  PullReply read(PullRequest request) {
+  SyncReply read(PullRequest request) {
     return isStale()
-        ? new PullReply(List.of(), request.ranges(), List.of(), null)
+        ? new SyncFailure(FailureKind.NOT_SERVED, "the table has stale keys")
         : TablePage.read(table, progress.known(), horizon.time(), request);
   }
 

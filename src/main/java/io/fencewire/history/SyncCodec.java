@@ -149,6 +149,7 @@ final class SyncCodec {
         case TEMPORARY, UNREACHABLE -> 0;
         case READ_ERROR -> 1;
         case UNSUPPORTED -> 2;
+        case NOT_SERVED -> 3;
       };
       return new Encoder(FAILURE).number(code).text(printable(failure.cause())).finish();
     }
@@ -162,6 +163,7 @@ final class SyncCodec {
       FailureKind kind = switch (in.bytes.u8("failure")) {
         case 1 -> FailureKind.READ_ERROR;
         case 2 -> FailureKind.UNSUPPORTED;
+        case 3 -> FailureKind.NOT_SERVED;
         default -> FailureKind.TEMPORARY;
       };
       return in.finish(new SyncFailure(kind, printable(in.text())));

@@ -25,7 +25,8 @@ public record CursorOptions(
    * @param covered ranges that another node's table has stood in for
    * @param ignored batches that it neither wants nor serves
    * @param suspects batches to pull from each replica's table, whatever the other lists say
-   * @param isServed whether other nodes may read it
+   * @param isListed whether the catalog lists it
+   * @param isStale whether it has stale keys, so that other nodes may not read it
    */
   public record TableState(
       String name,
@@ -33,5 +34,6 @@ public record CursorOptions(
       List<LogRange> covered,
       List<LogRange> ignored,
       List<LogRange> suspects,
-      boolean isServed) {}
+      boolean isListed,
+      boolean isStale) {}
 }

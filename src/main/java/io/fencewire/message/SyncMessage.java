@@ -104,7 +104,8 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param time the author's time of the log's first known batch
    * @param table null for the log itself; else the name of a table that covers these ranges
-   * @param revision changes when that table gains a batch within ranges that it covered before
+   * @param revision changes when that table gains a batch within ranges that it covered before;
+   *     or {@link #NOT_SERVED}
    * @param ranges ascending and disjoint; empty if nothing is left
    */
   record CatalogEntry(
@@ -113,7 +114,10 @@ public sealed interface SyncMessage extends BusRecord {
       long time,
       @Nullable String table,
       long revision,
-      List<LogRange> ranges) {}
+      List<LogRange> ranges) {
+    /** The revision of a table that has stale keys, and can't be pulled. */
+    public static final long NOT_SERVED = -1;
+  }
 
   /** The sender's catalog has changed since the receiver asked for it. */
   record ChangeNotice() implements SyncRequest {}
@@ -174,7 +178,9 @@ public sealed interface SyncMessage extends BusRecord {
     /** The store could not read its disk. */
     READ_ERROR,
     /** A timeout, a limit or a malformed reply. */
-    TEMPORARY
+    TEMPORARY,
+    /** The table has stale keys. */
+    NOT_SERVED
   }
 
   // From the gossip verticle to the history verticle.

@@ -291,6 +291,12 @@ final class PullTransfer {
   }
 
   private void failed(SyncFailure failure) {
+    TableCursor cursor = table;
+    if (cursor != null && failure.kind() == FailureKind.NOT_SERVED) {
+      asked.values().forEach(one -> cursor.markNotServed(one.log, one.listing));
+      replica.score.waste(Math.max(MISS_MILLIS, millis), clock.now());
+      return;
+    }
     replica.failed(failure.kind(), sentAt);
     if (replica.isDown()) {
       replica.listAt = 0; // it has something that we lack, so it is tried again

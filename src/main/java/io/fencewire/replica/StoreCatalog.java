@@ -117,12 +117,14 @@ final class StoreCatalog {
       entries.add(entry(log, null, 0, log.stored, LOG_RANGES_MAX));
     }
     Set<String> names = new HashSet<>();
-    for (TableCursor table : log.topic.tables()) {
-      if (table.isServed() && names.size() < TABLES_MAX && names.add(table.name())) {
+    List<TableCursor> tables = new ArrayList<>(log.topic.tables());
+    tables.sort(Comparator.comparing(TableCursor::isStale)); // of one name, a served one is listed
+    for (TableCursor table : tables) {
+      if (table.isListed() && names.size() < TABLES_MAX && names.add(table.name())) {
         entries.add(entry(
             log,
             table.name(),
-            table.revision(log.id),
+            table.isStale() ? CatalogEntry.NOT_SERVED : table.revision(log.id),
             table.coverage(log.id),
             SyncMessage.RANGES_MAX));
       }

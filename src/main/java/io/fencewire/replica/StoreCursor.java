@@ -110,6 +110,11 @@ abstract class StoreCursor {
     return false;
   }
 
+  /** How many of those only a table with stale keys covers. */
+  double unservedBatches() {
+    return 0;
+  }
+
   // Events.
 
   void open() {
@@ -526,8 +531,10 @@ abstract class StoreCursor {
         || last.state() != state
         || last.replicas() != nodeStatus.replicas()
         || (last.missingBatches() > 0) != lacks) {
-      SyncStatus status =
-          new SyncStatus(state, nodeStatus.replicas(), lacks ? Math.max(1, missingBatches()) : 0);
+      SyncStatus status = new SyncStatus(
+          state,
+          nodeStatus.replicas(),
+          lacks ? (long) Math.max(1, missingBatches() + unservedBatches()) : 0);
       reported = status;
       send(new StatusChanged(status));
       node.replicas().changed();

@@ -29,10 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableCursor extends StoreCursor {
   private final String name;
-  private final boolean isServed;
+  private final boolean isListed;
+  private final boolean isStale;
   private final Consumer<LogIndex> catalog;
   private final Map<LogId, LogCoverage> logs = new LinkedHashMap<>();
   private final Set<LogId> unreachable = new HashSet<>();
+
+  /** For each log, how many batches it lacks that only tables with stale keys cover. */
+  private final Map<LogId, Long> unserved = new HashMap<>();
 
   /** What the table has of one log. */
   private static final class LogCoverage {
@@ -60,8 +64,9 @@ final class TableCursor extends StoreCursor {
   TableCursor(CursorContext node, Subscribe asked, TableState state, Consumer<LogIndex> catalog) {
     super(node, asked);
     this.name = state.name();
-    this.isServed = state.isServed();
-    this.catalog = isServed ? catalog : log -> {};
+    this.isListed = state.isListed();
+    this.isStale = state.isStale();
+    this.catalog = isListed ? catalog : log -> {};
     state.ignored().forEach(range -> of(range.log()).ignored.add(range.from(), range.to()));
     state.suspects().forEach(range -> of(range.log()).suspects.add(range.from(), range.to()));
     state.covered().forEach(range -> of(range.log()).covered.add(range.from(), range.to()));
@@ -81,6 +86,8 @@ final class TableCursor extends StoreCursor {
       coverage.revision = node.clock().tick();
       catalog.accept(node.store().log(topic.name, id, 0));
     });
+    // Replaces the entries of an earlier table of this name.
+    topic.logs.values().stream().filter(log -> log.sequence != 0).forEach(catalog);
     super.open();
   }
 
@@ -88,6 +95,7 @@ final class TableCursor extends StoreCursor {
   void forgotten(LogIndex log) {
     logs.remove(log.id);
     unreachable.remove(log.id);
+    unserved.remove(log.id);
     super.forgotten(log);
   }
 
@@ -95,8 +103,12 @@ final class TableCursor extends StoreCursor {
     return name;
   }
 
-  boolean isServed() {
-    return isServed;
+  boolean isListed() {
+    return isListed;
+  }
+
+  boolean isStale() {
+    return isStale;
   }
 
   Ranges coverage(LogId id) {
@@ -126,7 +138,12 @@ final class TableCursor extends StoreCursor {
 
   @Override
   boolean lacksUnreachable() {
-    return !unreachable.isEmpty();
+    return !unreachable.isEmpty() || !unserved.isEmpty();
+  }
+
+  @Override
+  double unservedBatches() {
+    return unserved.values().stream().mapToDouble(Long::doubleValue).sum();
   }
 
   // Logs.
@@ -150,13 +167,14 @@ final class TableCursor extends StoreCursor {
     if (wantsSnapshot) {
       node.pulls().demand(log);
     }
+    boolean lacksUnserved = noteUnserved(log);
     track.isOvertaking = true;
     if (awaitsSnapshot) {
       markMissing(track);
       await(track);
     } else if (number == Ranges.NONE) {
       noteUnreachable(log);
-      rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot);
+      rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot || lacksUnserved);
       return null;
     } else if (number > frontier && node.gossip().isPending(log.id, frontier)) {
       await(track);
@@ -188,6 +206,34 @@ final class TableCursor extends StoreCursor {
     return number;
   }
 
+  /**
+   * What only stale tables cover makes this one incomplete. "Caught up" does not wait for it: they may
+   * stay stale for ever. Returns whether to poll the log, since grace periods end without an event.
+   */
+  private boolean noteUnserved(LogIndex log) {
+    unserved.remove(log.id);
+    Ranges lacking = null;
+    for (LogIndex.Listing listing : log.listings) {
+      if (isServed(listing)) {
+        continue;
+      }
+      for (LogRange range : tableRanges(log, listing, of(log.id).covered, SyncMessage.RANGES_MAX)) {
+        lacking = lacking == null ? new Ranges() : lacking;
+        if (listing.replica().counts(log.id.author())) {
+          lacking.add(range.from(), range.to());
+        }
+      }
+    }
+    if (lacking != null && !lacking.isEmpty()) {
+      unserved.put(log.id, lacking.count());
+    }
+    return lacking != null;
+  }
+
+  private static boolean isServed(LogIndex.Listing listing) {
+    return listing.revision() != SyncMessage.CatalogEntry.NOT_SERVED;
+  }
+
   /** A transfer that was cut leaves the table incomplete, also after the grace period. */
   private void noteUnreachable(LogIndex log) {
     Ranges covered = of(log.id).covered;
@@ -197,8 +243,7 @@ final class TableCursor extends StoreCursor {
       if (replica.isDown()
           && !replica.isReplaced
           && replica.score.hasDelivered(log.id.author())
-          && (listing.table() == null
-              || !snapshotRanges(log, listing, covered, 1).isEmpty())
+          && (listing.table() == null || !tableRanges(log, listing, covered, 1).isEmpty())
           && listing.ranges().all().entrySet().stream()
               .anyMatch(run -> covered.nextAbsent(run.getKey()) <= run.getValue())) {
         unreachable.add(log.id);
@@ -243,8 +288,14 @@ final class TableCursor extends StoreCursor {
         : List.of();
   }
 
-  /** What a replica's table covers beyond these batches, that no log has and it was not asked for. */
+  /** Those of {@link #tableRanges} that can be pulled. */
   private List<LogRange> snapshotRanges(
+      LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
+    return isServed(listing) ? tableRanges(log, listing, except, max) : List.of();
+  }
+
+  /** What a replica's table covers beyond these batches, that no log has and it was not asked for. */
+  private List<LogRange> tableRanges(
       LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
     if (!name.equals(listing.table())
         || (except.nextAbsent(1) > listing.ranges().last()
@@ -305,6 +356,24 @@ final class TableCursor extends StoreCursor {
       markApplied(log, batch.number());
       send(new Delivery.Part(batch, null, null, source));
       changed(log);
+    }
+  }
+
+  /** A replica's table has refused a pull. That holds for the listing that was asked, not for a later one. */
+  void markNotServed(LogIndex log, LogIndex.Listing refused) {
+    for (LogIndex.Listing one : List.copyOf(log.listings)) {
+      if (one.replica() == refused.replica()
+          && name.equals(one.table())
+          && one.epoch() == refused.epoch()
+          && one.revision() == refused.revision()) {
+        log.list(new LogIndex.Listing(
+            one.replica(),
+            one.epoch(),
+            name,
+            SyncMessage.CatalogEntry.NOT_SERVED,
+            one.ranges(),
+            0));
+      }
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -94,6 +95,49 @@ class ConvergenceTest {
     await(shop.close());
     await(newcomer.close());
     awaitKeys(table(connect(start("last"), till)), "milk", "rice");
+  }
+
+  @Test
+  void aNewTableIsIncompleteWhileOnlyStaleTablesHaveItsKeys() throws IOException {
+    Node shop = start("shop");
+    Latest<String> before = table(shop);
+    publish(shop, "tea=1", "milk=1");
+    List<String> names = List.of("till", "kiosk");
+    Map<String, Node> away = new HashMap<>();
+    for (String name : names) {
+      Node node = connect(start(name), shop);
+      awaitKeys(table(node), "milk", "tea");
+      away.put(name, expire(node, name));
+    }
+    publish(shop, "tea");
+    dropTombstones(shop);
+    publish(shop, "rice=1");
+    awaitKeys(before, "milk", "rice");
+    shop = expire(shop, "shop");
+    table(shop);
+    for (String name : names) {
+      Node node = connect(Objects.requireNonNull(away.get(name)), shop);
+      until(table(node)::staleKeys, Set.of("tea"));
+      close(node);
+    }
+    Node till = start("till");
+    Node kiosk = connect(start("kiosk"), till);
+    List<Latest<String>> stale = List.of(table(till), table(kiosk));
+    stale.forEach(one -> assertThat(failure(one.rebuild())).hasMessageContaining("1 stale keys"));
+
+    Node newcomer = connect(start("new"), till);
+    Latest<String> fresh = table(newcomer);
+    assertThat(fresh.keys()).isEmpty();
+    assertThat(fresh.isComplete()).isFalse();
+    assertThat(fresh.status().state()).isEqualTo(SyncStatus.State.SYNCING);
+    assertThat(fresh.status().missingBatches()).isPositive();
+    assertThat(table(newcomer, "other", Key::of).isComplete()).isTrue();
+
+    connect(till, shop);
+    connect(kiosk, shop);
+    await(Future.all(stale.stream().map(Latest::rebuild).toList()));
+    stale.forEach(one -> awaitKeys(one, "milk", "rice"));
+    awaitKeys(fresh, "milk", "rice");
   }
 
   @Test

@@ -7,8 +7,10 @@ import io.fencewire.message.CursorEvent.FromSnapshot;
 import io.fencewire.message.CursorEvent.RangesCovered;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.SyncMessage.Compaction;
+import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
@@ -83,8 +85,8 @@ class TableReplicaTest {
   private List<Delivery.Part> snapshot(TableReplica source) {
     List<Delivery.Part> parts = new ArrayList<>();
     BatchSet wanted = new BatchSet(everything());
-    while (wanted.size() > 0) {
-      PullReply reply = source.read(new PullRequest(wanted.ranges(), 300, 0, null));
+    while (wanted.size() > 0 && !source.isStale()) {
+      PullReply reply = (PullReply) source.read(new PullRequest(wanted.ranges(), 300, 0, null));
       Compaction compaction = reply.compaction();
       long horizon = compaction == null ? Compaction.NO_HORIZON : compaction.horizon();
       for (int i = 0; i < reply.batches().size(); i++) {
@@ -146,7 +148,8 @@ class TableReplicaTest {
     away = restart(take(away, snapshot), SMALL);
     audit(away, snapshot, false);
     assertThat(away.staleKeys()).containsExactly("tea");
-    assertThat(table(SMALL, snapshot(away)).progress().known().ranges()).isEmpty();
+    assertThat(away.read(new PullRequest(everything(), 300, 0, null)))
+        .isEqualTo(new SyncFailure(FailureKind.NOT_SERVED, "the table has stale keys"));
     assertThat(away.snapshot()).isNull();
     audit(away, snapshot, true);
     assertThat(table(SMALL, snapshot(away)).table().keys()).containsExactly("milk");

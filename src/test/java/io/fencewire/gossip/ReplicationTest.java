@@ -7,7 +7,9 @@ import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.journal.Row;
+import io.fencewire.message.CursorEvent.StatusChanged;
 import io.fencewire.message.CursorOptions;
+import io.fencewire.message.CursorOptions.TableState;
 import io.fencewire.message.RoleAnswer.Published;
 import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.CatalogEntry;
@@ -114,6 +116,56 @@ class ReplicationTest {
             ? new CatalogPage(1, 1, 1, 0, StoreKind.FOLDER, List.of(entry))
             : reply;
     return liar;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTableThatIsNotServedLeavesBatchesMissingAndHoldsNothingBack(boolean isListedAsServed) {
+    LogId log = publish(author, TOPIC, 1, "").get(0).log();
+    CatalogEntry entry = new CatalogEntry(
+        TOPIC,
+        log,
+        0,
+        "prices",
+        isListedAsServed ? 1 : CatalogEntry.NOT_SERVED,
+        List.of(new LogRange(log, 1, 7)));
+    Node stale = world.node(MIB);
+    stale.sync.answers = (request, reply) -> request instanceof PullRequest
+        ? new SyncFailure(FailureKind.NOT_SERVED, "stale keys")
+        : request instanceof CatalogRequest
+            ? new CatalogPage(1, 1, 1, 0, StoreKind.FOLDER, List.of(entry))
+            : reply;
+    Wire wire = connect(shop, stale);
+    TableState state = new TableState(
+        "prices", List.of(new LogRange(log, 1, 2)), List.of(), List.of(), List.of(), true, false);
+    Reader table = shop.replay(one -> one.cursor = new CursorOptions(-1, List.of(), state));
+    world.run(5_000);
+    assertThat(table.caughtUpAt).isZero();
+    world.run(200_000);
+    assertThat(status(table).state()).isEqualTo(SyncStatus.State.SYNCING);
+    assertThat(status(table).missingBatches()).isPositive();
+    if (!isListedAsServed) {
+      assertThat(status(table).missingBatches()).isEqualTo(5);
+    }
+    assertThat(shop.sync.requests)
+        .filteredOn(one -> one.request() instanceof PullRequest)
+        .hasSizeLessThanOrEqualTo(isListedAsServed ? 2 : 0);
+
+    wire.cut();
+    world.run(35_000);
+    assertThat(status(table)).isEqualTo(SyncStatus.ALONE);
+    connect(shop, stale);
+    world.run(5_000);
+    assertThat(status(table).missingBatches()).isPositive();
+  }
+
+  private static SyncStatus status(Reader reader) {
+    return reader.parts.stream()
+        .flatMap(part -> part.event() instanceof StatusChanged changed
+            ? Stream.of(changed.status())
+            : Stream.empty())
+        .reduce((earlier, later) -> later)
+        .orElseThrow();
   }
 
   @Test

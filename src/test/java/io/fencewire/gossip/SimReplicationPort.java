@@ -97,7 +97,7 @@ final class SimReplicationPort implements ReplicationPort {
 
   @Override
   public void readTable(PullRequest request, Consumer<SyncReply> reply) {
-    throw new UnsupportedOperationException("tables are simulated with whole nodes");
+    reply.accept(new SyncFailure(FailureKind.TEMPORARY, "tables are simulated with whole nodes"));
   }
 
   @Override

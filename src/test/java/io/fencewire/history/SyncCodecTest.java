@@ -69,7 +69,9 @@ class SyncCodecTest {
             0,
             9,
             StoreKind.MEMORY,
-            List.of(new CatalogEntry(TOPIC, LOG, -1, "", 4, List.of()))),
+            List.of(
+                new CatalogEntry(TOPIC, LOG, -1, "", 4, List.of()),
+                new CatalogEntry(TOPIC, LOG, 0, "stale", CatalogEntry.NOT_SERVED, List.of()))),
         reply(
             List.of(batch(LOG, 1, 3, 1L << 40), batch(log(2, 0), 1, 0, 0)),
             new LogRange(LOG, 2, 8)),
@@ -79,6 +81,7 @@ class SyncCodecTest {
             List.of(new LogRange(LOG, 1, 9)),
             new SyncMessage.Compaction(-5, List.of(Bytes.parse("01"), Bytes.EMPTY))),
         new NoticeReceipt(),
+        new SyncFailure(FailureKind.NOT_SERVED, "stale keys"),
         new SyncFailure(FailureKind.READ_ERROR, "bad disk"));
   }
 
