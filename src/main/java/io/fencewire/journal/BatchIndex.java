@@ -302,6 +302,11 @@ final class BatchIndex {
     return log != null && log.has(batch.number());
   }
 
+  synchronized Ranges messages(LogId id, boolean withQueued) {
+    LogLocations log = logs.get(id);
+    return log == null ? new Ranges() : log.messages(withQueued);
+  }
+
   synchronized @Nullable Extent extentAt(LogId id, SegmentInfo segment, long number) {
     LogLocations log = logs.get(id);
     return log == null ? null : log.extentAt(segment, number);

@@ -75,6 +75,12 @@ public interface BatchStore {
   /** Another folder lists these own batches, so fetched ones may evict them. */
   void markReplicated(LogId log, Ranges batches);
 
+  /** The numbers of a log's messages that are fsynced. The caller may change the result. */
+  Ranges fsyncedMessages(LogId log);
+
+  /** The same with those that wait for the disk. */
+  Ranges storedMessages(LogId log);
+
   /** Batches that have left the index since the last call: evicted, expired, purged or damaged. */
   List<LogRange> takeRemoved();
 

@@ -307,6 +307,16 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public Ranges fsyncedMessages(LogId log) {
+    return index.messages(log, false);
+  }
+
+  @Override
+  public Ranges storedMessages(LogId log) {
+    return index.messages(log, true);
+  }
+
+  @Override
   public List<LogRange> takeRemoved() {
     return index.takeRemoved();
   }

@@ -15,14 +15,34 @@ record Extent(
     long from,
     int count,
     int slot,
+    long firstMessage,
     long nextMessage,
     long oldest,
     long maxOrder) {
   static final int UNSAVED = -1;
 
+  /** Batches of one message each. */
+  Extent(
+      SegmentInfo segment,
+      long from,
+      int count,
+      int slot,
+      long nextMessage,
+      long oldest,
+      long maxOrder) {
+    this(segment, from, count, slot, nextMessage - count, nextMessage, oldest, maxOrder);
+  }
+
   static Extent of(SegmentInfo segment, IndexEntry entry, int slot) {
     return new Extent(
-        segment, entry.number(), 1, slot, entry.nextMessage(), entry.time(), entry.order());
+        segment,
+        entry.number(),
+        1,
+        slot,
+        entry.nextMessage() - entry.messages(),
+        entry.nextMessage(),
+        entry.time(),
+        entry.order());
   }
 
   /** The extents of some of these sorted entries, the first of which has this slot. */
@@ -54,6 +74,7 @@ record Extent(
         from,
         count + next.count,
         slot,
+        firstMessage,
         next.nextMessage,
         Math.min(oldest, next.oldest),
         Math.max(maxOrder, next.maxOrder));

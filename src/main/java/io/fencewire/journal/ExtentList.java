@@ -16,7 +16,8 @@ final class ExtentList extends AbstractList<Extent> {
   private static final int NEXT_MESSAGE = 3;
   private static final int OLDEST = 4;
   private static final int MAX_ORDER = 5;
-  private static final int COLUMNS = 6;
+  private static final int MESSAGES = 6;
+  private static final int COLUMNS = 7;
 
   private SegmentInfo[] segments = {};
   private byte[] rows = {};
@@ -42,6 +43,7 @@ final class ExtentList extends AbstractList<Extent> {
         read(index, FROM),
         (int) read(index, COUNT),
         (int) read(index, SLOT),
+        read(index, NEXT_MESSAGE) - read(index, MESSAGES),
         read(index, NEXT_MESSAGE),
         read(index, OLDEST) + baseTime,
         read(index, MAX_ORDER) + baseOrder);
@@ -71,7 +73,8 @@ final class ExtentList extends AbstractList<Extent> {
       extent.slot(),
       extent.nextMessage(),
       extent.oldest() - baseTime,
-      extent.maxOrder() - baseOrder
+      extent.maxOrder() - baseOrder,
+      extent.nextMessage() - extent.firstMessage()
     };
     widen(values);
     if (size == segments.length) {

@@ -18,7 +18,7 @@ final class IndexFile {
   private static final int ENTRY = IndexEntry.BYTES;
   private static final int HEADER = 20;
   private static final long MAGIC = 0x7864696765737766L; // "fwsegidx"
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   private IndexFile() {}
 

@@ -2,9 +2,11 @@ package io.fencewire.journal;
 
 import io.fencewire.basics.Ranges;
 import io.fencewire.peer.LogId;
+import io.fencewire.wire.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +169,23 @@ final class LogLocations {
           numbers.add(number);
         }
       });
+    }
+    return numbers;
+  }
+
+  /** The numbers of the messages in segments, and optionally of those in the write queue. */
+  Ranges messages(boolean withQueued) {
+    Ranges numbers = new Ranges();
+    for (Extent extent : extents) {
+      if (extent.firstMessage() > 0 && extent.firstMessage() < extent.nextMessage()) {
+        numbers.add(extent.firstMessage(), extent.nextMessage() - 1);
+      }
+    }
+    if (withQueued && queued != null) {
+      for (QueuedRecord record : queued.values()) {
+        Batch batch = Objects.requireNonNull(record.batch);
+        numbers.add(batch.first(), batch.first() + batch.count() - 1);
+      }
     }
     return numbers;
   }

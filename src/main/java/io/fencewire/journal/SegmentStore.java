@@ -97,6 +97,7 @@ final class SegmentStore {
     lastNumber = Math.max(lastNumber, segment.number);
     SegmentSummary summary = readSummary(segment);
     if (summary == null) {
+      fsync(segment);
       SegmentIndex entries = scan(segment, segment.name());
       writeIndex(segment, entries);
       summary = entries.summary;
@@ -112,6 +113,16 @@ final class SegmentStore {
     } else {
       notes.putAll(summary.notes); // each file begins with all that held then
       index.load(segment, summary, authors);
+    }
+  }
+
+  /** A killed process may have left records in the page cache alone. They are about to count as durable. */
+  private void fsync(SegmentInfo segment) {
+    try (Disk.Output file = disk.update(segment.name())) {
+      file.force();
+      disk.forceNames();
+    } catch (IOException problem) {
+      failures.report("fsync a recovered segment", problem);
     }
   }
 

@@ -44,7 +44,10 @@ final class SegmentSummary {
       TopicMessage.encode(one.topic, out);
       out.u64(one.time).u32(one.extents.size());
       for (Extent extent : one.extents) {
-        out.u64(extent.from()).u32(extent.count()).u64(extent.nextMessage());
+        out.u64(extent.from())
+            .u32(extent.count())
+            .u64(extent.firstMessage())
+            .u64(extent.nextMessage());
         out.u64(extent.oldest()).u64(extent.maxOrder());
       }
     }
@@ -83,6 +86,7 @@ final class SegmentSummary {
             from,
             (int) count,
             slot,
+            in.u64("first message"),
             in.u64("next message"),
             in.u64("time"),
             in.u64("order")));
