@@ -2,6 +2,7 @@ package io.fencewire.admin;
 
 import io.fencewire.api.DialException;
 import io.fencewire.api.JsonCommands;
+import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.json.JsonObject;
@@ -111,6 +112,9 @@ final class Problem extends RuntimeException {
         case TOO_LARGE -> 413;
         default -> 502;
       };
+    }
+    if (cause instanceof NotReplicatedException) {
+      return 504;
     }
     if (cause instanceof IllegalArgumentException) {
       return 400;

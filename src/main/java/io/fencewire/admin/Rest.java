@@ -68,8 +68,9 @@ final class Rest {
             node.command("forget", new JsonObject().put("topic", turn.pathParam("topic"))));
     ofNode(router.get(ROOT + "/book"), (node, turn) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);
-    command(router, "/publish", "publish");
-    ofNode(router.post(ROOT + "/request"), (node, turn) -> ask(node, body(turn)));
+    ofNode(router.post(ROOT + "/publish"), (node, turn) -> publish(node, body(turn)));
+    ofNode(router.post(ROOT + "/flush"), (node, turn) -> ask(node, "flush", body(turn)));
+    ofNode(router.post(ROOT + "/request"), (node, turn) -> ask(node, "request", body(turn)));
     command(router, "/peers/connect", "connect");
     command(router, "/peers/disconnect", "disconnect");
     command(router, "/peers/ban", "ban");
@@ -130,13 +131,20 @@ final class Rest {
             lines -> Reply.send(turn, LINES, Buffer.buffer(String.join("\n", lines) + "\n")));
   }
 
-  private Future<JsonObject> ask(NodeView node, JsonObject request) {
+  private Future<JsonObject> publish(NodeView node, JsonObject message) {
+    return message.containsKey("copies") || message.containsKey("replicas")
+        ? ask(node, "publish", message)
+        : node.command("publish", message);
+  }
+
+  /** A command that waits for other nodes. */
+  private Future<JsonObject> ask(NodeView node, String what, JsonObject request) {
     if (asking >= ASKING_MAX) {
       refused++;
       throw Problem.of(503, ASKING_MAX + " requests wait for peers to answer; ask again later");
     }
     asking++;
-    return node.command("request", request).onComplete(end -> asking--);
+    return node.command(what, request).onComplete(end -> asking--);
   }
 
   private void command(Router router, String path, String what) {

@@ -29,7 +29,7 @@ public final class JsonCommands {
   private static final long PATIENCE_SECONDS_MAX = Duration.ofHours(1).toSeconds();
   private static final long PATIENCE_SECONDS = 5;
   private static final String COMMANDS =
-      "publish, subscribe, continue, readers, read, latest, forget, request, handle, peers,"
+      "publish, flush, subscribe, continue, readers, read, latest, forget, request, handle, peers,"
           + " connect, disconnect or ban";
 
   /** How many messages one answer has, if no number is given; and at most. */
@@ -58,6 +58,7 @@ public final class JsonCommands {
       String command = request.text("do");
       return switch (command) {
         case "publish" -> publish(request);
+        case "flush" -> flush(request);
         case "read" -> read(request);
         case "forget" -> forget(request);
         case "readers" -> readers(request);
@@ -77,10 +78,29 @@ public final class JsonCommands {
   private Future<JsonObject> publish(JsonRequest request) {
     String topic = request.text("topic", JsonCommands::topic);
     byte[] body = request.body();
+    PublishOptions options = copies(request, request.has("replicas") ? 1 : 0);
     request.end();
     return network
-        .publish(topic, Buffer.buffer(body))
+        .publish(topic, Buffer.buffer(body), options)
         .map(id -> new JsonObject().put("id", id.toString()));
+  }
+
+  private Future<JsonObject> flush(JsonRequest request) {
+    String topic = request.has("topic") ? request.text("topic", JsonCommands::topic) : null;
+    PublishOptions options = copies(request, 1);
+    request.end();
+    return network
+        .flush(topic, options)
+        .map(done -> new JsonObject().put("copies", options.getCopies()));
+  }
+
+  private static PublishOptions copies(JsonRequest request, int usual) {
+    long seconds = PublishOptions.DEFAULT_TIMEOUT.toSeconds();
+    return new PublishOptions()
+        .setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, usual))
+        .setReplicas(request.texts("replicas", PeerId::parse))
+        .setTimeout(
+            Duration.ofSeconds(request.number("seconds", 1, PATIENCE_SECONDS_MAX, seconds)));
   }
 
   /** Some older messages: the next ones follow the last of these. */
@@ -253,6 +273,16 @@ public final class JsonCommands {
         new JsonObject().put("error", String.valueOf(problem.getMessage())).put("key", key);
     if (problem instanceof NotStoredException unstored) {
       error.put("id", unstored.id().toString());
+    }
+    if (problem instanceof NotReplicatedException few) {
+      MessageId id = few.id();
+      error
+          .put("copies", few.copies())
+          .put("missing", few.missing())
+          .put("abandoned", few.abandoned());
+      if (id != null) {
+        error.put("id", id.toString());
+      }
     }
     if (problem instanceof DialException dial) {
       error.put("reason", Word.of(dial.reason()));

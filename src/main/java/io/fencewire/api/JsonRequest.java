@@ -2,10 +2,13 @@ package io.fencewire.api;
 
 import io.fencewire.basics.QuantityParser;
 import io.fencewire.bus.JsonForm;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -94,6 +97,16 @@ final class JsonRequest {
     } catch (IllegalArgumentException problem) {
       throw new Fault(key, key + ": " + problem.getMessage());
     }
+  }
+
+  /** A list of texts, or one text; empty if the key is missing. */
+  <T> List<T> texts(String key, Function<String, T> reader) {
+    Object value = has(key) ? json.getValue(key) : new JsonArray();
+    List<T> all = new ArrayList<>();
+    for (Object one : value instanceof JsonArray array ? array : new JsonArray().add(value)) {
+      all.add(new JsonRequest(new JsonObject().put(key, one)).text(key, reader));
+    }
+    return all;
   }
 
   /** A whole number in a range, that must be there. */

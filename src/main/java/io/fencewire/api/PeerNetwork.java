@@ -8,6 +8,7 @@ import io.fencewire.message.HistoryMessage.Forget;
 import io.fencewire.message.RoleAnswer.Taken;
 import io.fencewire.message.RoleMessage.Snapshot;
 import io.fencewire.message.ServerAnswer.Answer;
+import io.fencewire.message.SyncMessage.AwaitCopies;
 import io.fencewire.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
@@ -103,12 +104,42 @@ public final class PeerNetwork {
       if (topic == null || body == null) {
         throw new IllegalArgumentException("a message needs a topic and a body");
       }
-      return publisher.publish(topic, body);
+      return publisher.publish(topic, body, null);
     });
   }
 
-  <T> Future<MessageId> publish(String topic, Codec<T> codec, T body) {
-    return bus.call(() -> publisher.publish(topic, given(codec.encode(body), "body")));
+  /**
+   * Publishes, and completes when enough other nodes have fsynced the message. Otherwise it fails
+   * with a {@link NotReplicatedException}, which says how many copies exist.
+   */
+  public Future<MessageId> publish(String topic, Buffer body, PublishOptions options) {
+    return bus.call(() -> publisher.publish(
+        given(topic, "topic"),
+        given(body, "body"),
+        given(options, "PublishOptions").toCommand(null)));
+  }
+
+  /** Waits up to 20 s until all that this node has published has one copy. */
+  public Future<Void> flush() {
+    return flush(new PublishOptions());
+  }
+
+  /**
+   * Waits for the copies of all that this node has published, in all its JVMs. That includes
+   * earlier runs in {@code gossip.folder}.
+   *
+   * @return fails with a {@link NotReplicatedException} at the timeout, or if a message was evicted
+   *     without a copy
+   */
+  public Future<Void> flush(PublishOptions options) {
+    return flush(null, options);
+  }
+
+  Future<Void> flush(@Nullable String topic, PublishOptions options) {
+    return bus.call(() -> {
+      AwaitCopies command = given(options, "PublishOptions").toCommand(topic);
+      return command == null ? Future.succeededFuture() : publisher.flush(command);
+    });
   }
 
   /**

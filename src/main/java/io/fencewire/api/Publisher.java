@@ -7,10 +7,13 @@ import io.fencewire.message.RoleAnswer.Here;
 import io.fencewire.message.RoleAnswer.Published;
 import io.fencewire.message.RoleAnswer.Taken;
 import io.fencewire.message.RoleQuestion.AskInstance;
+import io.fencewire.message.SyncMessage.AwaitCopies;
+import io.fencewire.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Role;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.Limits;
+import io.fencewire.wire.LogRange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -21,11 +24,16 @@ import io.vertx.core.eventbus.ReplyFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One application's way of messages to gossip. What is published on a topic while others are being
@@ -49,7 +57,9 @@ final class Publisher {
   private final Context context;
   private final NodeBus bus;
   private final NodeServers servers;
+  private final CopyClient copies;
   private final LongSupplier nanoTime;
+  private final Set<Future<Published>> writing = ConcurrentHashMap.newKeySet();
   private final AtomicLong inFlight = new AtomicLong();
 
   // By topic, as long as something of it is being written: what is to follow.
@@ -59,14 +69,15 @@ final class Publisher {
     this.context = vertx.getOrCreateContext();
     this.bus = bus;
     this.servers = servers;
+    this.copies = new CopyClient(bus, servers);
     this.nanoTime = nanoTime;
   }
 
-  /** One message, and who waits for its name. */
-  private record Letter(Bytes body, Promise<MessageId> name) {}
+  /** One message, the copies that it needs, and who waits for its name. */
+  private record Letter(Bytes body, @Nullable AwaitCopies wanted, Promise<MessageId> name) {}
 
   /** Hands a message over; answers with its name. One that comes too late is not published. */
-  Future<MessageId> publish(String topic, Buffer body) {
+  Future<MessageId> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
       inFlight.addAndGet(-size);
@@ -76,10 +87,24 @@ final class Publisher {
                   + " bytes of messages are on their way to the network; publish again when some are done"));
     }
     Promise<MessageId> name = Promise.promise();
-    Letter letter = new Letter(Bytes.wrap(body.getBytes()), name);
+    Letter letter = new Letter(Bytes.wrap(body.getBytes()), wanted, name);
     context.runOnContext(now -> add(topic, letter));
     name.future().onComplete(done -> inFlight.addAndGet(-size));
     return name.future();
+  }
+
+  /** Waits for the copies of all that was published, also if its future is still open. */
+  Future<Void> flush(AwaitCopies command) {
+    return Future.<Void>future(written -> context.runOnContext(turn -> {
+          waiting.forEach((topic, letters) -> {
+            if (!letters.isEmpty()) {
+              post(topic, letters);
+            }
+          });
+          // A publish that fails tells its own caller.
+          Future.join(List.copyOf(writing)).onComplete(all -> written.complete());
+        }))
+        .compose(written -> copies.flush(command));
   }
 
   private void add(String topic, Letter letter) {
@@ -115,23 +140,47 @@ final class Publisher {
     waiting.clear();
     List<Bytes> bodies = letters.stream().map(Letter::body).toList();
     Future<Published> written = tellGossip(topic, bodies);
+    writing.add(written);
     written
-        .onSuccess(published -> kept(published).onComplete(stored -> {
-          for (int i = 0; i < letters.size(); i++) {
-            long number = published.numbers().get(i);
-            Promise<MessageId> name = letters.get(i).name;
-            if (number == 0) {
-              name.fail(new IllegalArgumentException(published.problem()));
-            } else if (stored.failed()) {
-              name.fail(
-                  new NotStoredException(new MessageId(published.log(), number), stored.cause()));
-            } else {
-              name.complete(new MessageId(published.log(), number));
-            }
-          }
-        }))
+        .onComplete(end -> writing.remove(written))
+        .onSuccess(published -> complete(letters, published))
         .onFailure(problem -> letters.forEach(letter -> letter.name.fail(problem)));
     return written; // what is to follow need not wait for the disk
+  }
+
+  /** The local fsync and the copies are waited for side by side. */
+  private void complete(List<Letter> letters, Published published) {
+    Map<AwaitCopies, LogRange> spans = new LinkedHashMap<>();
+    for (int i = 0; i < letters.size(); i++) {
+      AwaitCopies wanted = letters.get(i).wanted;
+      long number = published.numbers().get(i);
+      if (wanted != null && number != 0) {
+        spans.merge(
+            wanted,
+            new LogRange(published.log(), number, number),
+            (first, last) -> new LogRange(first.log(), first.from(), last.to()));
+      }
+    }
+    Map<AwaitCopies, Future<CopyResult>> results = new HashMap<>();
+    spans.forEach((wanted, span) -> results.put(wanted, copies.await(published, span, wanted)));
+    kept(published).onComplete(stored -> {
+      for (int i = 0; i < letters.size(); i++) {
+        MessageId id = new MessageId(published.log(), published.numbers().get(i));
+        Promise<MessageId> name = letters.get(i).name;
+        AwaitCopies wanted = letters.get(i).wanted;
+        if (id.number() == 0) {
+          name.fail(new IllegalArgumentException(published.problem()));
+        } else if (stored.failed()) {
+          name.fail(new NotStoredException(id, stored.cause()));
+        } else if (wanted == null) {
+          name.complete(id);
+        } else {
+          Objects.requireNonNull(results.get(wanted))
+              .compose(result -> CopyClient.resultFor(id, wanted, result))
+              .onComplete(name);
+        }
+      }
+    });
   }
 
   /** Where the node has a journal on disk, a message is there before the application hears of it. */

@@ -6,6 +6,7 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
@@ -41,9 +42,28 @@ public final class Topic<T> {
         bytes -> PeerNetwork.given(codec.decode(bytes), "message"));
   }
 
-  /** Like {@link PeerNetwork#publish}. */
+  /** Like {@link PeerNetwork#publish(String, Buffer)}. */
   public Future<MessageId> publish(T body) {
-    return network.publish(name, codec, body);
+    return network.call(() -> network.publish(name, encode(body)));
+  }
+
+  /** Like {@link PeerNetwork#publish(String, Buffer, PublishOptions)}. */
+  public Future<MessageId> publish(T body, PublishOptions options) {
+    return network.call(() -> network.publish(name, encode(body), options));
+  }
+
+  private Buffer encode(T body) {
+    return PeerNetwork.given(codec.encode(body), "body");
+  }
+
+  /** Like {@link PeerNetwork#flush()}, for this topic. */
+  public Future<Void> flush() {
+    return flush(new PublishOptions());
+  }
+
+  /** Like {@link PeerNetwork#flush(PublishOptions)}, for this topic. */
+  public Future<Void> flush(PublishOptions options) {
+    return network.flush(name, options);
   }
 
   /** Like {@link PeerNetwork#subscribe}. */

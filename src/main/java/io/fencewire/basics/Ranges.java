@@ -140,6 +140,18 @@ public final class Ranges {
     }
   }
 
+  /** A new set of the numbers that the other one lacks. */
+  public Ranges minus(Ranges other) {
+    Ranges rest = copy();
+    rest.removeAll(other);
+    return rest;
+  }
+
+  /** A new set of the numbers that both have. */
+  public Ranges intersect(Ranges other) {
+    return minus(minus(other));
+  }
+
   /** A set with the same numbers. */
   public Ranges copy() {
     Ranges copy = new Ranges();

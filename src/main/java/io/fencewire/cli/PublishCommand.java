@@ -3,12 +3,15 @@ package io.fencewire.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fencewire.wire.Limits;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,6 +26,9 @@ import picocli.CommandLine.Parameters;
         + " what comes on standard input, byte for byte, and has 128 KiB at most.",
     mixinStandardHelpOptions = true)
 public final class PublishCommand implements Callable<Integer> {
+  /** The node reports the timeout itself, with the number of copies. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
   @Mixin
   private final AdminAccess admin;
 
@@ -44,6 +50,19 @@ public final class PublishCommand implements Callable<Integer> {
   @Option(names = "--file", paramLabel = "FILE", description = "A file that has the body.")
   private @Nullable Path file;
 
+  @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description = "Wait until N other nodes have fsynced it, for --timeout at most.")
+  private @Nullable Integer copies;
+
+  @Option(
+      names = "--replica",
+      paramLabel = "IDENTITY",
+      split = ",",
+      description = "A node whose copy counts; may be repeated. Implies --copies 1.")
+  private @Nullable List<String> replicas;
+
   PublishCommand(AdminAccess admin) {
     this.admin = admin;
   }
@@ -57,7 +76,18 @@ public final class PublishCommand implements Callable<Integer> {
     }
     JsonObject item =
         new JsonObject().put("topic", topic).put("body", Base64.getEncoder().encodeToString(bytes));
-    admin.print(admin.client().post("/publish", item), answer -> answer.getString("id"));
+    if (copies != null) {
+      item.put("copies", copies);
+    }
+    if (replicas != null) {
+      item.put("replicas", new JsonArray(replicas));
+    }
+    boolean waits = copies != null || replicas != null;
+    if (waits) {
+      item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
+    }
+    AdminClient client = admin.client(waits ? GRACE : Duration.ZERO);
+    admin.print(client.post("/publish", item), answer -> answer.getString("id"));
     return 0;
   }
 

@@ -20,6 +20,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.replica.CopyTracker;
 import io.fencewire.replica.GossipView;
 import io.fencewire.replica.ReplicationEngine;
 import io.fencewire.wire.Batch;
@@ -147,6 +148,7 @@ final class Gossip {
   private void comesIntoUse(String topic) {
     journal.wants(logs.of(topic));
     port.use(topic);
+    replication.retained();
   }
 
   /**
@@ -686,6 +688,18 @@ final class Gossip {
     return publishing.unheard();
   }
 
+  /**
+   * Whether a closing node should wait for its peers. Those of the releases confirm nothing, so for
+   * them it is enough that a server has the messages.
+   */
+  boolean hasUndelivered() {
+    CopyTracker copies = replication.copies();
+    return hasPeer()
+        && (copies.hasAcknowledgingPeer()
+            ? publishing.waiting() > 0 || copies.isAwaitingReceipts()
+            : unheard() > 0);
+  }
+
   /** Whether there is a peer that could get something now. */
   boolean hasPeer() {
     return peers.values().stream().anyMatch(Link::isLive);
@@ -706,6 +720,7 @@ final class Gossip {
     gauges.put("cursors", (long) replication.cursors());
     gauges.put("cursors_waiting", replication.waitingCursors());
     gauges.put("waiting", publishing.waiting());
+    gauges.put("unreplicated", replication.copies().uncopiedCount());
     return gauges;
   }
 
@@ -715,6 +730,8 @@ final class Gossip {
 
   /** What has happened since the start, by name. */
   Map<String, Long> counters() {
-    return tally.byWord();
+    Map<String, Long> counters = tally.byWord();
+    counters.put("unreplicated_evicted", replication.copies().lostCount());
+    return counters;
   }
 }

@@ -10,13 +10,23 @@ import java.time.Duration;
  * @param validate how long a validator may take
  * @param form how peers without extensions are told of transactions and solutions
  * @param network what all nodes of the network have in common; it is signed with every batch
+ * @param linger how long a closing node waits for a peer to receive its messages
  */
-public record GossipOptions(long journalBytes, Duration validate, ItemForm form, Bytes network) {
+public record GossipOptions(
+    long journalBytes, Duration validate, ItemForm form, Bytes network, Duration linger) {
   /** The default of {@code journalBytes}. */
   public static final int JOURNAL_BYTES = 64 * 1024 * 1024;
 
   /** The default of {@code validate}. */
   public static final Duration VALIDATE = Duration.ofSeconds(5);
+
+  /** The default of {@code linger}. */
+  public static final Duration LINGER = Duration.ofSeconds(10);
+
+  /** With the default linger. */
+  public GossipOptions(long journalBytes, Duration validate, ItemForm form, Bytes network) {
+    this(journalBytes, validate, form, network, LINGER);
+  }
 
   /** The defaults, in a private network. */
   public static GossipOptions of(Bytes network) {

@@ -28,6 +28,8 @@ import io.fencewire.message.ServerAnswer.Answer;
 import io.fencewire.message.ServerCommand.Write;
 import io.fencewire.message.SyncMessage;
 import io.fencewire.message.SyncMessage.AskStatus;
+import io.fencewire.message.SyncMessage.AwaitCopies;
+import io.fencewire.message.SyncMessage.CopyResult;
 import io.fencewire.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Histogram;
@@ -35,8 +37,8 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.replica.CopyFile;
 import io.fencewire.replica.ReplicationEngine;
-import io.fencewire.replica.ReplicationPort;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.ByteWriter;
 import io.fencewire.wire.Bytes;
@@ -44,11 +46,11 @@ import io.fencewire.wire.Message;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -75,11 +77,6 @@ import org.slf4j.LoggerFactory;
 public final class GossipVerticle extends VerticleBase implements GossipPort {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
   private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-
-  /** How long a stop waits for peers to get what was published last. */
-  private static final long PARTING_NANOS = 3_000_000_000L;
-
-  private static final long LOOK_MILLIS = 10;
 
   private final String node;
   private final GossipOptions options;
@@ -109,6 +106,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   @SuppressWarnings("NullAway.Init")
   private Gossip gossip;
+
+  @SuppressWarnings("NullAway.Init")
+  private ReplicationAdapter adapter;
+
+  @SuppressWarnings("NullAway.Init")
+  private LingerTimer linger;
 
   // Holds one timer at the most: that of the next deadline.
   @SuppressWarnings("NullAway.Init")
@@ -197,15 +200,26 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   public Future<?> start() {
     DiskJournal disk = journal;
     return disk == null
-        ? begin(Recovery.NONE, null)
+        ? begin(Recovery.NONE, null, null)
         : vertx
-            .executeBlocking(disk::inventory)
-            .compose(inventory -> vertx
-                .executeBlocking(() -> disk.recover(options.journalBytes()))
-                .compose(before -> begin(before, inventory)));
+            .executeBlocking(() -> new FolderContent(
+                disk.inventory(), disk.recover(options.journalBytes()), readCopies(disk)))
+            .compose(found -> begin(found.recovery, found.inventory, found.copies));
   }
 
-  private Future<?> begin(Recovery before, @Nullable Inventory inventory) {
+  private record FolderContent(
+      Inventory inventory, Recovery recovery, @Nullable Bytes copies) {}
+
+  private @Nullable Bytes readCopies(DiskJournal disk) {
+    try {
+      return disk.disk().has(CopyFile.NAME) ? Bytes.wrap(disk.disk().readAll(CopyFile.NAME)) : null;
+    } catch (IOException problem) { // the replicas are asked again
+      failures.report("read " + CopyFile.NAME, problem);
+      return null;
+    }
+  }
+
+  private Future<?> begin(Recovery before, @Nullable Inventory inventory, @Nullable Bytes copies) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
     timer = new TimerSet<>(vertx, nanoTime);
@@ -213,21 +227,23 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     Batch.Signer signer = options.signs() ? identity::sign : null;
     Author author = new Author(options.network(), identity.peerId(), signer, start, random);
     long instance = random.nextLong();
-    ReplicationPort port = new ReplicationAdapter(vertx, bus, failures, wallMillis, this::inTurn);
+    adapter = new ReplicationAdapter(vertx, bus, journal, failures, wallMillis, this::inTurn);
     gossip = new Gossip(
         options,
         author,
         this,
         view -> new ReplicationEngine(
-            identity.peerId(), instance | 1, givePerSecond, view, port, nanoTime.getAsLong()),
+            identity.peerId(), instance | 1, givePerSecond, view, adapter, nanoTime.getAsLong()),
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
     if (journal != null && inventory != null) {
       gossip.replication().open(journal, inventory);
+      gossip.replication().copies().open(copies == null ? null : copies.unwrap());
       inventory.logs().forEach(log -> author.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
     gossip.restore(before, lastUses(), wallMillis.getAsLong(), nanoTime.getAsLong());
+    linger = new LingerTimer(context, node, options, gossip, nanoTime, this::inTurn);
     var presenceStart = new Presence.Start(Role.GOSSIP, instance, nanoTime);
     presence = new Presence(vertx, bus, presenceStart, message -> {
       long now = nanoTime.getAsLong();
@@ -260,32 +276,17 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   @Override
   public Future<?> stop() {
-    return whenHeard().compose(heard -> {
-      if (gossip.unheard() > 0 && journal == null) {
-        LOG.warn("{}: what was published here last has reached no peer", node);
-      }
+    return linger.await().compose(delivered -> {
+      linger.logUndelivered(journal != null);
+      turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       ended = true;
       timer.disarmAll();
       return Future.join(
           presence.end(),
           workers.close(),
+          adapter.whenSaved(),
           others == null ? Future.succeededFuture() : others.unregister());
     });
-  }
-
-  /** Done when all that was published here has left for some peer: with us it would be gone. */
-  private Future<Void> whenHeard() {
-    Promise<Void> heard = Promise.promise();
-    awaitHeard(nanoTime.getAsLong() + PARTING_NANOS, heard);
-    return heard.future();
-  }
-
-  private void awaitHeard(long deadline, Promise<Void> heard) {
-    if (gossip.unheard() > 0 && gossip.hasPeer() && nanoTime.getAsLong() - deadline < 0) {
-      vertx.setTimer(LOOK_MILLIS, fired -> awaitHeard(deadline, heard));
-    } else {
-      heard.complete();
-    }
   }
 
   /** The one way into the decisions; then all leaves that they have written. */
@@ -325,12 +326,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       return holds ? heard(said, now) : null;
     }
     if (record instanceof Publish command) {
+      linger.published(command.topic());
       boolean isStored = journal != null && !command.topic().startsWith(TopicMessage.OF_NODES);
       gossip.publish(
           command,
           wallMillis.getAsLong(),
-          published -> NodeBus.answer(
-              message, isStored ? published.keptBy(presence.instance()) : published));
+          published -> NodeBus.answer(message, published.writtenBy(presence.instance(), isStored)));
       return null;
     }
     if (record instanceof HistoryMessage.AskKept asked) {
@@ -350,6 +351,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
     if (record instanceof AskStatus) {
       return new NodeStatus(bus.jvm(), gossip.replication().status());
+    }
+    if (record instanceof AwaitCopies && !options.signs()) {
+      return new CopyResult("nodes of an Aleo network acknowledge nothing", 0, 0, 0, List.of());
     }
     if (record instanceof SyncMessage sync) {
       gossip.replication().handle(sync, reply -> NodeBus.answer(message, reply));
@@ -387,9 +391,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           gossip.topics().delivered(), gossip.topics().others());
     }
     if (record instanceof RoleQuestion.AskHeard) {
-      whenHeard().onSuccess(heard -> {
-        gossip.part();
-        NodeBus.answer(message, new RoleAnswer.Taken());
+      linger.awaitBriefly().onSuccess(isOver -> {
+        if (isOver) {
+          gossip.part();
+        }
+        NodeBus.answer(
+            message,
+            isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(presence.instance(), now));
       });
       return null;
     }

@@ -1,6 +1,8 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.journal.Disk;
+import io.fencewire.journal.DiskJournal;
 import io.fencewire.journal.FailureLog;
 import io.fencewire.message.Delivery;
 import io.fencewire.message.SyncMessage;
@@ -15,10 +17,13 @@ import io.fencewire.message.SyncMessage.SyncFailure;
 import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.message.SyncMessage.TopicUse;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.replica.CopyFile;
 import io.fencewire.replica.ReplicationPort;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -34,20 +39,24 @@ final class ReplicationAdapter implements ReplicationPort {
   private final Vertx vertx;
   private final NodeBus bus;
   private final String history;
+  private final @Nullable DiskJournal journal;
   private final FailureLog failures;
   private final LongSupplier wallMillis;
   private final Consumer<Runnable> turns;
+  private Future<?> saved = Future.succeededFuture();
 
   /** Each callback is handed to {@code turns}, which runs it in a later turn of gossip. */
   ReplicationAdapter(
       Vertx vertx,
       NodeBus bus,
+      @Nullable DiskJournal journal,
       FailureLog failures,
       LongSupplier wallMillis,
       Consumer<Runnable> turns) {
     this.vertx = vertx;
     this.bus = bus;
     this.history = bus.addresses().history(bus.jvm());
+    this.journal = journal;
     this.failures = failures;
     this.wallMillis = wallMillis;
     this.turns = turns;
@@ -100,6 +109,36 @@ final class ReplicationAdapter implements ReplicationPort {
             failure.accept(done.cause().toString());
           }
         }));
+  }
+
+  @Override
+  public void fsync(Runnable done) {
+    Objects.requireNonNull(journal).whenKept(() -> turns.accept(done));
+  }
+
+  @Override
+  public void saveCopies(byte[] content) {
+    Disk disk = Objects.requireNonNull(journal).disk();
+    saved = saved
+        .compose(earlier -> vertx.executeBlocking(
+            () -> {
+              disk.replace(CopyFile.NAME, content);
+              return content;
+            },
+            false))
+        .onFailure(problem -> failures.report("save " + CopyFile.NAME, problem))
+        .otherwiseEmpty();
+  }
+
+  /** Completes when no file is being saved. */
+  Future<?> whenSaved() {
+    return saved;
+  }
+
+  @Override
+  public void reportLoss(String messages) {
+    report(
+        "replicate own messages in time", "evicted before they had a copy: messages " + messages);
   }
 
   @Override

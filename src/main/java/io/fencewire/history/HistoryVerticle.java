@@ -20,6 +20,8 @@ import io.fencewire.message.RoleAnswer.RoleStats;
 import io.fencewire.message.RoleAnswer.Taken;
 import io.fencewire.message.RoleQuestion.AskStats;
 import io.fencewire.message.SyncMessage.AskEnds;
+import io.fencewire.message.SyncMessage.AwaitCopies;
+import io.fencewire.message.SyncMessage.CopyResult;
 import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.FindReplicas;
 import io.fencewire.message.SyncMessage.LogEnds;
@@ -198,6 +200,14 @@ public final class HistoryVerticle extends VerticleBase {
       reply(message, bus.call(() -> send(command)));
     } else if (record instanceof ServeRequest fromSibling) {
       reply(message, store.ask(fromSibling));
+    } else if (record instanceof AwaitCopies flush) {
+      bus.askHere(
+              bus.addresses().role(Role.GOSSIP),
+              flush,
+              flush.timeoutMillis() + TIMEOUT_MILLIS,
+              CopyResult.class)
+          .onSuccess(result -> NodeBus.answer(message, result))
+          .onFailure(problem -> message.fail(0, problem.toString()));
     } else if (record instanceof Asked forwarded) {
       reply(message, server.handleForwarded(forwarded));
     } else if (record instanceof ReadTable read) {

@@ -7,6 +7,7 @@ import io.fencewire.history.SyncCodec.Call;
 import io.fencewire.history.SyncCodec.Fragment;
 import io.fencewire.history.SyncCodec.FragmentCall;
 import io.fencewire.history.SyncCodec.StoreCall;
+import io.fencewire.message.SyncMessage.AckRequest;
 import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.PullRequest;
 import io.fencewire.message.SyncMessage.SendRequest;
@@ -112,6 +113,10 @@ final class SyncClient {
   }
 
   private Future<SyncReply> fallBack(SendRequest command) {
+    if (command.request() instanceof AckRequest) {
+      return Future.succeededFuture(
+          new SyncFailure(FailureKind.UNSUPPORTED, "its release does not acknowledge messages"));
+    }
     PeerId peer = command.to().peer();
     long now = millis.getAsLong();
     boolean hadSync = command.store() != 0 && command.store() != LegacyClient.STORE;

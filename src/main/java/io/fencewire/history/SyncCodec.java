@@ -1,6 +1,10 @@
 package io.fencewire.history;
 
 import io.fencewire.message.SyncMessage;
+import io.fencewire.message.SyncMessage.AckMode;
+import io.fencewire.message.SyncMessage.AckQuery;
+import io.fencewire.message.SyncMessage.AckReply;
+import io.fencewire.message.SyncMessage.AckRequest;
 import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.CatalogEntry;
 import io.fencewire.message.SyncMessage.CatalogPage;
@@ -8,6 +12,7 @@ import io.fencewire.message.SyncMessage.CatalogRequest;
 import io.fencewire.message.SyncMessage.ChangeNotice;
 import io.fencewire.message.SyncMessage.Compaction;
 import io.fencewire.message.SyncMessage.FailureKind;
+import io.fencewire.message.SyncMessage.LogAck;
 import io.fencewire.message.SyncMessage.NoticeReceipt;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
@@ -43,6 +48,7 @@ final class SyncCodec {
   private static final int PULL = 3;
   private static final int FRAGMENT = 4;
   private static final int FAILURE = 5;
+  private static final int ACK = 6;
 
   private static final int TEXT_MAX = 4_096;
   private static final int CAUSE_MAX = 256;
@@ -84,6 +90,15 @@ final class SyncCodec {
       out.number(pull.bytesMax()).number(Math.max(0, pull.ageMax())).flag(table != null);
       return (table == null ? out : out.topic(table.topic()).text(table.name())).finish();
     }
+    if (to.request instanceof AckRequest ack) {
+      Encoder out = new Encoder(ACK).fixed(to.store);
+      out.number(List.of(AckMode.values()).indexOf(ack.mode()))
+          .number(ack.logs().size());
+      for (AckQuery one : ack.logs()) {
+        out.topic(one.topic()).log(one.log()).number(one.lastBatch()).ranges(one.messages());
+      }
+      return out.finish();
+    }
     return new Encoder(NOTICE).fixed(to.store).finish();
   }
 
@@ -98,6 +113,7 @@ final class SyncCodec {
                 new CatalogRequest(
                     in.bytes.u64("epoch"), in.number("sequence"), in.number("page")));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
+          case ACK -> new StoreCall(target, ackRequest(in));
           case PULL ->
             new StoreCall(
                 target,
@@ -115,7 +131,41 @@ final class SyncCodec {
         });
   }
 
+  private static AckRequest ackRequest(Decoder in) throws WireException {
+    AckMode mode = AckMode.values()[in.count("mode", AckMode.values().length - 1)];
+    List<AckQuery> logs = new ArrayList<>();
+    for (int left = in.count("logs", AckRequest.LOGS_MAX); left > 0; left--) {
+      String topic = TopicMessage.decode(in.bytes);
+      LogId log = in.log();
+      logs.add(new AckQuery(
+          topic, log, in.number("last batch", NUMBER_MAX), in.ranges(log, AckRequest.RANGES_MAX)));
+    }
+    return new AckRequest(mode, logs);
+  }
+
+  private static AckReply ackReply(Decoder in, AckRequest request) throws WireException {
+    long store = in.bytes.u64("store");
+    StoreKind kind = in.bytes.flag("folder") ? StoreKind.FOLDER : StoreKind.MEMORY;
+    List<LogAck> logs = new ArrayList<>();
+    for (AckQuery asked : request.logs()) {
+      logs.add(new LogAck(
+          in.bytes.flag("retained"),
+          in.bytes.flag("final"),
+          in.ranges(asked.log(), AckRequest.RANGES_MAX),
+          in.ranges(asked.log(), AckRequest.RANGES_MAX)));
+    }
+    return new AckReply(store, kind, logs);
+  }
+
   static Bytes encodeReply(SyncReply reply) {
+    if (reply instanceof AckReply ack) {
+      Encoder out = new Encoder(ACK).fixed(ack.store()).flag(ack.kind() == StoreKind.FOLDER);
+      for (LogAck one : ack.logs()) {
+        out.flag(one.isRetained()).flag(one.isFinal()).ranges(one.received());
+        out.ranges(one.fsynced());
+      }
+      return out.finish();
+    }
     if (reply instanceof CatalogPage page) {
       Encoder out = new Encoder(CATALOG).fixed(page.store()).fixed(page.epoch());
       out.number(page.sequence()).number(page.next()).flag(page.kind() == StoreKind.FOLDER);
@@ -178,6 +228,9 @@ final class SyncCodec {
           in.groups(REPLY_RANGES_MAX),
           in.groups(REPLY_RANGES_MAX),
           in.bytes.flag("compacted") ? compaction(in, batches.size()) : null));
+    }
+    if (in.kind == ACK && request instanceof AckRequest ack) {
+      return in.finish(ackReply(in, ack));
     }
     if (in.kind == NOTICE && request instanceof ChangeNotice) {
       return in.finish(new NoticeReceipt());

@@ -69,15 +69,23 @@ public sealed interface RoleAnswer extends BusRecord {
    * @param problem why one was not; empty if all were
    * @param keeper what tells when they are on disk, by {@link HistoryMessage.AskKept}; null if they
    *     are kept in memory alone
+   * @param writer what counts their copies; null from a JVM of a release
    */
   record Published(
       LogId log,
       List<Long> numbers,
       String problem,
-      @Nullable RoleInstance keeper) implements RoleAnswer {
-    /** The same, while this instance writes them to disk. */
-    public Published keptBy(RoleInstance instance) {
-      return new Published(log, numbers, problem, instance);
+      @Nullable RoleInstance keeper,
+      @Nullable RoleInstance writer)
+      implements RoleAnswer {
+    /** One that names no writer. */
+    public Published(LogId log, List<Long> numbers, String problem, @Nullable RoleInstance keeper) {
+      this(log, numbers, problem, keeper, null);
+    }
+
+    /** The same from this instance, which may be writing them to disk. */
+    public Published writtenBy(RoleInstance instance, boolean isStored) {
+      return new Published(log, numbers, problem, isStored ? instance : null, instance);
     }
   }
 }

@@ -21,8 +21,8 @@ public sealed interface RoleQuestion extends BusRecord {
   record AskServers() implements RoleQuestion {}
 
   /**
-   * To gossip: have peers got all that was published here? Answered with {@link RoleAnswer.Taken},
-   * at once or when it is so; not for long.
+   * To gossip: have peers got all that was published here? Answered with {@link RoleAnswer.Taken}
+   * when it is so or {@code gossip.linger} is over. {@link RoleAnswer.Here} means "ask again".
    */
   record AskHeard() implements RoleQuestion {}
 

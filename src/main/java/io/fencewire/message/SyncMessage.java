@@ -166,6 +166,51 @@ public sealed interface SyncMessage extends BusRecord {
     public static final long NO_HORIZON = Long.MIN_VALUE;
   }
 
+  /**
+   * An author asks which of its messages a store has. The reply comes as soon as there is one of
+   * them, or none can come, and after 2 s at the latest.
+   */
+  record AckRequest(AckMode mode, List<AckQuery> logs) implements SyncRequest {
+    /** The most logs in one request. */
+    public static final int LOGS_MAX = 128;
+
+    /** The most ranges of one log, in a request and in each list of a reply. */
+    public static final int RANGES_MAX = 16;
+  }
+
+  /** What the reply to an {@link AckRequest} waits for. The order gives the codes on the wire. */
+  enum AckMode {
+    /** Nothing. */
+    NOW,
+    /** A message has arrived. */
+    RECEIVED,
+    /** A message is fsynced, if the store retains its topic. */
+    FSYNCED,
+    /** A message is fsynced. The author has named this node. */
+    FSYNCED_NAMED
+  }
+
+  /**
+   * The question about one log.
+   *
+   * @param lastBatch the log's last batch
+   * @param messages ranges of message numbers, ascending
+   */
+  record AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {}
+
+  /** The answers to an {@link AckRequest}, in the order of its logs. */
+  record AckReply(long store, StoreKind kind, List<LogAck> logs) implements SyncReply {}
+
+  /**
+   * What a store has of one log, in message numbers, from the first one that was asked for on.
+   *
+   * @param isRetained whether the node uses the topic, or has retention configured for it
+   * @param isFinal whether it will take nothing more up to the last batch: the rest was refused, or
+   *     is beyond its retention
+   */
+  record LogAck(
+      boolean isRetained, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {}
+
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {}
 
@@ -244,6 +289,34 @@ public sealed interface SyncMessage extends BusRecord {
 
   /** The offset after the last known batch of each log. */
   record LogEnds(List<Position> ends) implements SyncMessage {}
+
+  /**
+   * Waits until other nodes have fsynced own messages. Answered with {@link CopyResult}.
+   *
+   * @param messages a range of message numbers; null for all that was published
+   * @param topic limits "all" to one topic; or null
+   * @param replicas the nodes that count; empty for all that retain the topic
+   */
+  record AwaitCopies(
+      @Nullable LogRange messages,
+      @Nullable String topic,
+      int copies,
+      List<PeerId> replicas,
+      long timeoutMillis)
+      implements SyncMessage {}
+
+  /**
+   * How an {@link AwaitCopies} has ended.
+   *
+   * @param problem empty if all copies exist
+   * @param copies how many copies each of the messages has at least
+   * @param missing how many messages have too few
+   * @param abandoned how many of those can't get them any more
+   * @param acknowledged for a range of messages, one range for each copy
+   */
+  record CopyResult(
+      String problem, int copies, long missing, long abandoned, List<LogRange> acknowledged)
+      implements SyncMessage {}
 
   /** Answered with {@link NodeStatus}. */
   record AskStatus() implements SyncMessage {}

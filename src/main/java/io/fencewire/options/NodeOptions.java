@@ -200,7 +200,8 @@ public record NodeOptions(
         all.get(OptionKeys.GOSSIP_JOURNAL),
         all.get(OptionKeys.GOSSIP_VALIDATE),
         server.profile().protocol() == Protocol.ALEO ? ItemForm.ALEO : ItemForm.PRIVATE,
-        server.profile().genesis().slice(0, 32)); // what comes behind it may differ
+        server.profile().genesis().slice(0, 32), // what comes behind it may differ
+        all.get(OptionKeys.GOSSIP_LINGER));
   }
 
   private static RefreshOptions refresh(Settings all, ServerOptions server) {

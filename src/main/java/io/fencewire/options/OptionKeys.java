@@ -137,6 +137,11 @@ final class OptionKeys {
       "how many bytes of messages are kept for peers and subscribers who are slow or were away"));
   static final OptionKey<Duration> GOSSIP_VALIDATE =
       key("gossip.validate", duration(), GossipOptions.VALIDATE, "how long a validator may take");
+  static final OptionKey<Duration> GOSSIP_LINGER = key(
+      "gossip.linger",
+      duration(),
+      GossipOptions.LINGER,
+      "how long a closing node waits until a peer has received its messages");
 
   static final OptionKey<String> GOSSIP_FOLDER = add(new OptionKey<>(
       "gossip.folder",

@@ -34,6 +34,8 @@ final class CatalogFetcher {
   private final ReplicaSet replicas;
   private final PullScheduler pulls;
   private final ReplicationPort port;
+  private final AckClient acks;
+
   private final TaskScheduler.Task task;
   private final Set<String> usedTopics = new LinkedHashSet<>();
   private long rotateAt = ROTATION_MILLIS;
@@ -43,7 +45,9 @@ final class CatalogFetcher {
       LocalStore store,
       ReplicaSet replicas,
       PullScheduler pulls,
-      ReplicationPort port) {
+      ReplicationPort port,
+      AckClient acks) {
+    this.acks = acks;
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
@@ -189,6 +193,9 @@ final class CatalogFetcher {
         replica.isTruncated &= since > 0;
         replica.sequence = since;
       }
+      if (page.store() != replica.store && !replica.isConnected()) {
+        acks.checkStore(replica.address.peer());
+      }
       replica.store = page.store();
       replica.kind = page.kind();
       rangesMax = replicas.rangesMax(replica);
@@ -225,6 +232,11 @@ final class CatalogFetcher {
           && entry.table() == null
           && replica.kind != StoreKind.MEMORY) {
         disk.markReplicated(log.id, ranges.copy());
+      }
+      if (store.isOwn(log)
+          && replica.kind == StoreKind.FOLDER
+          && replica.address.jvm().isEmpty()) {
+        acks.sawStore(replica.address.peer());
       }
       pulls.check(log);
       store.touch(log);

@@ -31,6 +31,7 @@ public final class LocalStore {
   private static final int EMPTY_MAX = 65_536;
 
   private static final int REFUSED_MAX = 65_536;
+  private static final int RECEIVED_RANGES_MAX = 1_024;
 
   /** Makes the order key of an evicted batch negative. */
   private static final long EVICTED_OFFSET = 1L << 60;
@@ -54,6 +55,9 @@ public final class LocalStore {
   interface Observer {
     /** A log has gained batches, or lost some. */
     void changed(LogIndex log, boolean hasLost);
+
+    /** A new batch is in the store. */
+    void added(LogIndex log, Batch batch);
 
     /** A log has left the index. */
     void forgotten(LogIndex log);
@@ -163,6 +167,26 @@ public final class LocalStore {
     return log == null ? Ranges.NONE : log.onDisk.next(from);
   }
 
+  /** The numbers of an own log's messages in memory. It has no holes there. */
+  Ranges messagesInMemory(LogId id) {
+    Ranges numbers = new Ranges();
+    LogIndex log = signed.get(id);
+    StoredBatch first = gossip.heldFrom(id, 0);
+    if (log != null && first != null && first.batch().first() < log.nextMessage) {
+      numbers.add(first.batch().first(), log.nextMessage - 1);
+    }
+    return numbers;
+  }
+
+  /** The same, in memory or on disk. */
+  Ranges messages(LogId id) {
+    Ranges numbers = messagesInMemory(id);
+    if (disk != null) {
+      numbers.addAll(disk.storedMessages(id));
+    }
+    return numbers;
+  }
+
   /** The batch with this number if it is in memory, else null. */
   @Nullable
   StoredBatch inMemory(LogId id, long number) {
@@ -210,8 +234,34 @@ public final class LocalStore {
     }
     log.liveAt = clock.now();
     log.holeTick = clock.tick();
-    update(log, false, () -> log.stored.add(batch.number()));
+    add(log, batch);
     return order;
+  }
+
+  private void add(LogIndex log, Batch batch) {
+    Ranges received = Objects.requireNonNullElseGet(log.received, Ranges::new);
+    log.received = received;
+    received.add(batch.first(), batch.first() + batch.count() - 1);
+    if (received.rangeCount() > RECEIVED_RANGES_MAX) {
+      received.remove(0, received.nextAbsent(received.next(0)));
+    }
+    update(log, false, () -> log.stored.add(batch.number()));
+    observer.added(log, batch);
+  }
+
+  /** Queues the batches that are only in memory, because the disk was behind when they came. */
+  void retryWrites(LogIndex log) {
+    Ranges unwritten = log.stored.minus(log.onDisk);
+    for (long number = unwritten.next(floor(log) + 1);
+        disk != null && number != Ranges.NONE;
+        number = unwritten.next(number + 1)) {
+      StoredBatch held = inMemory(log.id, number);
+      if (held == null
+          || !disk.addLive(held.batch(), held.order(), gossip.row(log.topic.name), false)) {
+        return;
+      }
+      log.onDisk.add(number);
+    }
   }
 
   /** Stores a validated batch if there is space, and offers it to the cursors in any case. */
@@ -231,7 +281,7 @@ public final class LocalStore {
         disk == null ? AddResult.TOO_OLD : disk.addFetched(stored, gossip.row(batch.topic()));
     if (result == AddResult.STORED) {
       log.onDisk.add(batch.number());
-      update(log, false, () -> log.stored.add(batch.number()));
+      add(log, batch);
       gossip.stored(log.id);
     }
     // What was evicted came before all that is stored.

@@ -44,6 +44,10 @@ final class LogIndex {
 
   long evictedAt = TaskScheduler.NEVER;
 
+  /** The numbers of the messages that were stored since the start; null if there are none. */
+  @Nullable
+  Ranges received;
+
   /** When gossip last brought a batch. */
   long liveAt = TaskScheduler.NEVER;
 

@@ -8,10 +8,14 @@ import io.fencewire.message.Delivery.Position;
 import io.fencewire.message.GossipCommand.Subscribe;
 import io.fencewire.message.GossipCommand.Took;
 import io.fencewire.message.SyncMessage;
+import io.fencewire.message.SyncMessage.AckMode;
+import io.fencewire.message.SyncMessage.AckRequest;
 import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.AskEnds;
+import io.fencewire.message.SyncMessage.AwaitCopies;
 import io.fencewire.message.SyncMessage.CatalogPage;
 import io.fencewire.message.SyncMessage.CatalogRequest;
+import io.fencewire.message.SyncMessage.ChangeNotice;
 import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.ListTopic;
 import io.fencewire.message.SyncMessage.LogEnds;
@@ -61,7 +65,12 @@ public final class ReplicationEngine {
   private final RoundScheduler rounds;
   private final CursorContext context;
   private final StatusMonitor status;
+  private final CopyTracker copies;
+  private final AckServer acks;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
+
+  /** Whether the application has waited for copies at any node. Those have to be found. */
+  private boolean needsReplicas;
 
   /**
    * An empty store without a folder.
@@ -85,10 +94,20 @@ public final class ReplicationEngine {
     this.notifier = new ChangeNotifier(clock, replicas, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port);
-    this.catalogs = new CatalogFetcher(clock, store, replicas, pulls, port);
     this.rounds = new RoundScheduler(clock, store, replicas, port);
     this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
     this.status = new StatusMonitor(context, cursors.values());
+    this.copies = new CopyTracker(self, context);
+    this.catalogs = new CatalogFetcher(clock, store, replicas, pulls, port, copies.client());
+    this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
+  }
+
+  /** An author waits for messages to arrive here that gossip does not bring. */
+  private void fetchFrom(ReplicaAddress author) {
+    if (store.disk() != null) {
+      catalogs.noticed(
+          replicas.isConnected(author) ? replicas.noticed(author) : replicas.found(author, true));
+    }
   }
 
   private final class StoreObserver implements LocalStore.Observer {
@@ -97,6 +116,16 @@ public final class ReplicationEngine {
       list(log);
       if (hasLost) {
         pulls.check(log);
+        copies.evicted(log);
+      }
+    }
+
+    @Override
+    public void added(LogIndex log, Batch batch) {
+      if (store.isOwn(log)) {
+        copies.added(log, batch);
+      } else {
+        acks.added(log);
       }
     }
 
@@ -123,6 +152,16 @@ public final class ReplicationEngine {
   /** The index that gossip reports its batches to. */
   public LocalStore store() {
     return store;
+  }
+
+  /** What other nodes have of the own messages. */
+  public CopyTracker copies() {
+    return copies;
+  }
+
+  /** A topic has come into use, so copies of it count from now on. */
+  public void retained() {
+    notifier.changed();
   }
 
   /** A buffer through which a plain subscriber reads the disk. */
@@ -154,6 +193,9 @@ public final class ReplicationEngine {
     boolean hadLinks = replicas.hasLinks();
     replicas.connected(address, canSync);
     rounds.linksChanged(hadLinks);
+    if (canSync && address.jvm().isEmpty()) {
+      copies.client().connected(address.peer());
+    }
   }
 
   /** A link has ended. */
@@ -167,6 +209,10 @@ public final class ReplicationEngine {
     store.applyRemovals();
     if (message instanceof ServeRequest request) {
       serve(request.from(), request.request(), reply::accept);
+    } else if (message instanceof AwaitCopies command) {
+      needsReplicas |= command.replicas().isEmpty();
+      updateActive();
+      copies.await(command, reply::accept);
     } else if (message instanceof ReplicaFound found) {
       replicas.found(new ReplicaAddress(found.peer(), ""), false);
     } else if (message instanceof ListTopic list) {
@@ -183,8 +229,18 @@ public final class ReplicationEngine {
 
   private void serve(
       ReplicaAddress from, SyncMessage.SyncRequest request, Consumer<SyncReply> reply) {
+    if (from.jvm().isEmpty()
+        && (request instanceof CatalogRequest || request instanceof ChangeNotice)) {
+      copies.client().sawStore(from.peer());
+    }
     if (request instanceof PullRequest pull) {
       server.serve(from, pull, reply);
+    } else if (request instanceof AckRequest ack) {
+      if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
+        notifier.watch(from);
+        catalog.markListed();
+      }
+      acks.serve(from, ack, reply);
     } else if (request instanceof CatalogRequest list) {
       CatalogPage page = catalog.page(list);
       if (page.next() == 0) {
@@ -286,7 +342,11 @@ public final class ReplicationEngine {
       store.release(topic);
       port.topicUse(new TopicUse(topic.name, false));
     }
-    replicas.setActive(store.disk() != null || !cursors.isEmpty());
+    updateActive();
+  }
+
+  private void updateActive() {
+    replicas.setActive(store.disk() != null || !cursors.isEmpty() || needsReplicas);
   }
 
   /** Closes the cursors of all other JVMs than these. */
@@ -299,6 +359,7 @@ public final class ReplicationEngine {
 
   /** A topic is purged. The background does not fetch it again, and read-ahead is dropped. */
   public void forget(String name) {
+    copies.forget(name);
     for (LogIndex log : store.logs(name)) {
       store.purge(log);
       log.topic.cursors.forEach(cursor -> cursor.buffer.clear());

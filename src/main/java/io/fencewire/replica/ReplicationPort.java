@@ -26,6 +26,12 @@ public interface ReplicationPort {
   /** Runs a task that reads files. A failure is also logged. */
   <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure);
 
+  /** Fsyncs what waits for the disk. The callback also follows a failure. */
+  void fsync(Runnable done);
+
+  /** Replaces the file of acknowledgements. A failure is logged. */
+  void saveCopies(byte[] content);
+
   /** Gives a subscriber its next parts. */
   void deliver(String jvm, Delivery delivery);
 
@@ -34,6 +40,9 @@ public interface ReplicationPort {
 
   /** The node's state or replica count has changed. */
   void statusChanged(SyncStatus status);
+
+  /** Logs own messages that were evicted before they had a copy. */
+  void reportLoss(String messages);
 
   /** Logs and counts a failure. */
   void report(String action, String cause);

@@ -45,6 +45,14 @@ final class StoreCatalog {
     kind = StoreKind.FOLDER;
   }
 
+  long store() {
+    return store;
+  }
+
+  StoreKind kind() {
+    return kind;
+  }
+
   /** The entry of a log has changed. Returns false if that is no news since the last page. */
   boolean changed(LogIndex log) {
     if (log.sequence > listedSequence) {
@@ -57,6 +65,11 @@ final class StoreCatalog {
     return true;
   }
 
+  /** Somebody has seen the present state, so the next change of any log is news. */
+  void markListed() {
+    listedSequence = sequence;
+  }
+
   void remove(LogIndex log) {
     byChange.remove(log.sequence);
     byCreation.remove(log.createdTick);
@@ -66,7 +79,7 @@ final class StoreCatalog {
   CatalogPage page(CatalogRequest request) {
     long since = request.epoch() == epoch ? request.sequence() : 0;
     long after = request.epoch() == epoch ? request.after() : 0;
-    listedSequence = sequence;
+    markListed();
     List<CatalogEntry> entries = new ArrayList<>();
     int ranges = 0;
     long last = 0;

@@ -308,8 +308,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     if (listed != null) {
       listed.end();
     }
-    return Future.join(bus.whenHeard(), finishExchanges())
-        .compose(done -> leave())
+    return bus.whenHeard() // peers confirm messages by answering requests
+        .compose(delivered -> drain())
         .compose(empty -> network.close())
         .compose(closed -> Future.join(consumer.unregister(), membership.end(), names.close()));
   }

@@ -59,7 +59,7 @@ final class ServerBus implements ServerPort {
   /** How long an application may think about a stream that a peer opens. */
   private static final long ACCEPT_MILLIS = 5_000;
 
-  /** How long a stop waits until peers have what was published here. */
+  /** How long a stop waits for each answer of gossip. */
   private static final long PARTING_MILLIS = 4_000;
 
   /** How long an application may work on a peer's request, whatever the peer says. */
@@ -411,7 +411,10 @@ final class ServerBus implements ServerPort {
             bus.addresses().role(Role.GOSSIP),
             new RoleQuestion.AskHeard(),
             PARTING_MILLIS,
-            RoleAnswer.Taken.class)
+            RoleAnswer.class)
+        .<Void>compose(answer -> answer instanceof RoleAnswer.Taken
+            ? Future.succeededFuture()
+            : whenHeard().mapEmpty())
         .onFailure(problem -> {
           if (!NodeBus.isAbsence(problem)) {
             LOG.warn("closing, though peers may lack the last messages: {}", problem.toString());

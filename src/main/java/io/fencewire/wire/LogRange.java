@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Batches of one log that follow each other.
+ * Consecutive batches of one log. In acknowledgements, consecutive messages.
  *
  * @param from the number of the first, at least 1
  * @param to the number of the last, at most 2⁶² − 1
@@ -17,7 +17,7 @@ public record LogRange(LogId log, long from, long to) {
   public static final int RANGES_MAX = 1_024;
 
   /** The highest number of a batch or a message: from there on one can still count on. */
-  static final long NUMBER_MAX = Long.MAX_VALUE / 2;
+  public static final long NUMBER_MAX = Long.MAX_VALUE / 2;
 
   /** What one takes on the wire. */
   static final int SIZE = PeerId.SIZE + 3 * Long.BYTES;

@@ -11,6 +11,7 @@ import io.fencewire.message.CursorEvent.StatusChanged;
 import io.fencewire.message.CursorOptions;
 import io.fencewire.message.CursorOptions.TableState;
 import io.fencewire.message.RoleAnswer.Published;
+import io.fencewire.message.SyncMessage.AckRequest;
 import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.CatalogEntry;
 import io.fencewire.message.SyncMessage.CatalogPage;
@@ -310,14 +311,19 @@ class ReplicationTest {
   }
 
   @Test
-  void aNodeThatNeitherStoresNorReadsSendsNothing() {
+  void aNodeThatNeitherStoresNorReadsAsksOnlyAboutItsOwnMessages() {
     Node plain = world.node(MIB);
     plain.subscribe(TOPIC);
     connect(author, plain);
+    publish(author, TOPIC, 100, "");
+    world.run(60_000);
+    assertThat(plain.sync.requests).isEmpty();
+
     publish(plain, TOPIC, 100, "");
     world.run(60_000);
-
-    assertThat(plain.sync.requests).isEmpty();
+    assertThat(plain.sync.requests)
+        .hasSizeBetween(1, 2)
+        .allMatch(one -> one.request() instanceof AckRequest);
     assertThat(plain.sync.searches).isZero();
   }
 

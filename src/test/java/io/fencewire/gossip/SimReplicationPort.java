@@ -112,6 +112,17 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
+  public void fsync(Runnable done) {
+    throw new AssertionError("acknowledgements are tested with whole nodes");
+  }
+
+  @Override
+  public void saveCopies(byte[] content) {}
+
+  @Override
+  public void reportLoss(String messages) {}
+
+  @Override
   public void deliver(String jvm, Delivery delivery) {
     node.deliver(jvm, delivery);
   }

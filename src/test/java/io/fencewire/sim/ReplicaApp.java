@@ -62,6 +62,10 @@ final class ReplicaApp {
     plan.tables.forEach(topic -> after(choices.among(0, 2 * SECOND), () -> openTable(topic)));
   }
 
+  PeerNetwork peers() {
+    return peers;
+  }
+
   void stop() {
     isStopped = true;
   }

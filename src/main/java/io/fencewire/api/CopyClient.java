@@ -1,0 +1,95 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.message.RoleAnswer.Published;
+import io.fencewire.message.SyncMessage.AwaitCopies;
+import io.fencewire.message.SyncMessage.CopyResult;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.wire.LogRange;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Asks gossip to wait for copies, and turns its results into failures. */
+record CopyClient(NodeBus bus, NodeServers servers) {
+  /** Gossip answers at the timeout. This much later it has failed. */
+  private static final long GRACE_MILLIS = 5_000;
+
+  /** Waits for messages that were published together. Never fails. */
+  Future<CopyResult> await(Published published, LogRange messages, AwaitCopies wanted) {
+    RoleInstance writer = published.writer();
+    if (writer == null) {
+      return Future.succeededFuture(failure("the node's JVM is of a release without copies"));
+    }
+    AwaitCopies command =
+        new AwaitCopies(messages, null, wanted.copies(), wanted.replicas(), wanted.timeoutMillis());
+    return bus.ask(writer, command, wanted.timeoutMillis() + GRACE_MILLIS, CopyResult.class)
+        .otherwise(problem -> failure("the node did not answer: " + problem));
+  }
+
+  private static CopyResult failure(String problem) {
+    return new CopyResult(problem, 0, 0, 0, List.of());
+  }
+
+  /** The result for one of those messages. */
+  static Future<MessageId> resultFor(MessageId id, AwaitCopies wanted, CopyResult result) {
+    int copies = (int) result.acknowledged().stream()
+        .filter(range -> range.from() <= id.number() && id.number() <= range.to())
+        .count();
+    if (result.problem().isEmpty() || copies >= wanted.copies()) {
+      return Future.succeededFuture(id);
+    }
+    return Future.failedFuture(new NotReplicatedException(
+        "message " + id + " is published, and has " + copies + " of " + wanted.copies()
+            + " copies: " + result.problem(),
+        id,
+        copies,
+        1,
+        Math.min(1, result.abandoned())));
+  }
+
+  /** Waits for what any JVM of the node has published. */
+  Future<Void> flush(AwaitCopies command) {
+    List<Future<List<CopyResult>>> asked = bus.members().stream()
+        .map(jvm -> bus.ask(
+                new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
+                command,
+                command.timeoutMillis() + GRACE_MILLIS,
+                CopyResult.class)
+            .map(List::of)
+            .otherwise(problem -> NodeBus.isAbsence(problem)
+                ? List.of()
+                : List.of(failure("a JVM of the node did not answer: " + problem))))
+        .toList();
+    return Future.all(asked).compose(all -> {
+      List<CopyResult> results =
+          asked.stream().flatMap(one -> one.result().stream()).toList();
+      List<CopyResult> failed =
+          results.stream().filter(one -> !one.problem().isEmpty()).toList();
+      if (results.isEmpty()) {
+        return servers.absent();
+      }
+      return failed.isEmpty()
+          ? Future.succeededFuture()
+          : Future.failedFuture(flushFailure(command, failed));
+    });
+  }
+
+  private static NotReplicatedException flushFailure(AwaitCopies command, List<CopyResult> failed) {
+    int copies = failed.stream().mapToInt(CopyResult::copies).min().orElseThrow();
+    long missing = failed.stream().mapToLong(CopyResult::missing).sum();
+    return new NotReplicatedException(
+        "flush failed"
+            + (missing == 0
+                ? ""
+                : " with " + missing + " messages that have as few as " + copies + " of "
+                    + command.copies() + " copies")
+            + ": "
+            + failed.stream().map(CopyResult::problem).distinct().collect(Collectors.joining("; ")),
+        null,
+        copies,
+        missing,
+        failed.stream().mapToLong(CopyResult::abandoned).sum());
+  }
+}

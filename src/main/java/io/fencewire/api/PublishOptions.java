@@ -1,0 +1,96 @@
+package io.fencewire.api;
+
+import io.fencewire.message.SyncMessage.AwaitCopies;
+import io.fencewire.peer.PeerId;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many other nodes must have fsynced a message before {@code publish} or {@code flush}
+ * completes. By default one, within 20 s.
+ *
+ * <p>A copy counts at a node with a folder that uses the topic or has retention configured for it,
+ * or at one that is named. In an open network anybody can claim a copy, so name the nodes.
+ */
+public final class PublishOptions {
+  /** The most copies, and the most named nodes. */
+  public static final int COPIES_MAX = 16;
+
+  /** The default timeout. */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+
+  private int copies = 1;
+  private List<PeerId> replicas = List.of();
+  private Duration timeout = DEFAULT_TIMEOUT;
+
+  /** One copy at any node that retains the topic. */
+  public PublishOptions() {}
+
+  /** Sets the number of copies, 0 to 16. With 0 nothing waits. */
+  public PublishOptions setCopies(int count) {
+    if (count < 0 || count > COPIES_MAX) {
+      throw new IllegalArgumentException("copies must be 0 to " + COPIES_MAX + ", not " + count);
+    }
+    copies = count;
+    return this;
+  }
+
+  /** Names the nodes whose copies count. With none, all count that retain the topic. */
+  public PublishOptions setReplicas(PeerId... nodes) {
+    return setReplicas(Arrays.asList(PeerNetwork.given(nodes, "list of replicas")));
+  }
+
+  /** See {@link #setReplicas(PeerId...)}. */
+  public PublishOptions setReplicas(Collection<PeerId> nodes) {
+    List<PeerId> distinct = PeerNetwork.given(nodes, "list of replicas").stream()
+        .map(node -> PeerNetwork.given(node, "replica"))
+        .distinct()
+        .toList();
+    if (distinct.size() > COPIES_MAX) {
+      throw new IllegalArgumentException(
+          "at most " + COPIES_MAX + " replicas can be named, not " + distinct.size());
+    }
+    replicas = distinct;
+    return this;
+  }
+
+  /** Sets how long the copies are waited for, 1 ms to 1 h. Replication goes on after that. */
+  public PublishOptions setTimeout(Duration limit) {
+    if (PeerNetwork.given(limit, "timeout").compareTo(Duration.ofMillis(1)) < 0
+        || limit.compareTo(TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException("the timeout for copies must be 1ms to 1h, not " + limit);
+    }
+    timeout = limit;
+    return this;
+  }
+
+  /** The number of copies. */
+  public int getCopies() {
+    return copies;
+  }
+
+  /** The nodes whose copies count; empty for all that retain the topic. */
+  public List<PeerId> getReplicas() {
+    return replicas;
+  }
+
+  /** How long the copies are waited for. */
+  public Duration getTimeout() {
+    return timeout;
+  }
+
+  /** The present values as a command for all messages of a topic, or of all; null if nothing waits. */
+  @Nullable
+  AwaitCopies toCommand(@Nullable String topic) {
+    if (!replicas.isEmpty() && copies > replicas.size()) {
+      throw new IllegalArgumentException(
+          copies + " copies need as many named replicas, not " + replicas.size());
+    }
+    return copies == 0 ? null : new AwaitCopies(null, topic, copies, replicas, timeout.toMillis());
+  }
+}

@@ -1,0 +1,120 @@
+package io.fencewire.gossip;
+
+import io.fencewire.replica.CopyTracker;
+import io.fencewire.wire.TopicMessage;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Delays a stop until a peer has received what was published here, for {@code gossip.linger} at most. */
+final class LingerTimer {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
+  private static final long POLL_MILLIS = 5;
+  private static final int LOGS_PER_LINE = 50;
+
+  private final Context context;
+  private final String node;
+  private final GossipOptions options;
+  private final Gossip gossip;
+  private final LongSupplier nanoTime;
+  private final Consumer<Runnable> turns;
+  private @Nullable Future<Void> waiting;
+
+  /** Each server and gossip itself wait in turn. They share one deadline. */
+  private @Nullable Long deadline;
+
+  /** Whether the last peers got everything, but were of a kind that confirms nothing. */
+  private boolean wasSentUnconfirmed;
+
+  /** {@code turns} runs a task in a later turn of gossip. */
+  LingerTimer(
+      Context context,
+      String node,
+      GossipOptions options,
+      Gossip gossip,
+      LongSupplier nanoTime,
+      Consumer<Runnable> turns) {
+    this.context = context;
+    this.node = node;
+    this.options = options;
+    this.gossip = gossip;
+    this.nanoTime = nanoTime;
+    this.turns = turns;
+  }
+
+  /** Only a server may have stopped. A new message of the application gets a new deadline. */
+  void published(String topic) {
+    if (waiting == null && !topic.startsWith(TopicMessage.OF_NODES) && gossip.hasPeer()) {
+      deadline = null;
+      wasSentUnconfirmed = false;
+    }
+  }
+
+  /** Completes when there is nothing to wait for, or at the deadline. */
+  Future<Void> await() {
+    if (waiting != null || !gossip.hasPeer()) {
+      return Objects.requireNonNullElseGet(waiting, Future::succeededFuture);
+    }
+    long end =
+        deadline != null ? deadline : nanoTime.getAsLong() + options.linger().toNanos();
+    Promise<Void> done = Promise.promise();
+    deadline = end;
+    waiting = done.future();
+    turns.accept(() -> {
+      gossip.replication().copies().setClosing(true);
+      poll(end, done);
+    });
+    return done.future();
+  }
+
+  /** The same for a caller with a short timeout. False after a second means "ask again". */
+  Future<Boolean> awaitBriefly() {
+    Promise<Boolean> isOver = Promise.promise();
+    long timer = context.owner().setTimer(1_000, due -> isOver.tryComplete(false));
+    await().onSuccess(done -> {
+      context.owner().cancelTimer(timer);
+      isOver.tryComplete(true);
+    });
+    return isOver.future();
+  }
+
+  private void poll(long end, Promise<Void> done) {
+    if (gossip.hasUndelivered() && nanoTime.getAsLong() - end < 0) {
+      context.owner().setTimer(POLL_MILLIS, due -> turns.accept(() -> poll(end, done)));
+      return;
+    }
+    CopyTracker copies = gossip.replication().copies();
+    wasSentUnconfirmed |=
+        gossip.hasPeer() && !copies.hasAcknowledgingPeer() && gossip.unheard() == 0;
+    copies.setClosing(false);
+    waiting = null;
+    context.runOnContext(later -> done.complete());
+  }
+
+  /** Logs the own messages that no other node is known to have. */
+  void logUndelivered(boolean hasFolder) {
+    if (!options.signs() || wasSentUnconfirmed) {
+      if (gossip.unheard() > 0 && !hasFolder) {
+        LOG.warn("{}: closing before the last messages were sent to a peer", node);
+      }
+      return;
+    }
+    List<String> logs = gossip.replication().copies().unreceived();
+    for (int from = 0; from < logs.size(); from += LOGS_PER_LINE) {
+      LOG.warn(
+          "{}: closing, and no other node has confirmed messages {}. {}",
+          node,
+          String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
+          hasFolder
+              ? "Those in gossip.folder are replicated after the next start"
+              : "They may be lost");
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.fencewire.sim.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.sim.CopySchedule;
+import io.fencewire.sim.SeededChoices;
+import io.fencewire.sim.Silence;
+import io.fencewire.sim.Trace;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Acknowledged copies exist, and survive lost disks. -Dsim.times=25 runs 1,000 seeds. */
+class CopySchedulesTest {
+  private static final int SCHEDULES = 40 * Integer.getInteger("sim.times", 1);
+
+  private final Silence silence = new Silence();
+
+  @AfterEach
+  void restoreLogging() {
+    silence.close();
+  }
+
+  @Test
+  void noScheduleBreaksARule() {
+    Finding finding = new Campaign(CopySchedule::new, 2).run(0, SCHEDULES).finding();
+    if (finding != null) {
+      System.out.println(trace(finding.seed()));
+    }
+    assertThat(finding == null ? "" : finding.line()).isEmpty();
+  }
+
+  @Test
+  void mostSchedulesHaveAcknowledgedMessagesToLose() {
+    assertThat(LongStream.range(0, 10).mapToObj(CopySchedulesTest::trace))
+        .filteredOn(text -> !text.contains(" 0 acknowledged messages must survive"))
+        .hasSizeGreaterThan(7);
+  }
+
+  private static String trace(long seed) {
+    Trace trace = Trace.told();
+    Trial.of(new CopySchedule(), new SeededChoices(seed), trace);
+    return trace.text();
+  }
+}
