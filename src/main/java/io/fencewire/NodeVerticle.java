@@ -1,5 +1,6 @@
 package io.fencewire;
 
+import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
 import io.fencewire.api.JsonGateway;
 import io.fencewire.bus.Environment;
@@ -16,6 +17,7 @@ import io.fencewire.journal.DiskJournal;
 import io.fencewire.journal.JournalContext;
 import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.NetworkFilter;
+import io.fencewire.journal.TableRule;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.Settings;
 import io.fencewire.options.StartRefused;
@@ -287,6 +289,10 @@ public final class NodeVerticle extends VerticleBase {
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
           .savingStarts(startSaver)
           .replicating(chosen.journal().givePerSecond(), history.failures()));
+      for (TableRule table : chosen.journal().rules().tables()) {
+        parts.add(
+            new ConfiguredTable(node, table.topic(), table.name(), table.key(), table.removed()));
+      }
     }
     if (roles.contains(Role.SERVER)) {
       servers.add(new PeerServerVerticle(node, chosen.server().share(0), known));

@@ -8,13 +8,13 @@ import java.lang.reflect.Proxy;
 import java.util.function.Predicate;
 
 /** Wraps a disk so that chosen operations fail. A proxy, so that no operation is left out. */
-final class FaultyDisk {
+public final class FaultyDisk {
   static final String ERROR = "injected I/O error";
 
   private FaultyDisk() {}
 
   /** The predicate gets each operation that can fail, with its file's suffix: "force log". */
-  static Disk wrap(Disk disk, Predicate<String> fails) {
+  public static Disk wrap(Disk disk, Predicate<String> fails) {
     return wrap(Disk.class, disk, "folder", fails);
   }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest message of each key, in JSON: messages are JSON objects too, and one of their fields is
@@ -30,7 +31,7 @@ final class JsonTables {
   private final Map<Name, Latest<Buffer>> tables = new HashMap<>();
 
   /** Which table: of one topic there may be several. */
-  private record Name(String topic, String key, String removed) {}
+  private record Name(String topic, @Nullable String table, String key, String removed) {}
 
   JsonTables(PeerNetwork network) {
     this.network = network;
@@ -42,6 +43,7 @@ final class JsonTables {
       JsonRequest request = JsonRequest.of(body);
       Name name = new Name(
           request.text("topic", JsonCommands::topic),
+          request.has("table") ? request.text("table") : null,
           request.text("key"),
           request.has("removed") ? request.text("removed") : "");
       int most = (int) request.number("most", 1, READ_MAX, READ);
@@ -74,20 +76,23 @@ final class JsonTables {
       }
       table = network
           .topic(name.topic, PeerNetwork.BYTES)
-          .latest("json " + name.key + " " + name.removed, message -> key(name, message));
+          .latest(
+              name.table != null ? name.table : "json " + name.key + " " + name.removed,
+              message -> key(message, name.key, name.removed));
       tables.put(name, table);
     }
     return table;
   }
 
-  private static Key key(Name name, Buffer message) {
+  /** Throws if the message is no JSON object, or lacks the key field. */
+  static Key key(Buffer message, String keyField, String removedField) {
     JsonObject json = new JsonObject(message);
-    Object about = json.getValue(name.key);
+    Object about = json.getValue(keyField);
     if (about == null) {
       throw new IllegalArgumentException("it is about nothing in this table");
     }
     String key = about.toString();
-    return Boolean.TRUE.equals(json.getValue(name.removed)) ? Key.removed(key) : Key.of(key);
+    return Boolean.TRUE.equals(json.getValue(removedField)) ? Key.removed(key) : Key.of(key);
   }
 
   private static JsonObject values(Latest<Buffer> table, String after, int most) {

@@ -5,6 +5,9 @@ public final class Key {
   /** The longest key, in characters. */
   public static final int LENGTH_MAX = 1_024;
 
+  /** Keeps a message whose key the function can't tell: other nodes' functions may. */
+  static final Key UNKNOWN = new Key("", false);
+
   private final String text;
   private final boolean isRemoved;
 
@@ -25,6 +28,10 @@ public final class Key {
   /** From now on there is no value of this key. */
   public static Key removed(String key) {
     return new Key(key, true);
+  }
+
+  boolean isUnknown() {
+    return this == UNKNOWN;
   }
 
   String text() {

@@ -10,7 +10,9 @@ import io.fencewire.message.CursorEvent.RangesCovered;
 import io.fencewire.message.CursorEvent.StatusChanged;
 import io.fencewire.message.CursorOptions.TableState;
 import io.fencewire.message.Delivery;
+import io.fencewire.message.SyncMessage.FailureKind;
 import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.message.SyncMessage.SyncFailure;
 import io.fencewire.message.SyncMessage.SyncReply;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.SyncStatus;
@@ -64,6 +66,9 @@ public final class Latest<T> {
   /** A longer name may not fit into a catalog, so its table is not served. */
   private static final int SERVED_NAME_MAX = 1_024;
 
+  /** A message of {@link Key#UNKNOWN} is the value of this and its id, so nothing replaces it. */
+  static final String UNKNOWN_PREFIX = "\u0000unknown ";
+
   private static final long TIMER_MILLIS_MAX = 3_600_000;
 
   /** While messages are ahead, the wall clock is read so often: it may be corrected. */
@@ -84,6 +89,7 @@ public final class Latest<T> {
   private final Tables.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
   private final Promise<Void> readable = Promise.promise();
+  private final Promise<Void> attached = Promise.promise();
   private final ChangeListeners<Change<T>> listeners;
   private final ChangeListeners<SyncStatus> statusListeners;
   private final List<Promise<Void>> rebuilds = new CopyOnWriteArrayList<>();
@@ -97,6 +103,7 @@ public final class Latest<T> {
   private volatile SyncStatus status = Feed.ATTACHING;
   private boolean hasCaughtUp;
   private boolean isServed;
+  private boolean isServedOnlyWhole;
   private boolean hasDeniedPull; // that peer asks again only after a new listing
   private long auditTimer = -1;
   private long auditPauseMillis = AUDIT_PAUSE_MILLIS;
@@ -191,7 +198,7 @@ public final class Latest<T> {
                 return; // each start of the node begins again
               }
               if (opened.succeeded()) {
-                open(opened.result(), readIn, tables.bytesMax());
+                open(withKeys(opened.result()), readIn, tables.bytesMax());
               } else {
                 failOpen(opened.cause());
               }
@@ -231,6 +238,7 @@ public final class Latest<T> {
     synchronized (this) {
       hasCaughtUp = false;
     }
+    attached.tryFail(problem);
     readable.tryFail(problem);
     if (!complete.tryFail(problem)) {
       context.reportException(problem);
@@ -263,11 +271,20 @@ public final class Latest<T> {
 
   private synchronized TableState cursor() {
     isServed = mayServe();
-    return replica.progress().cursor(name, mayList(), replica.isStale());
+    return replica.progress().cursor(name, mayList(), isWithheld());
   }
 
   private synchronized boolean mayServe() {
-    return mayList() && !replica.isStale();
+    return mayList() && !isWithheld();
+  }
+
+  private synchronized boolean isWithheld() {
+    return replica.isStale() || (isServedOnlyWhole && replica.progress().hasRefused());
+  }
+
+  /** While it lacks a message for want of space, other tables don't copy it and are incomplete. */
+  synchronized void serveOnlyWhole() {
+    isServedOnlyWhole = true;
   }
 
   private synchronized boolean mayList() {
@@ -290,9 +307,36 @@ public final class Latest<T> {
     return true;
   }
 
+  /** Asks this function for the keys that the function of the saved table could not tell. */
+  private @Nullable Saved withKeys(@Nullable Saved saved) {
+    if (saved == null) {
+      return null;
+    }
+    List<Kept> batches = new ArrayList<>();
+    for (Kept kept : saved.batches()) {
+      List<Mark> marks = new ArrayList<>();
+      for (Mark mark : kept.marks()) {
+        if (!mark.key().startsWith(UNKNOWN_PREFIX)) {
+          marks.add(mark);
+          continue;
+        }
+        Key key = key(kept.batch(), mark.index());
+        if (key != null) {
+          marks.add(new Mark(mark.index(), key.text(), key.isRemoved()));
+        }
+      }
+      batches.add(new Kept(kept.batch(), marks));
+    }
+    return new Saved(batches, saved.coverage());
+  }
+
   private @Nullable Key key(Batch batch, int index) {
     try {
-      return reader.apply(codec.decode(Buffer.buffer(batch.message(index))));
+      Key key = reader.apply(codec.decode(Buffer.buffer(batch.message(index))));
+      return key == null || !key.isUnknown()
+          ? key
+          : Key.of(UNKNOWN_PREFIX + batch.log().author() + " " + batch.log().run() + " "
+              + (batch.first() + index));
     } catch (Throwable unreadable) { // it has no key, and is none of the table
       return null;
     }
@@ -334,6 +378,7 @@ public final class Latest<T> {
 
   /** The node logs an error part, and retries. */
   private void take(Delivery.Part part, int readIn) {
+    attached.tryComplete();
     List<Version> versions = versions(part.batch());
     update(readIn, wall -> {
       hasCaughtUp |= part.equals(Feed.CAUGHT_UP);
@@ -527,6 +572,11 @@ public final class Latest<T> {
     return complete.future();
   }
 
+  /** Done when its file is loaded and the node lists it for other nodes. */
+  Future<Void> attached() {
+    return attached.future();
+  }
+
   /** Done when there is something to read: what the node had saved, or all there is. */
   Future<Void> readable() {
     return readable.future();
@@ -615,6 +665,7 @@ public final class Latest<T> {
     IllegalStateException problem = new IllegalStateException(why);
     complete.tryFail(problem);
     readable.tryFail(problem);
+    attached.tryFail(problem);
     for (Promise<Void> rebuild : List.copyOf(rebuilds)) {
       rebuilds.remove(rebuild);
       rebuild.tryFail(problem);
@@ -654,15 +705,17 @@ public final class Latest<T> {
     @Override
     public SyncReply read(PullRequest request) {
       synchronized (Latest.this) {
-        hasDeniedPull |= replica.isStale();
-        return replica.read(request);
+        hasDeniedPull |= isWithheld();
+        return isWithheld() && !replica.isStale()
+            ? new SyncFailure(FailureKind.NOT_SERVED, "the table is full")
+            : replica.read(request);
       }
     }
 
     @Override
     public @Nullable List<Batch> snapshot() {
       synchronized (Latest.this) {
-        return replica.snapshot();
+        return isWithheld() ? null : replica.snapshot();
       }
     }
 

@@ -4,8 +4,10 @@ import io.fencewire.basics.BoundedMap;
 import io.fencewire.basics.Ranges;
 import io.fencewire.journal.BatchStore.StoredBatch;
 import io.fencewire.journal.Contents;
+import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.Recovery;
 import io.fencewire.journal.Row;
+import io.fencewire.journal.StorageRules;
 import io.fencewire.journal.Stored;
 import io.fencewire.message.GossipCommand.Publish;
 import io.fencewire.message.GossipCommand.Subscribe;
@@ -143,6 +145,11 @@ final class Gossip {
 
   ReplicationEngine replication() {
     return replication;
+  }
+
+  /** Sets what the node is told to store. To be called before any batch is added. */
+  void configure(StorageRules rules) {
+    interest.configure(rules);
   }
 
   private void comesIntoUse(String topic) {
@@ -645,9 +652,9 @@ final class Gossip {
     replication.forget(topic);
   }
 
-  /** Drops the messages that were accepted before this time from memory. */
-  void expire(long before) {
-    journal.expire(before);
+  /** Drops the messages that are too old from memory. */
+  void expire(JournalOptions retention, long now) {
+    journal.expire(retention, now);
   }
 
   // Time.

@@ -62,7 +62,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -237,6 +236,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
     if (journal != null && inventory != null) {
+      gossip.configure(journal.options().rules());
       gossip.replication().open(journal, inventory);
       gossip.replication().copies().open(copies == null ? null : copies.unwrap());
       inventory.logs().forEach(log -> author.observe(log.log()));
@@ -257,11 +257,11 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           now);
     });
     siblings = new Siblings(bus, presence.instance(), gossip);
-    if (journal != null && journal.options().keepFor() != null) {
-      long keepNanos = TimeUnit.NANOSECONDS.convert(journal.options().keepFor());
+    if (journal != null && journal.options().keepMillisMin() != Long.MAX_VALUE) {
+      JournalOptions retention = journal.options();
       vertx.setPeriodic(journal.options().expiryIntervalMillis(), due -> {
         long now = nanoTime.getAsLong();
-        turn(() -> gossip.expire(now - keepNanos), now);
+        turn(() -> gossip.expire(retention, now), now);
       });
     }
     if (vertx.isClustered()) {

@@ -2,13 +2,15 @@ package io.fencewire.gossip;
 
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.journal.Row;
+import io.fencewire.journal.StorageRules;
 import io.fencewire.wire.TopicMessage;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /**
  * The topics that applications of this node use: they publish on them, or listen. Such a topic has
- * its share of the room until it has rested for long, also if nobody uses it at the moment.
+ * its share of the room until it has rested for long, also if nobody uses it at the moment. The
+ * configuration may name further topics.
  */
 final class Interest {
   private static final long DAY_NANOS = 86_400_000_000_000L;
@@ -20,6 +22,7 @@ final class Interest {
 
   private final Map<String, Long> used = new BoundedMap<>(TOPICS_MAX, true);
   private final Consumer<String> news;
+  private StorageRules rules = StorageRules.NONE;
 
   /**
    * No topic is in use.
@@ -30,8 +33,16 @@ final class Interest {
     this.news = news;
   }
 
+  /** Sets what the configuration says, before any batch is accepted. */
+  void configure(StorageRules configured) {
+    rules = configured;
+  }
+
   /** An application uses it now. */
   void use(String topic, long now) {
+    if (rules.row(topic) != null) {
+      return; // so its first use after the rule is removed is news
+    }
     Long before = used.get(topic);
     if ((before == null || now - before > DAY_NANOS) && !topic.startsWith(TopicMessage.OF_NODES)) {
       used.put(topic, now);
@@ -46,6 +57,10 @@ final class Interest {
 
   /** With which topics it shares the room. */
   Row row(String topic, long now) {
+    Row ofRule = rules.row(topic);
+    if (ofRule != null || rules.hasTable(topic)) {
+      return ofRule != null ? ofRule : Row.WANTED;
+    }
     Long last = used.get(topic);
     return last != null && now - last < KEPT_NANOS ? Row.WANTED : Row.OTHERS;
   }

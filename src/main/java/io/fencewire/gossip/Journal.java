@@ -1,10 +1,12 @@
 package io.fencewire.gossip;
 
+import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.Row;
 import io.fencewire.journal.Stored;
 import io.fencewire.replica.LocalStore;
 import io.fencewire.wire.Batch;
-import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +14,14 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The accepted batches of all logs, in the order in which they were accepted, as far as there is
  * room: the oldest go first, and topics in use have the most of it. Each link and each subscriber
- * reads it at its own pace.
+ * reads it at its own pace. Here the topics of retention rules count as topics in use.
  */
 final class Journal {
   private final long bytesMax;
@@ -37,9 +40,12 @@ final class Journal {
   private @Nullable Entry[] ring = new Entry[1_024];
   private long begin;
   private long end;
-  private final Map<Row, TreeMap<Long, Entry>> spared = new EnumMap<>(Row.class);
-  private final long[] bytes = new long[Row.values().length];
+  private final Map<Row, TreeMap<Long, Entry>> spared = new LinkedHashMap<>();
+  private final long[] bytes = new long[2];
   private int size;
+
+  // For each age limit in milliseconds, the position before which all is older.
+  private final Map<Long, Long> expiredUpTo = new HashMap<>();
 
   /** An empty journal. */
   Journal(
@@ -61,7 +67,7 @@ final class Journal {
     this.interest = interest;
     this.port = port;
     this.tally = tally;
-    for (Row row : Row.values()) {
+    for (Row row : List.of(Row.WANTED, Row.OTHERS)) {
       spared.put(row, new TreeMap<>());
     }
   }
@@ -78,7 +84,9 @@ final class Journal {
     tally.accepted(batch, use);
     port.accepted(batch);
     entry.setOrder(store.addLive(
-        batch, entry.row(), log.introducer() == null || isSubscribed.test(log.topic())));
+        batch,
+        interest.row(log.topic(), now),
+        log.introducer() == null || isSubscribed.test(log.topic())));
   }
 
   /** The validator has refused a correctly signed batch. */
@@ -96,7 +104,7 @@ final class Journal {
 
   private Entry hold(
       Log log, Batch batch, List<Link> holders, Entry.Use use, long acceptedAt, long now) {
-    Row row = interest.row(log.topic(), now);
+    Row row = interest.row(log.topic(), now) == Row.OTHERS ? Row.OTHERS : Row.WANTED;
     Entry entry = new Entry(log, batch, end, acceptedAt, holders, use, form.items(batch), row);
     add(entry);
     log.accept(entry, acceptedAt);
@@ -110,10 +118,10 @@ final class Journal {
     }
     ring[index(end++)] = entry;
     size++;
-    bytes[entry.row().ordinal()] += entry.cost();
+    bytes[slot(entry.row())] += entry.cost();
     while (bytes() > bytesMax && size > 1) {
-      Row row = Row.tooLarge(bytes[Row.OTHERS.ordinal()], bytesMax);
-      if (row == entry.row() && bytes[row.ordinal()] == entry.cost()) {
+      Row row = Row.tooLarge(bytes[slot(Row.OTHERS)], bytesMax);
+      if (row == entry.row() && bytes[slot(row)] == entry.cost()) {
         break; // its log does not know it yet, so it can't be evicted
       }
       drop(oldest(row));
@@ -121,10 +129,23 @@ final class Journal {
     }
   }
 
-  /** Drops the batches that were accepted before this time. */
-  void expire(long before) {
-    for (Entry first = from(0); first != null && first.acceptedAt() - before < 0; first = from(0)) {
-      remove(first);
+  private static int slot(Row row) {
+    return row == Row.WANTED ? 0 : 1;
+  }
+
+  /** Drops the batches that are too old for their row. */
+  void expire(JournalOptions options, long now) {
+    for (long keepMillis :
+        options.rows().stream().mapToLong(options::keepMillis).distinct().toArray()) {
+      long keepNanos = TimeUnit.MILLISECONDS.toNanos(keepMillis);
+      Entry next = from(expiredUpTo.getOrDefault(keepMillis, 0L));
+      while (next != null && now - next.acceptedAt() > keepNanos) {
+        if (options.keepMillis(interest.row(next.log().topic(), now)) == keepMillis) {
+          remove(next);
+        }
+        expiredUpTo.put(keepMillis, next.position() + 1);
+        next = from(next.position() + 1);
+      }
     }
   }
 
@@ -150,8 +171,8 @@ final class Journal {
       Entry entry = log.heldFrom(0);
       while (entry != null) {
         if (entry.row() == Row.OTHERS) {
-          bytes[Row.OTHERS.ordinal()] -= entry.cost();
-          bytes[Row.WANTED.ordinal()] += entry.cost();
+          bytes[slot(Row.OTHERS)] -= entry.cost();
+          bytes[slot(Row.WANTED)] += entry.cost();
           if (rowOf(Row.OTHERS).remove(entry.position()) != null) {
             rowOf(Row.WANTED).put(entry.position(), entry);
           }
@@ -252,7 +273,7 @@ final class Journal {
 
   /** How much of that are topics in use. */
   long wantedBytes() {
-    return bytes[Row.WANTED.ordinal()];
+    return bytes[slot(Row.WANTED)];
   }
 
   /** The oldest of a row; those before it in the ring are spared. */
@@ -274,7 +295,7 @@ final class Journal {
 
   private void drop(Entry oldest) {
     size--;
-    bytes[oldest.row().ordinal()] -= oldest.cost();
+    bytes[slot(oldest.row())] -= oldest.cost();
     oldest.log().drop(oldest);
     store.evict(oldest.log().id(), oldest.number());
     if (!oldest.log().isHeld()) {

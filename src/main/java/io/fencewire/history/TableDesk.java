@@ -4,6 +4,7 @@ import io.fencewire.bus.Environment;
 import io.fencewire.bus.Tables;
 import io.fencewire.journal.FailureLog;
 import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.Row;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
 import io.fencewire.message.SyncMessage.SyncReply;
@@ -12,11 +13,11 @@ import io.fencewire.wire.Batch;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -204,18 +205,18 @@ final class TableDesk implements Tables {
           failedSaves.add(key);
           failures.report("save a table", problem);
         }
-        pausedUntil.put(key, pauseEnd(now, bytes));
+        pausedUntil.put(key, pauseEnd(key.topic, now, bytes));
       }
     }
   }
 
   /** A pause ends early, before the journal expires or evicts what came during it. */
-  private JournalTime pauseEnd(JournalTime now, long fileBytes) {
-    Duration keepFor = options.keepFor();
+  private JournalTime pauseEnd(String topic, JournalTime now, long fileBytes) {
+    Row row = Objects.requireNonNullElse(options.rules().row(topic), Row.WANTED);
     long pause = SAVE_PAUSE_SECONDS + fileBytes / SAVE_BYTES_PER_SECOND;
     return new JournalTime(
-        now.seconds + (keepFor == null ? pause : Math.min(pause, keepFor.toSeconds() / 2)),
-        now.bytes + Math.max(fileBytes, options.keepBytes() / 4));
+        now.seconds + Math.min(pause, options.keepMillis(row) / 2_000),
+        now.bytes + Math.max(fileBytes, options.keepBytes(row) / 4));
   }
 
   private synchronized @Nullable Holder runningHolder(Key key) {

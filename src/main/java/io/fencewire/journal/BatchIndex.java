@@ -6,7 +6,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,8 +35,8 @@ final class BatchIndex {
   private final TreeMap<Long, SegmentInfo> segments = new TreeMap<>();
   private final Map<LogId, LogLocations> logs = new LinkedHashMap<>();
   private final Map<String, List<LogLocations>> topics = new LinkedHashMap<>();
-  private final Map<Row, Long> written = new EnumMap<>(Row.class);
-  private final Map<Row, Long> queued = new EnumMap<>(Row.class);
+  private final Map<Row, Long> written = new HashMap<>();
+  private final Map<Row, Long> queued = new HashMap<>();
   private Map<LogId, Ranges> removed = new LinkedHashMap<>();
   private Consumer<String> topicListener = topic -> {};
   private Runnable removedListener = () -> {};
@@ -96,7 +95,7 @@ final class BatchIndex {
   /** Lists a segment with its present size. */
   synchronized void update(SegmentInfo segment, SegmentSummary summary) {
     long before = segments.put(segment.number, segment) == null ? 0 : segment.bytes;
-    written.merge(segment.kind.row, summary.bytes - before, Long::sum);
+    written.merge(segment.kind.row(), summary.bytes - before, Long::sum);
     segment.update(summary);
   }
 
@@ -111,7 +110,7 @@ final class BatchIndex {
     Batch batch = record.batch;
     if (batch != null) {
       logFor(batch).enqueue(batch.number(), record);
-      queued.merge(record.kind.row, (long) record.diskBytes(), Long::sum);
+      queued.merge(record.kind.row(), (long) record.diskBytes(), Long::sum);
     }
   }
 
@@ -130,7 +129,7 @@ final class BatchIndex {
       log.append(segment, entries, entry);
       log.dequeue(batch.number(), record);
     }
-    queued.merge(record.kind.row, (long) -record.diskBytes(), Long::sum);
+    queued.merge(record.kind.row(), (long) -record.diskBytes(), Long::sum);
     segment.oldestIndexed = Math.min(segment.oldestIndexed, record.time);
     entries.summary.bytes = entry.end();
     update(segment, entries.summary);
@@ -167,7 +166,7 @@ final class BatchIndex {
   /** A queued record will not be written. */
   synchronized void drop(QueuedRecord record, Removal why) {
     if (record.batch != null) {
-      queued.merge(record.kind.row, (long) -record.diskBytes(), Long::sum);
+      queued.merge(record.kind.row(), (long) -record.diskBytes(), Long::sum);
       hide(record, why);
     }
   }
@@ -203,7 +202,7 @@ final class BatchIndex {
 
   synchronized void remove(SegmentInfo segment, Removal why) {
     if (segments.remove(segment.number, segment)) {
-      written.merge(segment.kind.row, -segment.bytes, Long::sum);
+      written.merge(segment.kind.row(), -segment.bytes, Long::sum);
       clear(segment, why);
     }
   }
@@ -281,7 +280,7 @@ final class BatchIndex {
 
   /** Whether a closed segment has an own batch that no other folder lists. */
   synchronized boolean hasUnreplicated(SegmentInfo segment) {
-    return !segment.kind.isFetched
+    return !segment.kind.isFetched()
         && segment.ownLogs.stream()
             .map(logs::get)
             .filter(Objects::nonNull)
@@ -345,7 +344,7 @@ final class BatchIndex {
   /** The segment with the current notes. It stays until there is a newer one. */
   synchronized @Nullable SegmentInfo lastNotes() {
     return segments.descendingMap().values().stream()
-        .filter(one -> one.kind == SegmentKind.WANTED)
+        .filter(one -> one.kind.equals(SegmentKind.WANTED))
         .findFirst()
         .orElse(null);
   }

@@ -93,7 +93,7 @@ final class BatchReader {
 
     private void readQueued(QueuedRecord record) {
       long age = retention.age(record);
-      if (age > retention.keepMillis()) {
+      if (age > store.options.keepMillis(record.kind.row())) {
         index.hide(record, Removal.DISCARDED);
       } else if (found.isEmpty() || record.size() <= room) {
         add(Objects.requireNonNull(record.batch), record.entry(), record.kind, age);
@@ -105,8 +105,8 @@ final class BatchReader {
     private void add(Batch batch, IndexEntry entry, SegmentKind kind, long age) {
       found.add(new Found(
           new Stored(batch, entry.time(), entry.order()),
-          kind.isFetched,
-          kind.isFetched ? age : age + batch.age()));
+          kind.isFetched(),
+          kind.isFetched() ? age : age + batch.age()));
       next = batch.number() + 1;
       room -= batch.size();
     }

@@ -128,7 +128,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   @Override
   public boolean addLive(Batch batch, long order, Row row, boolean isOwn) {
     QueuedRecord record =
-        new QueuedRecord(SegmentKind.of(row, false), new Stored(batch, now(), order), false);
+        new QueuedRecord(new SegmentKind(row, false), new Stored(batch, now(), order), false);
     if (isOwn) {
       writer.add(record);
       return true;
@@ -140,7 +140,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   public AddResult addFetched(StoredBatch fetched, Row row) {
     long age = Math.max(0, Math.min(AGE_MAX, fetched.age()));
     QueuedRecord record = new QueuedRecord(
-        SegmentKind.of(row, true),
+        new SegmentKind(row, true),
         new Stored(fetched.batch().aged(0), now() - age, fetched.order()),
         true);
     synchronized (writer) {
@@ -227,8 +227,8 @@ public final class DiskJournal implements BatchStore, Closeable {
     long count = 0;
     synchronized (rewriting) {
       for (LogLocations log : index.logsOf(topic)) {
-        Ranges left = index.batches(log, kind -> kind.row == Row.OTHERS);
-        left.removeAll(index.batches(log, kind -> kind.row == Row.WANTED));
+        Ranges left = index.batches(log, kind -> kind.row() == Row.OTHERS);
+        left.removeAll(index.batches(log, kind -> kind.row() == Row.WANTED));
         while (!left.isEmpty()) {
           long from = left.next(1);
           long to = left.nextAbsent(from) - 1;
@@ -252,7 +252,7 @@ public final class DiskJournal implements BatchStore, Closeable {
         boolean isStored = index.has(one.stored().batch()); // else it was reported as removed
         if (isStored) {
           writer.add(
-              new QueuedRecord(SegmentKind.of(Row.WANTED, one.isFetched()), one.stored(), true));
+              new QueuedRecord(new SegmentKind(Row.WANTED, one.isFetched()), one.stored(), true));
         }
         return isStored;
       }
@@ -353,7 +353,7 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   /** The size of all segments. */
   public long bytes() {
-    return bytes(Row.WANTED) + bytes(Row.OTHERS);
+    return store.options.rows().stream().mapToLong(this::bytes).sum();
   }
 
   /** The size of one row's segments, live and fetched. */

@@ -3,9 +3,14 @@ package io.fencewire.journal;
 import io.fencewire.wire.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the segments that make room. The caller holds the lock of the index. */
+/**
+ * Chooses the segments to evict. A rule's row competes with nothing else. The two shared rows have all
+ * that the rules don't use. The caller holds the lock of the index.
+ */
 final class EvictionPolicy {
   /** Fetched batches leave this fraction free for headers and notes. */
   private static final int RESERVE = 64;
@@ -20,43 +25,66 @@ final class EvictionPolicy {
 
   private final BatchIndex index;
   private final RetentionPolicy retention;
-  private final long keepBytes;
+  private final JournalOptions options;
 
-  EvictionPolicy(BatchIndex index, RetentionPolicy retention, long keepBytes) {
+  EvictionPolicy(BatchIndex index, RetentionPolicy retention, JournalOptions options) {
     this.index = index;
     this.retention = retention;
-    this.keepBytes = keepBytes;
+    this.options = options;
   }
 
-  /** The next segment to evict while the journal is too large with these bytes; null if none. */
+  /** The next segment to evict while a row is too large with these extra bytes; null if none. */
   @Nullable
-  SegmentInfo surplus(long extraBytes) {
-    long others = index.bytes(Row.OTHERS);
-    return others + index.bytes(Row.WANTED) + extraBytes <= keepBytes
+  SegmentInfo surplus(Map<Row, Long> extraBytes) {
+    ToLongFunction<Row> size = row -> index.bytes(row) + extraBytes.getOrDefault(row, 0L);
+    for (Row row : options.rules().rows()) {
+      SegmentInfo victim =
+          size.applyAsLong(row) > options.keepBytes(row) ? oldest(row, List.of(), false) : null;
+      if (victim != null) {
+        return victim;
+      }
+    }
+    long keepBytes = sharedBytes(size);
+    return size.applyAsLong(Row.OTHERS) + size.applyAsLong(Row.WANTED) <= keepBytes
         ? null
-        : oldest(Row.tooLarge(others, keepBytes), List.of(), false);
+        : oldest(Row.tooLarge(index.bytes(Row.OTHERS), keepBytes), List.of(), false);
+  }
+
+  /** The space that the rules leave at present. */
+  private long sharedBytes(ToLongFunction<Row> size) {
+    long left = options.keepBytes();
+    for (Row row : options.rules().rows()) {
+      left -= Math.min(options.keepBytes(row), size.applyAsLong(row));
+    }
+    return left;
+  }
+
+  private long withQueue(Row row) {
+    return index.bytes(row) + index.queuedBytes(row);
   }
 
   /** The plan for a batch of a usual size. */
   Plan plan(Row row) {
-    return plan(row, Math.min(Batch.SIZE_MAX, keepBytes / RESERVE));
+    return plan(row, Math.min(Batch.SIZE_MAX, options.keepBytes(row) / RESERVE));
   }
 
   Plan plan(Row row, long bytes) {
-    long others = index.bytes(Row.OTHERS) + index.queuedBytes(Row.OTHERS);
-    long total = others + index.bytes(Row.WANTED) + index.queuedBytes(Row.WANTED) + bytes;
+    boolean isShared = row.rule() == null;
+    long keepBytes = isShared ? sharedBytes(this::withQueue) : options.keepBytes(row);
+    long others = withQueue(Row.OTHERS);
+    long total = bytes + (isShared ? others + withQueue(Row.WANTED) : withQueue(row));
     others += row == Row.OTHERS ? bytes : 0;
     List<SegmentInfo> victims = new ArrayList<>();
-    long ageMax = retention.keepMillis();
+    long ageMax = options.keepMillis(row);
     boolean isBlocked = false;
     while (total > keepBytes - keepBytes / RESERVE) {
-      Row from = Row.tooLarge(others, keepBytes);
+      Row from = isShared ? Row.tooLarge(others, keepBytes) : row;
       boolean reclaimsShare = row == Row.WANTED && from == Row.OTHERS;
       SegmentInfo victim = oldest(from, victims, reclaimsShare);
       if (victim == null) { // unless the queue has that space, the batch is too large for good
         return new Plan(victims, index.queuedBytes(from) > 0 ? ageMax : -1, true);
       }
-      if (!reclaimsShare || !victim.kind.isFetched) {
+      if (!reclaimsShare || !victim.kind.isFetched()) {
         ageMax = Math.min(ageMax, age(victim));
       }
       isBlocked |= index.hasUnreplicated(victim);
@@ -73,10 +101,10 @@ final class EvictionPolicy {
     SegmentInfo live = null;
     SegmentInfo fetched = null;
     for (SegmentInfo one : index.segments()) {
-      if (one.kind.row != row || one.isOpen() || one.equals(notes) || except.contains(one)) {
+      if (one.kind.row() != row || one.isOpen() || one.equals(notes) || except.contains(one)) {
         continue;
       }
-      if (!one.kind.isFetched) {
+      if (!one.kind.isFetched()) {
         live = live == null ? one : live;
       } else if (fetched == null || age(one) > age(fetched)) {
         fetched = one;

@@ -55,7 +55,7 @@ final class FolderRepair {
     for (Found one : all) {
       highest = Math.max(highest, one.segment.number);
       try (SegmentReader reader = new SegmentReader(disk.open(one.name))) {
-        if (!one.segment.kind.isFetched && reader.next()) {
+        if (!one.segment.kind.isFetched() && reader.next()) {
           one.segment.to = reader.time();
         }
       }

@@ -39,6 +39,7 @@ final class JournalWriter {
   private final LongSupplier nanoTime;
   private final long liveMax;
   private final long retryNanos;
+  private final long expiryNanos;
   private final Runnable wakeListener;
 
   // Guarded by this.
@@ -79,6 +80,7 @@ final class JournalWriter {
     this.nanoTime = store.context.nanoTime();
     this.liveMax = store.context.queueBytes();
     this.retryNanos = retryNanos;
+    this.expiryNanos = store.options.expiryIntervalMillis() * 1_000_000;
     this.wakeListener = wakeListener;
     this.expiredAt = nanoTime.getAsLong();
   }
@@ -240,7 +242,7 @@ final class JournalWriter {
   }
 
   private long millisUntilTimer() {
-    return millisUntil(expiredAt + store.options.expiryIntervalMillis() * 1_000_000);
+    return millisUntil(expiredAt + expiryNanos);
   }
 
   private long millisUntil(long nanos) {

@@ -5,9 +5,9 @@ import io.fencewire.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,16 +15,12 @@ import java.util.function.LongSupplier;
 
 /** The files that are being written, one for each kind. They belong to the thread that writes. */
 final class OpenFiles {
-  private static final long FILE_MAX = 16L << 20;
-
-  /** A file is a small part of the journal, because room is made by whole files. */
-  private static final int FILES_MIN = 16;
-
   private final Disk disk;
   private final SegmentStore store;
   private final JournalOptions options;
   private final LongSupplier wallMillis;
-  private final Map<SegmentKind, Open> open = new EnumMap<>(SegmentKind.class);
+  private final long reserveBytes;
+  private final Map<SegmentKind, Open> open = new LinkedHashMap<>();
 
   // Open segments without a stored item. A failure deletes them, or each retry would leave one.
   private final Set<SegmentInfo> empty = new HashSet<>();
@@ -37,12 +33,15 @@ final class OpenFiles {
     this.store = store;
     this.options = store.options;
     this.wallMillis = store.context.wallMillis();
+    this.reserveBytes =
+        2 * options.rows().stream().mapToLong(options::segmentBytes).sum();
   }
 
   private record Open(
       SegmentInfo info,
       SegmentIndex entries,
       Segment segment,
+      long sizeMax,
       long begun,
       long begunUptime,
       List<QueuedRecord> unforced) {
@@ -82,7 +81,7 @@ final class OpenFiles {
     for (QueuedRecord item : group) {
       Open file = open(item.kind);
       file.put(item);
-      if (file.segment.size() >= fileMax()) {
+      if (file.segment.size() >= file.sizeMax) {
         roll(file);
       }
     }
@@ -91,18 +90,14 @@ final class OpenFiles {
     }
   }
 
-  private long fileMax() {
-    return Math.min(FILE_MAX, options.keepBytes() / FILES_MIN);
-  }
-
   /** Evicts early if the volume lacks space for one segment of each kind. */
   void reserveSpace() {
-    store.evictIfFreeBelow(SegmentKind.values().length * fileMax());
+    store.evictIfFreeBelow(reserveBytes);
   }
 
   private void rollOld() throws IOException {
     for (Open file : List.copyOf(open.values())) {
-      if (store.retention.isToRoll(file.begun, file.begunUptime)) {
+      if (store.retention.isToRoll(file.info, file.begun, file.begunUptime)) {
         roll(file);
       }
     }
@@ -126,23 +121,23 @@ final class OpenFiles {
     SegmentInfo info = new SegmentInfo(store.nextNumber(), kind);
     SegmentIndex entries = new SegmentIndex();
     entries.summary.mark = store.newMark();
-    entries.summary.isFetchedOthers = kind == SegmentKind.FETCHED_OTHERS;
+    entries.summary.isFetchedOthers = kind.isFetchedOthers();
     info.openIndex = entries;
     info.logs = entries.logs();
     Segment segment = new Segment(disk.create(info.name()), info.number, entries.summary.mark);
     long now = wallMillis.getAsLong();
-    Open file =
-        new Open(info, entries, segment, now, store.retention.uptimeMillis(), new ArrayList<>());
+    Open file = new Open(
+        info,
+        entries,
+        segment,
+        options.segmentBytes(kind.row()),
+        now,
+        store.retention.uptimeMillis(),
+        new ArrayList<>());
     open.put(kind, file);
     empty.add(info);
-    byte[] network = store.context.network().id().toArray();
-    if (network.length > 0) {
-      segment.put(Segment.NETWORK, now, network.length, out -> out.put(network));
-    }
-    if (entries.summary.isFetchedOthers) {
-      segment.put(Segment.FETCHED_OTHERS, now, 1, out -> out.put((byte) 0));
-    }
-    if (kind == SegmentKind.WANTED) {
+    segment.putPreamble(kind, store.context.network().id(), now);
+    if (kind.equals(SegmentKind.WANTED)) {
       for (Map.Entry<String, Bytes> note : store.notes().entrySet()) {
         file.put(new QueuedRecord(now, note.getKey(), note.getValue()));
       }

@@ -1,18 +1,16 @@
 package io.fencewire.journal;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what is older than {@code gossip.keepFor}. At a start, a long downtime and a clock that is
+ * Decides what is too old for its row. At a start, a long downtime and a clock that is
  * ahead look the same. So the wall clock may hide messages, which the next start can undo, but only
  * time without jumps deletes them. docs/JOURNAL.md has the rules.
  */
@@ -23,48 +21,63 @@ final class RetentionPolicy {
   /** 1 January 2026. An earlier timestamp comes from a clock that was not set. */
   private static final long EARLIEST_MILLIS = 1_767_225_600_000L;
 
-  private final long keepMillis;
+  private final JournalOptions options;
   private final LongSupplier wallMillis;
   private final LongSupplier nanoTime;
   private final long startNanos;
   private final long startMillis;
 
-  // The time of this start, as far as the stored timestamps confirm it.
-  private long confirmedMillis;
+  // For each row, the time of this start, as far as the stored timestamps confirm it.
+  private final Map<Row, Long> confirmedMillis = new HashMap<>();
 
-  RetentionPolicy(@Nullable Duration keepFor, LongSupplier wallMillis, LongSupplier nanoTime) {
-    this.keepMillis = keepFor == null ? Long.MAX_VALUE : keepFor.toMillis();
+  RetentionPolicy(JournalOptions options, LongSupplier wallMillis, LongSupplier nanoTime) {
+    this.options = options;
     this.wallMillis = wallMillis;
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
     this.startMillis = wallMillis.getAsLong();
-    this.confirmedMillis = startMillis;
   }
 
-  /** Examines the segments found at the start, oldest first. True if the clock hides them all. */
+  /** Examines the segments found at the start, oldest first. True if the clock hides a whole row. */
   boolean start(Collection<SegmentInfo> segments) {
-    Map<SegmentKind, Long> ends = new EnumMap<>(SegmentKind.class);
+    Map<SegmentKind, Long> ends = new HashMap<>();
     long begun = EARLIEST_MILLIS;
+    List<SegmentInfo> dated = segments.stream()
+        .filter(one -> !one.kind.isFetched() && one.to - startMillis <= JUMP_MILLIS)
+        .toList();
+    for (SegmentInfo one : dated) {
+      one.isBackdated = Math.max(begun, ends.getOrDefault(one.kind, 0L)) - one.to > JUMP_MILLIS;
+      begun = Math.max(begun, one.from);
+      if (one.kind.row().rule() == null) { // a rule's segments overlap if they came from both rows
+        ends.merge(one.kind, one.to, Math::max);
+      }
+    }
+    boolean hides = false;
+    for (Row row : options.rows()) {
+      long keepMillis = options.keepMillis(row);
+      long confirmed = confirmedStart(dated, keepMillis);
+      confirmedMillis.put(row, confirmed);
+      hides |= startMillis - confirmed > Math.max(keepMillis, JUMP_MILLIS);
+    }
+    return hides;
+  }
+
+  private long confirmedStart(List<SegmentInfo> segments, long keepMillis) {
     long newest = 0;
     long beforeGap = 0;
     long afterGap = 0;
     for (SegmentInfo one : segments) {
-      if (one.kind.isFetched || one.to - startMillis > JUMP_MILLIS) {
-        continue;
-      }
-      one.isBackdated = Math.max(begun, ends.getOrDefault(one.kind, 0L)) - one.to > JUMP_MILLIS;
       if (newest > 0 && one.to - newest > Math.max(keepMillis, JUMP_MILLIS)) {
         beforeGap = newest;
         afterGap = one.to;
       }
-      begun = Math.max(begun, one.from);
-      ends.merge(one.kind, one.to, Math::max);
       newest = Math.max(newest, one.to);
     }
-    if (newest > 0) { // several starts with the same wrong clock don't confirm it
-      confirmedMillis = newest - afterGap < keepMillis ? beforeGap + newest - afterGap : newest;
+    if (newest == 0) {
+      return startMillis;
     }
-    return startMillis - confirmedMillis > Math.max(keepMillis, JUMP_MILLIS);
+    // Several starts with the same wrong clock don't confirm it.
+    return newest - afterGap < keepMillis ? beforeGap + newest - afterGap : newest;
   }
 
   long uptimeMillis() {
@@ -79,9 +92,9 @@ final class RetentionPolicy {
   }
 
   /** Whether a segment begun at these times must be closed: it is old, or the clock has jumped. */
-  boolean isToRoll(long begunMillis, long begunUptimeMillis) {
+  boolean isToRoll(SegmentInfo segment, long begunMillis, long begunUptimeMillis) {
     long age = uptimeMillis() - begunUptimeMillis;
-    return age > keepMillis / 10
+    return age > keepMillis(segment) / 10
         || Math.abs(wallMillis.getAsLong() - begunMillis - age) > JUMP_MILLIS;
   }
 
@@ -92,8 +105,8 @@ final class RetentionPolicy {
     segment.isBackdated |= startMillis + uptimeMillis() - wallMillis.getAsLong() > JUMP_MILLIS;
   }
 
-  long keepMillis() {
-    return keepMillis;
+  private long keepMillis(SegmentInfo segment) {
+    return options.keepMillis(segment.kind.row());
   }
 
   /** The time since a record's timestamp, without the jumps of the clock that are known. */
@@ -104,7 +117,9 @@ final class RetentionPolicy {
       return sinceWrite + Math.max(0, written - time);
     }
     long age = now(startMillis) - time;
-    return segment.isBackdated && age > keepMillis ? sinceWrite : Math.max(sinceWrite, age);
+    return segment.isBackdated && age > keepMillis(segment)
+        ? sinceWrite
+        : Math.max(sinceWrite, age);
   }
 
   long age(QueuedRecord record) {
@@ -115,24 +130,26 @@ final class RetentionPolicy {
 
   /** Whether a record with this timestamp is no longer delivered. */
   boolean isExpired(SegmentInfo segment, long time) {
-    return keepMillis != Long.MAX_VALUE && isExpired(segment, time, now(startMillis));
+    return keepMillis(segment) != Long.MAX_VALUE && isExpired(segment, time, now(startMillis));
   }
 
   private boolean isExpired(SegmentInfo segment, long time, long now) {
+    long keepMillis = keepMillis(segment);
     return uptimeMillis() - segment.writtenUptimeMillis > keepMillis
         || (!segment.isBackdated && now - time > keepMillis);
   }
 
   /** The segments to delete. One with future timestamps goes with the next one of its row. */
   List<SegmentInfo> deletable(Collection<SegmentInfo> newestFirst) {
-    long now = Math.min(now(startMillis), now(confirmedMillis));
-    Set<SegmentKind> kinds = EnumSet.noneOf(SegmentKind.class);
+    Set<SegmentKind> kinds = new HashSet<>();
     List<SegmentInfo> expired = new ArrayList<>();
     for (SegmentInfo one : newestFirst) {
+      long now = Math.min(
+          now(startMillis), now(confirmedMillis.getOrDefault(one.kind.row(), startMillis)));
       if (!one.isOpen()
           && ((one.to > now && kinds.contains(one.kind)) || isExpired(one, one.to, now))) {
         expired.add(one);
-        if (!one.kind.isFetched && one.hasMessages()) {
+        if (!one.kind.isFetched() && one.hasMessages()) {
           kinds.add(one.kind);
         }
       }

@@ -1,6 +1,7 @@
 package io.fencewire.journal;
 
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -130,6 +131,16 @@ final class Segment implements Closeable {
     body.accept(piece);
     isWritten = false;
     piece.putInt(at + 8, crc(base + at, piece, at, length));
+  }
+
+  /** Writes the records with which a segment of this kind begins. */
+  void putPreamble(SegmentKind kind, Bytes network, long time) throws IOException {
+    if (network.size() > 0) {
+      put(NETWORK, time, network.size(), body -> body.put(network.toArray()));
+    }
+    if (kind.isFetchedOthers()) {
+      put(FETCHED_OTHERS, time, 1, body -> body.put((byte) 0));
+    }
   }
 
   /** Writes a batch, and its order key unless a reader can derive it. Returns the batch's offset. */

@@ -61,13 +61,15 @@ final class SegmentStore {
     this.disk = disk;
     this.options = options;
     this.context = context;
-    retention = new RetentionPolicy(options.keepFor(), context.wallMillis(), context.nanoTime());
+    retention = new RetentionPolicy(options, context.wallMillis(), context.nanoTime());
     failures = new FailureLog(disk.toString(), context.nanoTime());
-    notes = new BoundedMap<>((int) Math.min(NOTES_MAX, options.keepBytes() / BYTES_FOR_NOTE), true);
+    notes = new BoundedMap<>(
+        (int) Math.min(NOTES_MAX, options.keepBytes(Row.WANTED) / BYTES_FOR_NOTE), true);
     FolderRepair.run(disk);
     state = new StateFile(disk, context.random(), failures);
     index = new BatchIndex(context.self(), state::raiseFloor);
-    eviction = new EvictionPolicy(index, retention, options.keepBytes());
+    eviction = new EvictionPolicy(index, retention, options);
+    new SegmentSplitter(this).run();
     Map<PeerId, PeerId> authors = new HashMap<>();
     for (String name : disk.names()) {
       SegmentInfo segment = SegmentInfo.of(name);
@@ -77,7 +79,7 @@ final class SegmentStore {
     }
     if (retention.start(index.segments())) {
       LOG.warn(
-          "{}: by the clock, more than gossip.keepFor has passed between two runs. Older messages"
+          "{}: by the clock, more than gossip.keepFor, or a rule's keepFor, has passed between two runs. Older messages"
               + " are not delivered. The clock may be wrong, so they are deleted only later",
           disk);
     }
@@ -93,8 +95,8 @@ final class SegmentStore {
     saveState();
   }
 
-  private void load(SegmentInfo segment, Map<PeerId, PeerId> authors) throws IOException {
-    lastNumber = Math.max(lastNumber, segment.number);
+  /** Reads or rebuilds the summary of a segment that is not listed yet, and sets its kind. */
+  SegmentSummary examine(SegmentInfo segment) throws IOException {
     SegmentSummary summary = readSummary(segment);
     if (summary == null) {
       fsync(segment);
@@ -103,11 +105,25 @@ final class SegmentStore {
       summary = entries.summary;
       damaged += summary.damaged;
     }
+    segment.kind = new SegmentKind(rowOf(segment, summary), segment.kind.isFetched());
+    return summary;
+  }
+
+  /** No file names its rule, because rules change. A segment with only a rule's topics is its. */
+  private Row rowOf(SegmentInfo segment, SegmentSummary summary) {
+    Row shared = summary.isFetchedOthers ? Row.OTHERS : segment.kind.row();
+    List<Row> rows = summary.logs.stream()
+        .map(log -> Objects.requireNonNullElse(options.rules().row(log.topic()), shared))
+        .distinct()
+        .toList();
+    return rows.size() == 1 && !segment.kind.equals(SegmentKind.WANTED) ? rows.get(0) : shared;
+  }
+
+  private void load(SegmentInfo segment, Map<PeerId, PeerId> authors) throws IOException {
+    lastNumber = Math.max(lastNumber, segment.number);
+    SegmentSummary summary = examine(segment);
     segment.damaged = summary.damaged;
     segment.isTorn = summary.damaged > 0;
-    if (segment.kind.isFetched && summary.isFetchedOthers) {
-      segment.kind = SegmentKind.FETCHED_OTHERS;
-    }
     if (summary.logs.isEmpty() && summary.notes.isEmpty() && summary.foreign == 0) {
       toDelete.add(segment);
     } else {
@@ -343,11 +359,12 @@ final class SegmentStore {
   }
 
   private void evict(Map<SegmentInfo, Long> indexSizes) {
-    long extra = indexSizes.values().stream().mapToLong(Long::longValue).sum();
+    Map<Row, Long> extra = new HashMap<>();
+    indexSizes.forEach((segment, size) -> extra.merge(segment.kind.row(), size, Long::sum));
     synchronized (index) {
       for (SegmentInfo one = eviction.surplus(extra); one != null; one = eviction.surplus(extra)) {
         remove(one, Removal.DISCARDED);
-        extra -= indexSizes.getOrDefault(one, 0L);
+        extra.merge(one.kind.row(), -indexSizes.getOrDefault(one, 0L), Long::sum);
       }
     }
     tryDeleteRemoved();

@@ -51,17 +51,32 @@ final class StartupReader {
 
   Recovery recover(long bytes) throws IOException {
     List<SegmentInfo> newestFirst = index.segments();
-    newestFirst.removeIf(one -> one.kind.isFetched);
+    newestFirst.removeIf(one -> one.kind.isFetched());
     Collections.reverse(newestFirst);
-    ArrayDeque<Stored> wanted = newest(newestFirst, SegmentKind.WANTED, bytes);
-    ArrayDeque<Stored> others = newest(newestFirst, SegmentKind.OTHERS, bytes);
-    List<Stored> merged = new ArrayList<>();
-    while (!wanted.isEmpty() && !others.isEmpty()) {
-      merged.add((others.element().time() < wanted.element().time() ? others : wanted).remove());
+    ArrayDeque<Stored> merged =
+        merge(newest(newestFirst, Row.WANTED, bytes), newest(newestFirst, Row.OTHERS, bytes));
+    List<Row> rules = store.options.rules().rows();
+    for (Row row : rules) { // they share one budget
+      long share = bytes / rules.size();
+      ArrayDeque<Stored> batches = newest(newestFirst, row, share);
+      long size = batches.stream().mapToLong(one -> one.batch().size()).sum();
+      while (size > share && batches.size() > 1) {
+        size -= batches.remove().batch().size();
+      }
+      merged = merge(merged, batches);
     }
-    merged.addAll(wanted);
-    merged.addAll(others);
-    return new Recovery(merged, known(newestFirst));
+    return new Recovery(new ArrayList<>(merged), known(newestFirst));
+  }
+
+  /** Merges by time, and keeps the order of each. */
+  private static ArrayDeque<Stored> merge(ArrayDeque<Stored> one, ArrayDeque<Stored> other) {
+    ArrayDeque<Stored> merged = new ArrayDeque<>();
+    while (!one.isEmpty() && !other.isEmpty()) {
+      merged.add((other.element().time() < one.element().time() ? other : one).remove());
+    }
+    merged.addAll(one);
+    merged.addAll(other);
+    return merged;
   }
 
   private Contents known(List<SegmentInfo> newestFirst) {
@@ -71,7 +86,7 @@ final class StartupReader {
         for (LogLocations log : index.logsOf(newestFirst.get(i))) {
           if (!known.logs().containsKey(log.id)) {
             log.extents().stream()
-                .filter(one -> !one.segment().kind.isFetched)
+                .filter(one -> !one.segment().kind.isFetched())
                 .forEach(one -> known.add(log, one));
           }
         }
@@ -80,12 +95,12 @@ final class StartupReader {
     return known;
   }
 
-  private ArrayDeque<Stored> newest(List<SegmentInfo> newestFirst, SegmentKind kind, long bytes)
+  private ArrayDeque<Stored> newest(List<SegmentInfo> newestFirst, Row row, long bytes)
       throws IOException {
     ArrayDeque<SegmentInfo> chosen = new ArrayDeque<>();
     long left = bytes;
     for (SegmentInfo segment : newestFirst) {
-      if (segment.kind == kind && left > 0) {
+      if (segment.kind.row() == row && left > 0) {
         left -= segment.bytes;
         chosen.addFirst(segment);
       }

@@ -130,7 +130,8 @@ public record NodeOptions(
         keepFor.isZero() ? null : keepFor,
         all.get(OptionKeys.GOSSIP_GIVE),
         all.get(OptionKeys.GOSSIP_TABLES),
-        all.get(OptionKeys.GOSSIP_REQUIRE_DISK));
+        all.get(OptionKeys.GOSSIP_REQUIRE_DISK),
+        StorageKeys.rules(all));
   }
 
   /** The same for a node with this name. */

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the values of a key look like.
@@ -265,7 +266,7 @@ record OptionKind<T>(
   static final class WrongItem extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    private WrongItem(String message, IllegalArgumentException cause) {
+    WrongItem(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
   }

@@ -3,6 +3,7 @@ package io.fencewire.options;
 import io.fencewire.basics.QuantityParser;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.text.Letters;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,6 +65,12 @@ public final class Settings {
         String setting =
             variables.getOrDefault(key.name(), key.name()) + " = " + Letters.shown(text);
         key.kind().warning().apply(text).ifPresent(why -> lines.add(setting + ": " + why));
+      } else if (given.get(key.name()) instanceof JsonArray
+          || given.get(key.name()) instanceof JsonObject) {
+        key.kind()
+            .warning()
+            .apply(String.valueOf(given.get(key.name())))
+            .ifPresent(why -> lines.add(key.name() + ": " + why));
       }
     }
     return lines;

@@ -19,7 +19,6 @@ import io.fencewire.peer.LogId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.LogRange;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,7 +44,7 @@ final class PullTransfer {
   private final Set<LogId> timedOut = new HashSet<>();
   private final Set<LogId> lackedSpace = new HashSet<>();
   private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
-  private final Map<Row, Long> ageLimits = new EnumMap<>(Row.class);
+  private final Map<Row, Long> ageLimits = new HashMap<>();
   private @Nullable Row row;
   private @Nullable TableCursor table;
   private String topic = "";

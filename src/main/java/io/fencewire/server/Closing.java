@@ -5,6 +5,7 @@ import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
+import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.wire.Disconnect;
 import io.fencewire.wire.Frame;
@@ -32,6 +33,7 @@ final class Closing {
   private final ServerPort port;
   private final Counters counters;
   private final Referrals referrals;
+  private final @Nullable StrandedPeers stranded;
   private final Exchanges exchanges;
   private final long flushNanos;
   private List<Connection> freed = new ArrayList<>();
@@ -42,6 +44,7 @@ final class Closing {
       ServerPort port,
       Counters counters,
       Referrals referrals,
+      @Nullable StrandedPeers stranded,
       Exchanges exchanges,
       long flushNanos) {
     this.table = table;
@@ -49,6 +52,7 @@ final class Closing {
     this.port = port;
     this.counters = counters;
     this.referrals = referrals;
+    this.stranded = stranded;
     this.exchanges = exchanges;
     this.flushNanos = flushNanos;
   }
@@ -143,9 +147,7 @@ final class Closing {
     }
     if (connection.is(ConnectionState.HANDSHAKING)) {
       boolean full = reason == CloseReason.SURPLUS && connection.isProven();
-      return connection
-          .handshake()
-          .farewell(reason, full ? referrals.instead(connection, now) : List.of());
+      return connection.handshake().farewell(reason, full ? refer(connection, now) : List.of());
     }
     boolean extensions = connection.facts().traits().hasExtensions();
     if (reason == CloseReason.EVICTED && extensions) {
@@ -153,6 +155,20 @@ final class Closing {
           new Verdict(false, reason.code(true), referrals.instead(connection, now)));
     }
     return Frame.encode(new Disconnect(reason.code(extensions), 0));
+  }
+
+  /** Whom to name to a peer for which there is no slot. */
+  private List<ListenAddress> refer(Connection connection, long now) {
+    List<ListenAddress> others = referrals.instead(connection, now);
+    if (stranded != null
+        && connection.direction() == Direction.INBOUND
+        && !connection.handshake().isModest()) {
+      int peers = stranded.refused(connection.handshake().proven().peer(), !others.isEmpty(), now);
+      if (peers > 0) {
+        port.stranded(peers);
+      }
+    }
+    return others;
   }
 
   private void endContest(Connection connection) {

@@ -106,6 +106,17 @@ final class ConnectionLog {
     }
   }
 
+  /** Peers that find no other node were refused for lack of a slot. */
+  void stranded(int peers) {
+    LOG.atWarn()
+        .addKeyValue("event", "stranded")
+        .addKeyValue("peers", peers)
+        .log(
+            "all inbound slots are taken, and {} refused peers find too few other nodes to connect"
+                + " to. Raise peers.inbound, or add a node that they can dial",
+            peers);
+  }
+
   /** It has changed its state. */
   void became(Connection connection, ConnectionState from, String why) {
     LOG.debug("{}: {} -> {}: {}", connection, from, connection.state(), why);

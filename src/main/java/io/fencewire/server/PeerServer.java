@@ -105,6 +105,10 @@ final class PeerServer {
         port,
         counters,
         new Referrals(table, siblings, random),
+        // Only peers of a private network say whether they have enough others.
+        protocol instanceof PrivateProtocol && !options.areForGuests() && options.inboundMax() > 0
+            ? new StrandedPeers()
+            : null,
         exchanges,
         times.flush().toNanos());
     this.duplicates = new DuplicateConnections(

@@ -274,6 +274,11 @@ final class ServerBus implements ServerPort {
     log.twins(peer, one, other, reading());
   }
 
+  @Override
+  public void stranded(int peers) {
+    log.stranded(peers);
+  }
+
   /** They know of no guests: the same peer may have a usual connection, too. */
   private void tellSiblings(SiblingMessage message) {
     if (!options.areForGuests()) {

@@ -54,6 +54,9 @@ interface ServerPort {
   /** Notes that two machines seem to use the key of this peer. */
   default void twins(PeerId peer, ListenAddress one, ListenAddress other) {}
 
+  /** Notes that so many refused peers find too few other nodes. */
+  default void stranded(int peers) {}
+
   /** Tells whoever asked for this dial that it led to a LIVE connection. */
   void dialSucceeded(Connection connection);
 

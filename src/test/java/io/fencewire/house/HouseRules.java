@@ -62,6 +62,7 @@ final class HouseRules {
       "io.fencewire.journal.IndexFile",
       "io.fencewire.journal.JournalContext",
       "io.fencewire.journal.JournalWriter",
+      "io.fencewire.journal.SegmentSplitter",
       "io.fencewire.journal.SegmentStore",
       "io.fencewire.journal.StartupReader",
       "io.fencewire.journal.StateFile",

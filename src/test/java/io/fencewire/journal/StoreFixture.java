@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A journal without a thread, on a {@link ForgetfulDisk}, with clocks that a test moves. */
 final class StoreFixture {
   final Random random;
-  private final JournalOptions options;
+  private JournalOptions options;
   private final long queueBytes;
   private long millis;
   ForgetfulDisk disk = new ForgetfulDisk();
@@ -57,7 +57,17 @@ final class StoreFixture {
     return new LogRange(log(log), 1, LogLocations.NUMBER_MAX);
   }
 
+  /** Opens the journal with other rules, on a disk that may wrap its own. */
+  void open(Disk wrapped, RetentionRule... rules) throws IOException {
+    options = options.with(new StorageRules(List.of(rules), List.of()));
+    journal = open(wrapped, options);
+  }
+
   private DiskJournal open() throws IOException {
+    return open(disk, options);
+  }
+
+  private DiskJournal open(Disk folder, JournalOptions told) throws IOException {
     JournalContext context = new JournalContext(
         NetworkFilter.any(),
         log(0).author(),
@@ -65,7 +75,7 @@ final class StoreFixture {
         this::now,
         () -> millis * 1_000_000,
         random);
-    return DiskJournal.openStepped(disk, options, context, () -> {});
+    return DiskJournal.openStepped(folder, told, context, () -> {});
   }
 
   long now() {
@@ -80,6 +90,11 @@ final class StoreFixture {
   void restart() throws IOException {
     journal.close();
     journal = open();
+  }
+
+  void restart(RetentionRule... rules) throws IOException {
+    journal.close();
+    open(disk, rules);
   }
 
   void cutPower() throws IOException {

@@ -40,14 +40,20 @@ class SecondFolderTest {
   }
 
   private PeerNetwork open(String endings) throws IOException {
+    return open(endings, "");
+  }
+
+  private PeerNetwork open(String endings, String retention) throws IOException {
     try (Stream<Path> files = Files.list(FilesTest.FOLDER.resolve("second/messages"))) {
       for (Path file :
           files.filter(one -> one.toString().matches(".*[.](" + endings + ")")).toList()) {
         Files.copy(file, folder.resolve(file.getFileName()));
       }
     }
-    FencewireOptions options =
-        new FencewireOptions().setNetwork("released").set("gossip.folder", folder.toString());
+    FencewireOptions options = new FencewireOptions()
+        .setNetwork("released")
+        .set("gossip.folder", folder.toString())
+        .set("gossip.retention", retention);
     return await(Fencewire.start(vertx, options)).network();
   }
 
@@ -66,8 +72,16 @@ class SecondFolderTest {
   @ParameterizedTest
   @ValueSource(strings = {".*", "log"})
   void allThreeKindsOfSegmentAreReplayed(String endings) throws IOException {
-    PeerNetwork network = open(endings);
+    assertWhole(open(endings));
+  }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"orders", "weather", "archive", "*"})
+  void aRetentionRuleTakesOverItsMessages(String topic) throws IOException {
+    assertWhole(open(".*", "{\"topic\": \"" + topic + "\", \"keep\": \"1MiB\"}"));
+  }
+
+  private void assertWhole(PeerNetwork network) {
     assertThat(replay(network, "orders"))
         .hasSize(8)
         .containsSubsequence("shop 1", "shop 2", "shop 3", "shop 4")

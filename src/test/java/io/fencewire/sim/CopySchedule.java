@@ -51,7 +51,12 @@ public final class CopySchedule implements Schedule {
   private static boolean isSuitable(ReplicaNetwork network) {
     return network.hosts.stream().map(CopySchedule::identity).distinct().count() >= 3
         && Stream.of(
-                Fault.LOST_FOLDER, Fault.DAMAGE, Fault.EXPIRY, Fault.SMALL_KEEP, Fault.NO_FOLDER)
+                Fault.LOST_FOLDER,
+                Fault.DAMAGE,
+                Fault.EXPIRY,
+                Fault.SMALL_KEEP,
+                Fault.NO_FOLDER,
+                Fault.STORAGE_RULES)
             .noneMatch(network::has);
   }
 

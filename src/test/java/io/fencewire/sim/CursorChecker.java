@@ -4,7 +4,6 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.Message;
-import io.fencewire.journal.JournalOptions;
 import io.fencewire.journal.SimFolder.BatchRecord;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
@@ -140,7 +139,7 @@ final class CursorChecker {
     long seenAt = world.now();
     String what = "got %s, but %s has stored #%d since %.3f s"
         .formatted(gap, holder, record.batch().first(), record.storedAt() / 1e9);
-    if (holder.journal.keepBytes() == JournalOptions.NONE.keepBytes()) {
+    if (!holder.mayEvict()) {
       fail("D3", what);
       return;
     }

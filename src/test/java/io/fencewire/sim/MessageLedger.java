@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class MessageLedger {
   static final int KEYS = 8;
 
+  /** Gives all serial numbers six digits. */
+  private static final int SERIAL_BASE = 100_000;
+
   private static final Comparator<Write> BY_AUTHOR_ORDER =
       (one, other) -> one.id().log().equals(other.id().log())
           ? Long.compare(one.id().number(), other.id().number())
@@ -59,14 +62,19 @@ final class MessageLedger {
     this.world = world;
   }
 
-  /** A new body: a serial number, a key, whether that is removed, and padding. */
+  /**
+   * A new body: a serial number, a key, whether that is removed, and padding. Most are JSON, but
+   * applications find the fields by their offsets.
+   */
   Buffer newBody(PeerId author, String topic) {
     Choices choices = world.choices();
-    Buffer body = Buffer.buffer()
-        .appendInt(writes.size())
-        .appendInt(choices.pick(KEYS))
-        .appendInt(choices.oneIn(5) ? 1 : 0)
-        .appendBytes(new byte[scale * (int) choices.among(20, 500, 1_200)]);
+    Buffer body = Buffer.buffer("%s\"key\":%d,\"gone\":%s,\"n\":%d,\"pad\":\"%s\"}"
+        .formatted(
+            writes.size() % 3 == 2 ? "?" : "{",
+            choices.pick(KEYS),
+            choices.oneIn(5) ? "true " : "false",
+            SERIAL_BASE + writes.size(),
+            " ".repeat(scale * (int) choices.among(20, 500, 1_200))));
     writes.add(new Write(author, topic, body));
     return body;
   }
@@ -76,11 +84,11 @@ final class MessageLedger {
   }
 
   private static String keyText(Buffer body) {
-    return Integer.toString(body.getInt(4));
+    return body.getString(7, 8);
   }
 
   private static boolean isRemoval(Buffer body) {
-    return body.getInt(8) == 1;
+    return body.getByte(16) == 't';
   }
 
   static List<MessageId> ids(Batch batch) {
@@ -107,7 +115,7 @@ final class MessageLedger {
 
   /** D5: a message has one id, and the topic and body with which it was published. */
   void saw(Message<Buffer> message) {
-    Write write = writes.get(message.body().getInt(0));
+    Write write = writes.get(Integer.parseInt(message.body().getString(26, 32)) - SERIAL_BASE);
     if ((write.id != null && !write.id.equals(message.id()))
         || !write.topic.equals(message.topic())
         || !Arrays.equals(write.body.getBytes(), message.body().getBytes())) {

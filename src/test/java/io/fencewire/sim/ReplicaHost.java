@@ -4,13 +4,13 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.Row;
 import io.fencewire.journal.SimFolder;
 import io.fencewire.journal.SimFolder.BatchRecord;
 import io.fencewire.peer.MessageId;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.fencewire.sim.ReplicaNetwork.Node;
 import io.fencewire.wire.Batch;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,9 +26,12 @@ final class ReplicaHost {
   final Node node;
   final int address;
   final List<ReplicaHost> dialled;
-  final JournalOptions journal;
   final long memoryBytes;
   final SimFolder folder;
+  final StorageChecker storage;
+
+  /** Its rules may change with each start. */
+  JournalOptions journal;
 
   private final ReplicaNetwork network;
   private final World world;
@@ -58,7 +61,8 @@ final class ReplicaHost {
     this.memoryBytes =
         network.scale * world.choices().among(8 << 10, 4 << 10, 16 << 10, 8 << 10, 1 << 20);
     this.plan = ReplicaApp.Plan.draw(world.choices());
-    this.folder = new SimFolder(world::now, network.ledger::saw, this::deleted);
+    this.folder = new SimFolder(world::now, this::written, this::deleted);
+    this.storage = new StorageChecker(network, this, journal);
     note(() -> "is %s, dials %s, memory %d, %s, %s"
         .formatted(
             node.identity().peerId().brief(),
@@ -85,6 +89,7 @@ final class ReplicaHost {
       return;
     }
     note(() -> "starts");
+    journal = storage.nextOptions();
     network.net.reappear(address);
     long start = node.starts().getAndIncrement();
     SimJvm jvm = new SimJvm(
@@ -115,6 +120,7 @@ final class ReplicaHost {
 
   void crash(boolean isPowerCut) {
     note(() -> isPowerCut ? "loses power" : "is killed");
+    storage.crashed();
     if (isPowerCut) {
       folder.cutPower(world.generator());
     }
@@ -139,6 +145,7 @@ final class ReplicaHost {
     note(() -> "loses its folder");
     folder.lose();
     acknowledged.clear();
+    storage.lostFolder();
     if (!node.cluster().isClustered()) { // else the other JVM has the offsets
       node.handled().clear();
     }
@@ -151,6 +158,7 @@ final class ReplicaHost {
       note(() -> "a bit flips in " + record.batch());
       folder.damage(record, world.choices().pick(record.length()));
       excused.addAll(MessageLedger.ids(record.batch()));
+      storage.damaged(record.batch());
     }
   }
 
@@ -195,12 +203,12 @@ final class ReplicaHost {
 
   /** The records of a topic that are on disk and have surely not expired. */
   List<BatchRecord> stored(String topic) {
-    Duration keepFor = journal.keepFor();
-    if (keepFor != null && network.has(Fault.WRONG_CLOCK)) {
+    long keepMillis =
+        journal.keepMillis(Objects.requireNonNullElse(journal.rules().row(topic), Row.WANTED));
+    if (keepMillis != Long.MAX_VALUE && network.has(Fault.WRONG_CLOCK)) {
       return List.of(); // any of them may look too old
     }
-    long oldest =
-        keepFor == null ? 0 : EPOCH_MILLIS + world.now() / MILLI - keepFor.toMillis() + 1_000;
+    long oldest = EPOCH_MILLIS + world.now() / MILLI - keepMillis + 1_000;
     return folder.records().stream()
         .filter(one -> one.batch().topic().equals(topic) && one.batch().time() >= oldest)
         .toList();
@@ -212,14 +220,25 @@ final class ReplicaHost {
     }
   }
 
+  boolean mayEvict() {
+    return journal.keepBytes() < JournalOptions.NONE.keepBytes()
+        || !journal.rules().rows().isEmpty();
+  }
+
+  private void written(Batch batch) {
+    network.ledger.saw(batch);
+    storage.written(batch);
+  }
+
   private void deleted(Batch batch) {
-    if (journal.keepFor() != null || journal.keepBytes() < JournalOptions.NONE.keepBytes()) {
+    if (journal.keepFor() != null || mayEvict()) {
       excused.addAll(MessageLedger.ids(batch));
     }
   }
 
   /** D1: each acknowledged message is on disk, unless retention or a fault of the disk took it. */
   void checkAcknowledged() {
+    storage.check();
     Set<MessageId> missing = new LinkedHashSet<>(acknowledged);
     missing.removeAll(excused);
     folder.records().forEach(one -> MessageLedger.ids(one.batch()).forEach(missing::remove));

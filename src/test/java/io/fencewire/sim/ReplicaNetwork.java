@@ -53,7 +53,8 @@ final class ReplicaNetwork {
     SLOW_READER,
     SEVERAL_JVMS,
     LATE_START,
-    NAT
+    NAT,
+    STORAGE_RULES
   }
 
   /** What the JVMs of one node share. */

@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import io.fencewire.api.ConfiguredTable;
 import io.fencewire.bus.Environment;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.ItemForm;
@@ -10,6 +11,7 @@ import io.fencewire.identity.Identity;
 import io.fencewire.journal.DiskJournal;
 import io.fencewire.journal.JournalContext;
 import io.fencewire.journal.NetworkFilter;
+import io.fencewire.journal.TableRule;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
@@ -84,6 +86,7 @@ final class ReplicaProcess implements SimServers.Deployer {
         .compose(done -> deploy(
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
+        .compose(done -> deployTables())
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refreshOptions(), actor)))
         .compose(done ->
@@ -94,6 +97,17 @@ final class ReplicaProcess implements SimServers.Deployer {
           return Future.succeededFuture();
         }))
         .onFailure(this::failed);
+  }
+
+  private Future<?> deployTables() {
+    Future<?> all = Future.succeededFuture();
+    for (TableRule rule : host.journal.rules().tables()) {
+      all = all.compose(done -> deploy(
+          "table " + rule.topic(),
+          actor -> new ConfiguredTable(
+              host.node.name(), rule.topic(), rule.name(), rule.key(), rule.removed())));
+    }
+    return all;
   }
 
   /** It dials only the peers that the schedule has chosen. */

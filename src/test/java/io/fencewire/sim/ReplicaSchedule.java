@@ -9,6 +9,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,17 +161,20 @@ public final class ReplicaSchedule implements Schedule {
     Map<MessageId, ReplicaHost> stored = new LinkedHashMap<>();
     Map<ReplicaHost, Latest<Buffer>> tables = new LinkedHashMap<>();
     List<CursorChecker> cursors = new ArrayList<>();
+    Set<MessageId> inTables = new HashSet<>();
     for (ReplicaHost host : network.hosts) {
+      inTables.addAll(host.storage.inTable(topic));
       host.stored(topic)
           .forEach(record -> MessageLedger.ids(record.batch()).forEach(id -> stored.put(id, host)));
       ReplicaApp app = Objects.requireNonNull(host.app());
       cursors.addAll(app.cursors);
       tables.computeIfAbsent(host, same -> app.tables.get(topic));
     }
+    inTables.addAll(stored.keySet());
     return cursors.stream()
         .flatMap(cursor -> cursor.shortfall(topic, stored).stream())
         .findFirst()
-        .or(() -> wrongTable(network.ledger, topic, tables, stored.keySet()));
+        .or(() -> wrongTable(network.ledger, topic, tables, inTables));
   }
 
   private static Optional<String> wrongTable(

@@ -1,0 +1,172 @@
+package io.fencewire.options;
+
+import io.fencewire.basics.QuantityParser;
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.RetentionRule;
+import io.fencewire.journal.StorageRules;
+import io.fencewire.journal.TableRule;
+import io.fencewire.text.Letters;
+import io.fencewire.wire.TopicMessage;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The keys that tell a node what to store: retention rules and tables. */
+final class StorageKeys {
+  /** Each rule has two open segments, and costs an fsync in each write that has its messages. */
+  static final int RULES_MAX = 32;
+
+  static final int TABLES_MAX = 64;
+
+  /** Other nodes are not told of a table with a longer name. */
+  private static final OptionKind<String> NAME =
+      OptionKind.text("a text of up to 1024 characters", "(?s).{0,1024}");
+
+  private static final OptionKind<String> FIELD =
+      OptionKind.text("the name of a top-level JSON field", "(?s).{1,255}");
+  private static final OptionKind<String> FIELD_OR_NONE =
+      OptionKind.text(FIELD.form(), "(?s).{0,255}");
+  private static final OptionKind<String> TOPIC = OptionKind.text("a topic", "(?s).+");
+
+  static final OptionKey<List<RetentionRule>> RETENTION = OptionKey.of(
+      "gossip.retention",
+      RuleList.kind(
+          "a list such as [{\"topic\": \"orders.*\", \"keep\": \"500MiB\", \"keepFor\": \"30d\"}]",
+          RULES_MAX,
+          List.of("topic", "keep", "keepFor"),
+          StorageKeys::readRetention,
+          StorageKeys::write,
+          StorageKeys::warning),
+      List.of(),
+      "the size and age limits of a topic, or of a prefix; no other topic evicts its messages");
+
+  static final OptionKey<List<TableRule>> LATEST = OptionKey.of(
+      "gossip.latest",
+      RuleList.kind(
+          "a list such as [{\"topic\": \"prices\", \"key\": \"sku\", \"removed\": \"deleted\"}]",
+          TABLES_MAX,
+          List.of("topic", "table", "key", "removed"),
+          StorageKeys::readTable,
+          StorageKeys::write,
+          StorageKeys::warning),
+      List.of(),
+      "tables of the latest JSON message of each key, which applications' tables copy");
+
+  private StorageKeys() {}
+
+  static List<OptionKey<?>> all() {
+    return List.of(RETENTION, LATEST);
+  }
+
+  /** The rules, once they are checked against the other keys. */
+  static StorageRules rules(Settings all) {
+    List<RetentionRule> retention = all.get(RETENTION);
+    List<String> topics = retention.stream().map(RetentionRule::topic).toList();
+    if (!retention.isEmpty() && all.get(OptionKeys.GOSSIP_FOLDER).isEmpty()) {
+      throw all.wrong(RETENTION, topics, "it needs gossip.folder, where the messages are stored");
+    }
+    long keep = all.get(OptionKeys.GOSSIP_KEEP);
+    long sum = retention.stream()
+        .mapToLong(RetentionRule::keepBytes)
+        .reduce(0, (one, other) -> one + other < 0 ? Long.MAX_VALUE : one + other);
+    if (sum > keep - JournalOptions.KEEP_MIN) {
+      throw all.wrong(
+          RETENTION,
+          topics,
+          "the rules keep " + Quantity.text(sum) + " together, but gossip.keep is "
+              + Quantity.text(keep) + " and must leave " + Quantity.text(JournalOptions.KEEP_MIN)
+              + " for other topics");
+    }
+    return new StorageRules(retention, all.get(LATEST));
+  }
+
+  private static RetentionRule readRetention(RuleList.Entry entry, List<RetentionRule> earlier) {
+    RetentionRule rule = new RetentionRule(
+        topic(entry),
+        entry.required("keep", OptionKind.largeSize(JournalOptions.KEEP_MIN)),
+        entry.optional("keepFor", OptionKind.durationOrNone()));
+    if (rule.stem().contains("*")) {
+      throw entry.wrong("a * may only end the topic, as in orders.*");
+    }
+    for (RetentionRule other : earlier) {
+      if (other.overlaps(rule)) {
+        throw entry.wrong(Letters.quoted(rule.topic()) + " overlaps "
+            + Letters.quoted(other.topic()) + "; a topic may match only one rule");
+      }
+    }
+    return rule;
+  }
+
+  private static TableRule readTable(RuleList.Entry entry, List<TableRule> earlier) {
+    TableRule rule = new TableRule(
+        topic(entry),
+        Objects.requireNonNullElse(entry.optional("table", NAME), ""),
+        entry.required("key", FIELD),
+        Objects.requireNonNullElse(entry.optional("removed", FIELD_OR_NONE), ""));
+    if (rule.topic().endsWith("*")) {
+      throw entry.wrong("a table has one topic, and no prefix");
+    }
+    if (rule.key().equals(rule.removed())) {
+      throw entry.wrong("key and removed name the same field");
+    }
+    if (earlier.stream()
+        .anyMatch(one -> one.topic().equals(rule.topic()) && one.name().equals(rule.name()))) {
+      throw entry.wrong(Letters.quoted(rule.topic()) + " has a table of this name already;"
+          + " the field table gives it another name");
+    }
+    return rule;
+  }
+
+  private static String topic(RuleList.Entry entry) {
+    String topic = entry.required("topic", TOPIC);
+    try {
+      TopicMessage.check(topic);
+    } catch (IllegalArgumentException cause) {
+      throw entry.wrong(String.valueOf(cause.getMessage()));
+    }
+    if (topic.startsWith(TopicMessage.OF_NODES)) {
+      throw entry.wrong("that topic is reserved for the nodes");
+    }
+    return topic;
+  }
+
+  /** Topics and fields may hold any letter, so what looks like a slip is only a warning. */
+  private static Optional<String> warning(RuleList.Entry entry) {
+    return Stream.of("topic", "table", "key", "removed", "keepFor")
+        .flatMap(field -> entry.json().getValue(field) instanceof String text
+            ? warning(field, text)
+                .map(why -> field + " = " + Letters.quoted(text) + ": " + why)
+                .stream()
+            : Stream.<String>empty())
+        .findFirst();
+  }
+
+  private static Optional<String> warning(String field, String text) {
+    if (field.equals("keepFor")) {
+      return QuantityParser.durationWarning(text);
+    }
+    String unmeant = Letters.unmeant(text);
+    if (!unmeant.isEmpty()) {
+      return Optional.of("it has " + unmeant + ", and matches only a name that has that too");
+    }
+    return field.equals("topic") && text.matches("(?s).*(,.*|[./][>#])")
+        ? Optional.of("it is taken as one topic; an entry has one topic, or a prefix followed by *")
+        : Optional.empty();
+  }
+
+  private static JsonObject write(RetentionRule rule) {
+    JsonObject json = JsonObject.of("topic", rule.topic(), "keep", Quantity.text(rule.keepBytes()));
+    Duration keepFor = rule.keepFor();
+    return keepFor == null
+        ? json
+        : json.put("keepFor", OptionKind.durationOrNone().write().apply(keepFor));
+  }
+
+  private static JsonObject write(TableRule rule) {
+    return JsonObject.of(
+        "topic", rule.topic(), "table", rule.name(), "key", rule.key(), "removed", rule.removed());
+  }
+}

@@ -1,0 +1,136 @@
+package io.fencewire.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.FencewireOptions;
+import io.fencewire.journal.JournalOptions;
+import io.fencewire.journal.RetentionRule;
+import io.fencewire.journal.StorageRules;
+import io.fencewire.journal.TableRule;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StorageKeysTest {
+  private static Settings gossip(String key, Object value) {
+    return Settings.read(JsonObject.of("gossip", JsonObject.of("folder", "messages", key, value)));
+  }
+
+  private static String json(String singleQuoted) {
+    return singleQuoted.replace('\'', '"');
+  }
+
+  @Test
+  void aFileAVariableAndAProgramGiveTheSameRules() {
+    String retention = json("[{'topic': 'orders.*', 'keep': '2 MiB', 'keepFor': '30 days'}]");
+    String latest = json("{'topic': 'prices', 'key': 'sku'}");
+    Settings variables = Settings.read(
+        new JsonObject(),
+        Map.of(
+            "FENCEWIRE_GOSSIP_FOLDER", "messages",
+            "FENCEWIRE_GOSSIP_RETENTION", retention,
+            "FENCEWIRE_GOSSIP_LATEST", latest));
+    JsonObject file = new JsonObject("{\"gossip\": {\"folder\": \"m\", \"retention\": " + retention
+        + ", \"latest\": " + latest + "}}");
+    FencewireOptions program = new FencewireOptions()
+        .set(
+            "gossip.retention",
+            List.of(Map.of("topic", "orders.*", "keep", 2 << 20, "keepFor", "30d")))
+        .set("gossip.latest", latest)
+        .set("gossip.folder", "messages");
+
+    assertThat(List.of(variables.toJson(), file, program.toJson()))
+        .extracting(one -> NodeOptions.fromJson(one).journal().rules())
+        .containsOnly(new StorageRules(
+            List.of(new RetentionRule("orders.*", 2 << 20, Duration.ofDays(30))),
+            List.of(new TableRule("prices", "", "sku", ""))));
+  }
+
+  @Test
+  void aRuleHasTheGeneralAgeLimitUnlessItNamesOne() {
+    JsonObject file = gossip(
+            "retention",
+            json("[{'topic': 'a', 'keep': '1MiB'}, {'topic': 'ab*', 'keep': '1MiB', 'keepFor': ''},"
+                + " {'topic': 'ac', 'keep': '1MiB', 'keepFor': '2h'}]"))
+        .toJson();
+    file.getJsonObject("gossip").put("keepFor", "1h");
+    JournalOptions options = NodeOptions.fromJson(file).journal();
+
+    assertThat(List.of("a", "ab", "abz", "ac"))
+        .extracting(topic -> options.keepMillis(options.rules().row(topic)))
+        .containsExactly(3_600_000L, Long.MAX_VALUE, Long.MAX_VALUE, 7_200_000L);
+    assertThat(List.of("A", "aa", "acc", "b"))
+        .allMatch(topic -> options.rules().row(topic) == null);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "retention | [{'topic':'a','keep':'1MiB'},{'topic':'a','keep':'1MiB'}] | in entry 2, .*a.* overlaps",
+        "retention | [{'topic':'a.b','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps .a.b",
+        "retention | [{'topic':'*','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps",
+        "retention | [{'topic':'*.eu','keep':'1MiB'}] | may only end the topic",
+        "retention | [{'topic':'a','keep':'1GiB'}] | keep 1GiB together, but gossip.keep is 1GiB",
+        "retention | [{'topic':'a','keep':9e18},{'topic':'b','keep':9e18}] | but gossip.keep is",
+        "retention | [{'topic':'a','keep':'1MiB','keepfor':'1d'}] | no field .keepfor.; known are .*keepFor",
+        "retention | [{'topic':'a','keepFor':'1d'}] | keep is missing",
+        "retention | [{'topic':'a','keep':'1G'}] | keep = .1G. is wrong.*GiB",
+        "retention | [{'topic':'a','keep':'1KiB'}] | at least 1MiB",
+        "retention | [{'topic':'a','keep':'1MiB','keepFor':30}] | keepFor = .30. is wrong",
+        "retention | [{'topic':'','keep':'1MiB'}] | topic = .. is wrong",
+        "retention | ['prices'] | entry 1 is no JSON object",
+        "retention | [{topic:a}] | no JSON; in a shell",
+        "retention | null | no JSON object",
+        "latest | [{'topic':'a'}] | key is missing",
+        "latest | [{'topic':'a*','key':'k'}] | no prefix",
+        "latest | [{'topic':'a','key':'k','removed':true}] | removed = .true. is wrong: the name of",
+        "latest | [{'topic':'a','key':'k','removed':'k'}] | the same field",
+        "latest | [{'topic':'a','key':'k'},{'topic':'a','key':'j'}] | table of this name already"
+      })
+  void anErrorNamesTheKeyAndTheCause(String key, String value, String cause) {
+    assertThatThrownBy(() -> NodeOptions.of(gossip(key, json(value))))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("gossip." + key + " = ")
+        .hasMessageFindingMatch(cause);
+  }
+
+  @Test
+  void rulesNeedAFolderAndAreLimited() {
+    Map<String, String> variable =
+        Map.of("FENCEWIRE_GOSSIP_RETENTION", json("{'topic': 'a', 'keep': '1MiB'}"));
+    assertThatThrownBy(() -> NodeOptions.of(Settings.read(new JsonObject(), variable)))
+        .hasMessageContainingAll("FENCEWIRE_GOSSIP_RETENTION", "needs gossip.folder");
+    JsonArray many = new JsonArray(IntStream.rangeClosed(0, StorageKeys.RULES_MAX)
+        .mapToObj(i -> JsonObject.of("topic", "t" + i, "keep", "1MiB"))
+        .toList());
+    assertThatThrownBy(() -> gossip("retention", many))
+        .hasMessageContaining("33 entries, and the limit is 32");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a | 6M | M means minutes",
+        "'a ' | 1d | SPACE",
+        "a, b | 1d | one topic",
+        "a.> | 1d | prefix"
+      })
+  void aLikelySlipIsAWarning(String topic, String keepFor, String warning) {
+    JsonArray rules =
+        JsonArray.of(JsonObject.of("topic", topic, "keep", "1MiB", "keepFor", keepFor));
+    assertThat(gossip("retention", rules).warnings())
+        .singleElement()
+        .asString()
+        .contains("gossip.retention", warning);
+  }
+}
