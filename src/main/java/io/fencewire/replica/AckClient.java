@@ -67,6 +67,7 @@ final class AckClient {
   private @Nullable Set<OwnLog> closing;
 
   private boolean isAwaitingReceipts;
+  private boolean hasSeenStore;
 
   private static final class PeerState {
     private final PeerId id;
@@ -120,7 +121,7 @@ final class AckClient {
 
   /** An own log has a new batch. */
   void written(OwnLog log) {
-    if (written.add(log)) {
+    if (hasSeenStore && written.add(log)) {
       announce.after(BACKGROUND_MILLIS);
     }
     if (closing != null) {
@@ -147,6 +148,7 @@ final class AckClient {
   void sawStore(PeerId id) {
     PeerState peer = peer(id);
     peer.mayStore = true;
+    hasSeenStore = true;
     sweep(peer);
   }
 
