@@ -33,7 +33,7 @@ class SyncCodecFuzzTest {
     Bytes body = Bytes.wrap(input);
     check(body, SyncCodec::decodeCall, SyncCodec::encodeCall);
     for (SyncRequest request :
-        List.of(SyncCodecTest.LIST, SyncCodecTest.PULL, new ChangeNotice())) {
+        List.of(SyncCodecTest.LIST, SyncCodecTest.PULL, SyncCodecTest.ACK, new ChangeNotice())) {
       check(body, bytes -> SyncCodec.decodeReply(bytes, request), SyncCodec::encodeReply);
     }
     check(

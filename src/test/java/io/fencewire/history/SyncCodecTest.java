@@ -14,11 +14,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.history.SyncCodec.FragmentCall;
 import io.fencewire.history.SyncCodec.StoreCall;
 import io.fencewire.message.SyncMessage;
+import io.fencewire.message.SyncMessage.AckMode;
+import io.fencewire.message.SyncMessage.AckQuery;
+import io.fencewire.message.SyncMessage.AckReply;
+import io.fencewire.message.SyncMessage.AckRequest;
 import io.fencewire.message.SyncMessage.CatalogEntry;
 import io.fencewire.message.SyncMessage.CatalogPage;
 import io.fencewire.message.SyncMessage.CatalogRequest;
 import io.fencewire.message.SyncMessage.ChangeNotice;
 import io.fencewire.message.SyncMessage.FailureKind;
+import io.fencewire.message.SyncMessage.LogAck;
 import io.fencewire.message.SyncMessage.NoticeReceipt;
 import io.fencewire.message.SyncMessage.PullReply;
 import io.fencewire.message.SyncMessage.PullRequest;
@@ -51,10 +56,16 @@ class SyncCodecTest {
       Long.MAX_VALUE,
       new TableName(TOPIC, "größe"));
 
+  static final AckRequest ACK = new AckRequest(
+      AckMode.FSYNCED_NAMED,
+      List.of(new AckQuery(
+          TOPIC, LOG, 7, List.of(new LogRange(LOG, 2, 3), new LogRange(LOG, 9, 900)))));
+
   static Stream<SyncCodec.Call> calls() {
     return Stream.of(
         new StoreCall(-7, LIST),
         new StoreCall(0, PULL),
+        new StoreCall(0, ACK),
         new StoreCall(1, new ChangeNotice()),
         new FragmentCall(-1, 127));
   }
@@ -80,6 +91,14 @@ class SyncCodecTest {
             List.of(),
             List.of(new LogRange(LOG, 1, 9)),
             new SyncMessage.Compaction(-5, List.of(Bytes.parse("01"), Bytes.EMPTY))),
+        new AckReply(
+            -3,
+            StoreKind.FOLDER,
+            List.of(new LogAck(
+                true,
+                false,
+                List.of(new LogRange(LOG, 1, 900)),
+                List.of(new LogRange(LOG, 1, 4))))),
         new NoticeReceipt(),
         new SyncFailure(FailureKind.NOT_SERVED, "stale keys"),
         new SyncFailure(FailureKind.READ_ERROR, "bad disk"));
@@ -90,7 +109,9 @@ class SyncCodecTest {
         SyncCodec.encodeReply(reply),
         reply instanceof CatalogPage
             ? LIST
-            : reply instanceof PullReply ? PULL : new ChangeNotice());
+            : reply instanceof PullReply
+                ? PULL
+                : reply instanceof AckReply ? ACK : new ChangeNotice());
   }
 
   @ParameterizedTest
