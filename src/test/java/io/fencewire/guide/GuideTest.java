@@ -14,6 +14,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerId;
@@ -154,6 +155,23 @@ class GuideTest {
   private static Future<Void> book(Message<Buffer> order) {
     System.out.println("booked " + order.body());
     return Future.succeededFuture();
+  }
+
+  @Test
+  void aPublisherWaitsForACopy(@TempDir Path messages) {
+    Node replica = await(
+        Fencewire.start(vertx, new FencewireOptions().set("gossip.folder", messages.toString())));
+    await(network.connect(replica.address()));
+    PeerId hub = replica.identity();
+
+    PublishOptions safe = new PublishOptions().setReplicas(hub); // one copy, at this node
+    network
+        .publish("orders", Buffer.buffer("tea"), safe)
+        .onSuccess(id -> System.out.println("safe"));
+    network.flush(safe).onSuccess(all -> System.out.println("all is safe"));
+
+    prints("all is safe");
+    await(replica.close());
   }
 
   @Test
