@@ -1,6 +1,7 @@
 package io.fencewire;
 
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.DrainVerticle;
 import io.fencewire.identity.Identity;
 import io.fencewire.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.options.NodeOptions;
@@ -41,7 +42,7 @@ final class GuestDoor implements ReachVerticle.Guests {
   private Future<PeerServerVerticle> start(Purpose purpose) {
     PeerServerVerticle server =
         PeerServerVerticle.forGuests(options.node(), options.server(), identity, purpose);
-    return vertx.deployVerticle(server).map(server);
+    return vertx.deployVerticle(DrainVerticle.guarding(options.node(), server)).map(server);
   }
 
   @Override

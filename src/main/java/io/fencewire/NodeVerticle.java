@@ -3,7 +3,9 @@ package io.fencewire;
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
 import io.fencewire.api.JsonGateway;
+import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.Environment;
+import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
@@ -70,6 +72,7 @@ public final class NodeVerticle extends VerticleBase {
   private @Nullable Reservations reservations;
   private @Nullable Closeable keyLock;
   private @Nullable DiskJournal journal;
+  private @Nullable JobRegistry jobs;
   private UnaryOperator<Disk> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
 
@@ -175,6 +178,11 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   private void release() {
+    if (jobs != null) {
+      jobs.reopen();
+      jobs.release();
+      jobs = null;
+    }
     if (reservations != null) {
       reservations.release();
     }
@@ -310,6 +318,9 @@ public final class NodeVerticle extends VerticleBase {
       parts.add(new WorkVerticle(node, known.peerId()));
     }
     parts.add(new JsonGateway(node));
+    parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
+    jobs = JobRegistry.acquire(vertx, node);
+    jobs.setLimit(chosen.drain());
     return vertx.deployVerticle(new Layer(parts));
   }
 

@@ -35,7 +35,8 @@ public final class IdleNode {
         GossipOptions.of(server.profile().genesis().slice(0, 32)),
         REFRESH,
         ReachOptions.DEFAULT,
-        JournalOptions.NONE);
+        JournalOptions.NONE,
+        NodeOptions.DRAIN);
   }
 
   /** The same as a configuration has it, to be merged into one. */

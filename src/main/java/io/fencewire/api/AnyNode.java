@@ -12,6 +12,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.DrainNotice;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -44,6 +45,9 @@ record AnyNode(
   /** How long an answer from another JVM of the node may be under way. */
   private static final long BUS_MILLIS = 1_000;
 
+  /** A request waits only so long for a way to a worker that restarts. The search goes on. */
+  private static final long RESTART_REACH_NANOS = 300_000_000L;
+
   Future<Buffer> ask(String topic, Buffer body, Asking how) {
     Requests.check(topic, how.patience());
     PeerException tooLarge = Requests.tooLarge(body);
@@ -72,21 +76,23 @@ record AnyNode(
           return new Choice(
               chosen.peer(),
               chosen.isHere(),
+              chosen.isRestarting(),
               chosen.slowMillis(),
               chosen.failure(),
               chosen.why(),
-              (failure, way) ->
-                  bus.tell(desk, new Done(choose.service(), chosen.number(), failure, way)));
+              (failure, way, isHandedBack) -> bus.tell(
+                  desk, new Done(choose.service(), chosen.number(), failure, way, isHandedBack)));
         })
         .otherwise(problem -> new Choice(
             null,
+            false,
             false,
             0,
             Failure.NOT_CONNECTED,
             NodeBus.isAbsence(problem)
                 ? "this node can't look for others that handle it"
                 : "this node did not answer on the event bus: " + problem.getMessage(),
-            (failure, way) -> {}));
+            (failure, way, isHandedBack) -> {}));
   }
 
   private static PeerException none(Service service, Choice given) {
@@ -96,6 +102,12 @@ record AnyNode(
 
   private static Failure failure(Throwable problem) {
     return problem instanceof PeerException failed ? failed.failure() : Failure.REFUSED;
+  }
+
+  private static boolean isHandedBack(@Nullable Throwable problem) {
+    return problem instanceof PeerException failed
+        && !failed.mayHaveBeenProcessed()
+        && String.valueOf(failed.getMessage()).endsWith(DrainNotice.HANDED_BACK);
   }
 
   /** One request, whoever gets it. */
@@ -155,7 +167,7 @@ record AnyNode(
     private void chosen(Choice chosen) {
       PeerId peer = chosen.peer();
       if (peer != null && end.future().isComplete()) {
-        chosen.ending().told(Failure.NOT_SENT, 0);
+        chosen.ending().told(Failure.NOT_SENT, 0, false);
       } else if (peer != null) {
         give(chosen, peer);
       } else if (open.isEmpty()) {
@@ -178,13 +190,20 @@ record AnyNode(
       long timer = how.isRepeatable()
           ? vertx.setTimer(Math.max(1, chosen.slowMillis()), slow -> company())
           : -1;
+      long soon = nanoTime.getAsLong() + RESTART_REACH_NANOS;
+      long reachUntil = chosen.isRestarting() && soon - until < 0 ? soon : until;
       Future<Buffer> answer = chosen.isHere()
           ? requests.askHere(new Asked(peer, service.topic(), call, body), millisLeft())
-          : requests.ask(peer, service.topic(), body, call, until);
+          : requests.ask(peer, service.topic(), body, call, until, reachUntil);
       answer.onComplete(result -> {
         vertx.cancelTimer(timer);
         open.remove(peer);
-        chosen.ending().told(result.succeeded() ? null : failure(result.cause()), ways.to(peer));
+        chosen
+            .ending()
+            .told(
+                result.succeeded() ? null : failure(result.cause()),
+                ways.to(peer),
+                isHandedBack(result.cause()));
         if (result.succeeded()) {
           end.tryComplete(result.result());
         } else {
@@ -236,7 +255,7 @@ record AnyNode(
               .open(Objects.requireNonNull(peer), service.topic())
               .onComplete(opened -> chosen
                   .ending()
-                  .told(opened.succeeded() ? null : failure(opened.cause()), ways.to(peer)))
+                  .told(opened.succeeded() ? null : failure(opened.cause()), ways.to(peer), false))
               .recover(problem -> until - nanoTime.getAsLong() > 0
                   ? open(service, tries + 1, until)
                   : Future.failedFuture(problem));

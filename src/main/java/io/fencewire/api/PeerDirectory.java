@@ -63,12 +63,13 @@ final class PeerDirectory {
   /** A question that waits to learn where a peer is. */
   private record Seeker(PeerId peer, Promise<Void> learned) {}
 
-  /** Asks a peer, over the connection that there is now. */
-  Future<Replied> ask(PeerId peer, String topic, long call, Bytes body, long until) {
+  /** Asks a peer, over the connection that there is now, or one that is made by {@code reachUntil}. */
+  Future<Replied> ask(
+      PeerId peer, String topic, long call, Bytes body, long until, long reachUntil) {
     return servers.with(client -> orReach(
         peer,
         topic,
-        until,
+        reachUntil,
         Replied::failure,
         () -> atHome(
             peer,

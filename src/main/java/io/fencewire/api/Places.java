@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.LongSupplier;
 
@@ -13,9 +14,11 @@ final class Places {
 
   private final int count;
   private final LongSupplier nanoTime;
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
   private int taken;
   private long freedAt;
+
+  private record Waiting(Runnable work, Runnable handBack) {}
 
   Places(int count, LongSupplier nanoTime) {
     this.count = count;
@@ -23,15 +26,15 @@ final class Places {
     this.freedAt = nanoTime.getAsLong() - SOON_NANOS;
   }
 
-  /** Does one of these, the first maybe later; then {@link #free} has to follow. */
-  void take(Runnable work, Runnable refusal) {
+  /** Runs one of these, now or later. After {@code work}, {@link #free} has to follow. */
+  void take(Runnable work, Runnable refusal, Runnable handBack) {
     Runnable now = null;
     synchronized (this) {
       if (taken < count) {
         taken++;
         now = work;
       } else if (waiting.size() < count && nanoTime.getAsLong() - freedAt < SOON_NANOS) {
-        waiting.add(work);
+        waiting.add(new Waiting(work, handBack));
       } else {
         now = refusal;
       }
@@ -43,14 +46,29 @@ final class Places {
 
   /** One has ended, on any thread; the next one begins. */
   void free() {
-    Runnable next;
+    Waiting next;
     synchronized (this) {
       freedAt = nanoTime.getAsLong();
       next = waiting.poll();
       taken -= next == null ? 1 : 0;
     }
     if (next != null) {
-      next.run();
+      next.work.run();
     }
+  }
+
+  /** Hands back all that wait. */
+  void handBack() {
+    List<Waiting> all;
+    synchronized (this) {
+      all = List.copyOf(waiting);
+      waiting.clear();
+    }
+    all.forEach(one -> one.handBack.run());
+  }
+
+  /** The text of a refusal. */
+  String whyFull() {
+    return "it works on " + count + " already";
   }
 }

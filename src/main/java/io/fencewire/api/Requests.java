@@ -3,6 +3,8 @@ package io.fencewire.api;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.direct.ConnectionRequests;
+import io.fencewire.message.BusRecord;
 import io.fencewire.message.DirectMessage.Asked;
 import io.fencewire.message.DirectMessage.Handled;
 import io.fencewire.peer.Failure;
@@ -16,6 +18,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -31,7 +34,8 @@ record Requests(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nano
   private static final Duration PATIENCE_MAX = Duration.ofHours(1);
 
   /** One request, however often it is tried. */
-  private record Call(PeerId peer, String topic, Bytes body, long id, long until) {}
+  private record Call(
+      PeerId peer, String topic, Bytes body, long id, long until, long reachUntil) {}
 
   static void check(String topic, Duration patience) {
     TopicMessage.check(topic);
@@ -58,16 +62,18 @@ record Requests(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nano
     long id = Environment.of(vertx).random().nextLong();
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
-        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, until);
+        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, until, until);
   }
 
   /**
    * Asks a peer.
    *
    * @param call what the handler knows the request by
+   * @param reachUntil until when it waits for a connection, if there is none
    */
-  Future<Buffer> ask(PeerId peer, String topic, Bytes body, long call, long until) {
-    return attempt(new Call(peer, topic, body, call, until), 1);
+  Future<Buffer> ask(
+      PeerId peer, String topic, Bytes body, long call, long until, long reachUntil) {
+    return attempt(new Call(peer, topic, body, call, until, reachUntil), 1);
   }
 
   /** Asks the handler of this node. */
@@ -82,18 +88,20 @@ record Requests(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nano
 
   /** What has surely not been processed is tried again: another connection may be there by then. */
   private Future<Buffer> attempt(Call call, int tries) {
-    return peers.ask(call.peer, call.topic, call.id, call.body, call.until).compose(replied -> {
-      Failure failure = replied.failure();
-      if (failure == null) {
-        return Future.succeededFuture(Buffer.buffer(replied.body().toArray()));
-      }
-      boolean again = failure == Failure.NOT_SENT
-          && tries < TRIES_MAX
-          && call.until - nanoTime.getAsLong() > PAUSE_MILLIS * 1_000_000;
-      return again
-          ? later(() -> attempt(call, tries + 1))
-          : Future.failedFuture(failure(call, failure, replied.body()));
-    });
+    return peers
+        .ask(call.peer, call.topic, call.id, call.body, call.until, call.reachUntil)
+        .compose(replied -> {
+          Failure failure = replied.failure();
+          if (failure == null) {
+            return Future.succeededFuture(Buffer.buffer(replied.body().toArray()));
+          }
+          boolean again = failure == Failure.NOT_SENT
+              && tries < TRIES_MAX
+              && call.until - nanoTime.getAsLong() > PAUSE_MILLIS * 1_000_000;
+          return again
+              ? later(() -> attempt(call, tries + 1))
+              : Future.failedFuture(failure(call, failure, replied.body()));
+        });
   }
 
   private Future<Buffer> later(Supplier<Future<Buffer>> attempt) {
@@ -130,24 +138,37 @@ record Requests(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nano
       throw new IllegalArgumentException("a handler works on 1 or more at once, not " + atOnce);
     }
     Places places = new Places(atOnce, nanoTime);
-    return bus.listenAlone(
-            bus.addresses().handler(topic),
-            "a handler for '" + topic + "'",
-            Asked.class,
-            message -> places.take(
-                () -> bus.afterTurn(() -> answer(message, places, handler)),
-                () -> message.fail(NodeBus.BUSY, "it works on " + atOnce + " already")))
+    if (!ConnectionRequests.isInternal(topic)) {
+      return new HandlerRegistration(
+              vertx, bus, topic, places, message -> answer(message, places, handler))
+          .start();
+    }
+    // The node's own handlers never drain: it needs them until its servers stop.
+    return listen(bus, topic, message -> {
+          Runnable refusal = () -> message.fail(NodeBus.BUSY, places.whyFull());
+          places.take(
+              () -> bus.afterTurn(() -> answer(message, places, handler)), refusal, refusal);
+        })
         .map(consumer -> () -> bus.stop(consumer));
   }
 
-  /** In a turn of its own: on a virtual thread the handler may wait, and others are answered. */
-  private void answer(
+  static Future<MessageConsumer<BusRecord>> listen(
+      NodeBus bus, String topic, Handler<Message<Asked>> handler) {
+    return bus.listenAlone(
+        bus.addresses().handler(topic), "a handler for '" + topic + "'", Asked.class, handler);
+  }
+
+  /** Completes when it has replied. */
+  private Future<?> answer(
       Message<Asked> message, Places places, Function<PeerRequest, Future<Buffer>> handler) {
-    answer(message.body(), handler)
-        .onComplete(end -> places.free())
-        .onSuccess(handled -> NodeBus.answer(message, handled))
-        .onFailure(problem ->
-            message.fail(NodeBus.isAbsence(problem) ? NodeBus.ABSENT : 500, why(problem)));
+    return answer(message.body(), handler).andThen(end -> {
+      places.free();
+      if (end.succeeded()) {
+        NodeBus.answer(message, end.result());
+      } else {
+        message.fail(NodeBus.isAbsence(end.cause()) ? NodeBus.ABSENT : 500, why(end.cause()));
+      }
+    });
   }
 
   private static String why(Throwable problem) {

@@ -19,12 +19,14 @@ public interface Chooser extends Shareable {
    * A node, or the reason why there is none.
    *
    * @param isHere whether it is this node itself
+   * @param isRestarting whether it has drained, and is not known to be back
    * @param slowMillis after so long another one may be asked as well
    * @param ending is told what became of the request, if there is a node
    */
   record Choice(
       @Nullable PeerId peer,
       boolean isHere,
+      boolean isRestarting,
       long slowMillis,
       @Nullable Failure failure,
       String why,
@@ -37,8 +39,9 @@ public interface Chooser extends Shareable {
      *
      * @param failure null if it was answered
      * @param way how much of the time its bytes were under way, in nanoseconds
+     * @param isHandedBack whether the node refused it because it drains
      */
-    void told(@Nullable Failure failure, long way);
+    void told(@Nullable Failure failure, long way, boolean isHandedBack);
   }
 
   /**

@@ -12,6 +12,8 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.DrainNotice;
+import io.fencewire.wire.TopicMessage;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -225,7 +227,8 @@ public final class NodeBus {
         .request(address, question, options)
         .map(answer -> reader.apply(answer.body()))
         .onFailure(problem -> {
-          if (problem instanceof IllegalArgumentException || isTimeout(problem)) {
+          if (problem instanceof IllegalArgumentException
+              || (isTimeout(problem) && !isDiscarded(problem))) {
             reporter.handle(new WrongAnswer(address + ": " + problem.getMessage()));
           }
         });
@@ -275,15 +278,36 @@ public final class NodeBus {
    */
   public Future<Bytes> handle(
       String topic, Supplier<DirectMessage.@Nullable Asked> asked, long timeoutMillis) {
-    String handler = addresses.handler(topic);
-    return ask(asked, one -> askHere(handler, one, timeoutMillis, Handled.class))
-        .recover(problem -> vertx.isClustered() && isAbsence(problem)
-            ? ask(asked, one -> ask(handler, one, timeoutMillis, Handled.class))
-            : Future.failedFuture(problem))
+    return ask(asked, one -> askHere(addresses.handler(topic), one, timeoutMillis, Handled.class))
         .recover(problem -> isAbsence(problem)
-            ? ask(asked, one -> askInJson(one, timeoutMillis))
+            ? handleElsewhere(topic, asked, timeoutMillis)
             : Future.failedFuture(problem))
+        .recover(problem -> isDiscarded(problem) ? handedBack() : Future.failedFuture(problem))
         .map(Handled::body);
+  }
+
+  /** Asks a handler in another JVM, or a JSON consumer. A drain of this JVM waits for those, too. */
+  private Future<Handled> handleElsewhere(
+      String topic, Supplier<DirectMessage.@Nullable Asked> asked, long timeoutMillis) {
+    JobRegistry registry =
+        topic.startsWith(TopicMessage.OF_NODES) ? null : JobRegistry.find(vertx, addresses.node());
+    JobRegistry.Job job = registry == null ? null : registry.begin(topic);
+    if (registry != null && job == null) {
+      return handedBack();
+    }
+    Supplier<Future<Handled>> inJson = () -> registry != null && registry.isDraining(topic)
+        ? handedBack()
+        : ask(asked, one -> askInJson(one, timeoutMillis));
+    Future<Handled> answer = vertx.isClustered()
+        ? ask(asked, one -> ask(addresses.handler(topic), one, timeoutMillis, Handled.class))
+            .recover(problem -> isAbsence(problem) ? inJson.get() : Future.failedFuture(problem))
+        : inJson.get();
+    return job == null ? answer : answer.andThen(answered -> job.end());
+  }
+
+  private static <T> Future<T> handedBack() {
+    return Future.failedFuture(
+        new ReplyException(ReplyFailure.RECIPIENT_FAILURE, BUSY, DrainNotice.HANDED_BACK));
   }
 
   private Future<Handled> askInJson(DirectMessage.Asked asked, long timeoutMillis) {
@@ -319,6 +343,15 @@ public final class NodeBus {
   public static boolean isAbsence(Throwable problem) {
     return problem instanceof ReplyException reply
         && reply.failureType() == ReplyFailure.NO_HANDLERS;
+  }
+
+  /**
+   * Whether a question was on its way to a consumer when that was unregistered. The consumer has not
+   * seen it. Vert.x reports this as a timeout, which only its text tells from a real one.
+   */
+  public static boolean isDiscarded(Throwable problem) {
+    return isTimeout(problem)
+        && String.valueOf(problem.getMessage()).startsWith("Discarded the request");
   }
 
   /** Whether a question failed because there was no answer in time. */
@@ -447,7 +480,12 @@ public final class NodeBus {
 
   /** Listens for commands in JSON; whatever comes is handed on as it is. */
   public MessageConsumer<Object> listenInJson(Handler<Message<Object>> handler) {
-    return consume(addresses.json(), handler);
+    return listenInJson(addresses.json(), handler);
+  }
+
+  /** The same at another address. */
+  public MessageConsumer<Object> listenInJson(String address, Handler<Message<Object>> handler) {
+    return consume(address, handler);
   }
 
   private <T> MessageConsumer<T> consume(String address, Handler<Message<T>> handler) {

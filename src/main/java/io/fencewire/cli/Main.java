@@ -2,6 +2,7 @@ package io.fencewire.cli;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.bus.BusCodec;
+import io.fencewire.bus.StopWaits;
 import io.fencewire.launcher.Backlog;
 import io.fencewire.launcher.BusGuard;
 import io.fencewire.launcher.Clustering;
@@ -45,6 +46,7 @@ public final class Main extends VertxApplication implements VertxApplicationHook
   private final Launch launch;
   private final Backlog log;
   private int failure = ExitCode.SOFTWARE;
+  private volatile @Nullable Vertx vertx;
 
   private Main(Launch launch, Backlog log) {
     super(launch.rest().toArray(String[]::new), null, false, false);
@@ -113,6 +115,7 @@ public final class Main extends VertxApplication implements VertxApplicationHook
 
   @Override
   public void afterVertxStarted(HookContext context) {
+    vertx = context.vertx();
     if (launch.admin().enabled()) {
       PlatformMetrics.count(log);
     }
@@ -150,7 +153,10 @@ public final class Main extends VertxApplication implements VertxApplicationHook
   }
 
   private int start() {
-    Signals.install();
+    Signals.install(() -> {
+      Vertx started = vertx;
+      return started != null && StopWaits.isAnyRunning(started);
+    });
     return launch() == 0 ? RUNS : failure;
   }
 

@@ -73,7 +73,8 @@ final class OwnNode implements AutoCloseable {
             GossipOptions.of(server.profile().genesis().slice(0, 32)),
             NOBODY,
             FOR_ITSELF,
-            JournalOptions.NONE),
+            JournalOptions.NONE,
+            NodeOptions.DRAIN),
         identity);
     try {
       await(network -> vertx.deployVerticle(node));

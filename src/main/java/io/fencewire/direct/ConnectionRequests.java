@@ -3,6 +3,7 @@ package io.fencewire.direct;
 import io.fencewire.message.ServerCommand.Ask;
 import io.fencewire.peer.Failure;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.DrainNotice;
 import io.fencewire.wire.Frame;
 import io.fencewire.wire.Message;
 import io.fencewire.wire.Reply;
@@ -10,6 +11,7 @@ import io.fencewire.wire.Request;
 import io.fencewire.wire.TopicMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +47,9 @@ public final class ConnectionRequests {
   private final ArrayDeque<Reply> replies = new ArrayDeque<>();
   private int handledBytes;
   private long last;
+
+  private final ConnectionDrain drain = new ConnectionDrain();
+  private boolean isPeerDraining;
 
   /**
    * How a request has ended.
@@ -84,6 +89,10 @@ public final class ConnectionRequests {
    * @param asker is told of its end, once
    */
   public boolean ask(Ask ask, Consumer<Answer> asker) {
+    if (isPeerDraining && !isInternal(ask.topic())) {
+      asker.accept(handedBack());
+      return true;
+    }
     return asked.size() + line.size() < ASKED_MAX && line.add(new Waiting(ask, asker));
   }
 
@@ -135,6 +144,34 @@ public final class ConnectionRequests {
     return one != null && reply.failure() == null && one.what.isOfApplication();
   }
 
+  /**
+   * The peer begins no request of an application after this one. Those end now, as not processed.
+   *
+   * @return whether this is news
+   */
+  public boolean peerDrains(long lastId) {
+    if (isPeerDraining) {
+      return false;
+    }
+    isPeerDraining = true;
+    List<Waiting> notBegun = new ArrayList<>();
+    Map<Long, Asked> open = new LinkedHashMap<>(asked);
+    open.forEach((id, one) -> {
+      if (one.what.isOfApplication() && DrainNotice.isAfter(id, lastId)) {
+        over(id);
+        notBegun.add(one.what);
+      }
+    });
+    line.stream().filter(Waiting::isOfApplication).forEach(notBegun::add);
+    line.removeIf(Waiting::isOfApplication);
+    notBegun.forEach(one -> one.asker.accept(handedBack()));
+    return true;
+  }
+
+  private static Answer handedBack() {
+    return Answer.failed(Failure.BUSY, DrainNotice.HANDED_BACK);
+  }
+
   /** When the next one has waited long enough. */
   public OptionalLong deadline() {
     return Stream.concat(asked.values().stream().map(Asked::what), line.stream())
@@ -182,6 +219,10 @@ public final class ConnectionRequests {
   /** An application has answered; the answer keeps the place of its request until it is written. */
   public void reply(Reply reply) {
     replies.add(reply);
+    Request request = handled.get(reply.id());
+    if (request != null && reply.failure() == null) {
+      drain.answered(request);
+    }
   }
 
   /** The answer to be written next, or null. */
@@ -196,6 +237,11 @@ public final class ConnectionRequests {
   }
 
   // The end.
+
+  /** How this node drains towards the peer. */
+  public ConnectionDrain drain() {
+    return drain;
+  }
 
   /** Whether one is open that our applications have asked. */
   public boolean isOpenByUs() {

@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.StopWaits;
 import io.fencewire.replica.CopyTracker;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Context;
@@ -71,7 +72,7 @@ final class LingerTimer {
       gossip.replication().copies().setClosing(true);
       poll(end, done);
     });
-    return done.future();
+    return StopWaits.record(context.owner(), options.linger().toMillis(), done.future());
   }
 
   /** The same for a caller with a short timeout. False after a second means "ask again". */

@@ -5,24 +5,35 @@ import java.lang.reflect.Proxy;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
- * How the process ends: the first SIGTERM or SIGINT lets the node say goodbye to its peers, for a
- * bounded time; a second one ends it at once. The JVM alone would ignore the second.
+ * How the process ends: the first SIGTERM or SIGINT lets the node drain and say goodbye to its peers,
+ * for a bounded time; a second one ends it at once. The JVM alone would ignore the second.
  */
 public final class Signals {
-  /** The whole end may take 5 s. */
+  /** The end may take 5 s, from the signal or from the last wait that has a limit of its own. */
   private static final long GOODBYE_MILLIS = 4_500;
+
+  private static final long CHECK_MILLIS = 100;
 
   private static final int SIGNALLED = 128;
 
   private final AtomicBoolean ending = new AtomicBoolean();
 
-  private Signals() {}
+  private final BooleanSupplier isWaiting;
 
-  /** Listens to both signals from now on; where the JVM knows none, its own ways remain. */
-  public static void install() {
-    Signals signals = new Signals();
+  private Signals(BooleanSupplier isWaiting) {
+    this.isWaiting = isWaiting;
+  }
+
+  /**
+   * Listens to both signals from now on; where the JVM knows none, its own ways remain.
+   *
+   * @param isWaiting whether the stop is in a wait that has a limit of its own, such as a drain
+   */
+  public static void install(BooleanSupplier isWaiting) {
+    Signals signals = new Signals(isWaiting);
     signals.listen("TERM", SIGNALLED + 15);
     signals.listen("INT", SIGNALLED + 2);
   }
@@ -53,12 +64,19 @@ public final class Signals {
     new Timer("goodbye", true)
         .schedule(
             new TimerTask() {
+              private long since = System.nanoTime();
+
               @Override
               public void run() {
-                Runtime.getRuntime().halt(exitCode);
+                if (isWaiting.getAsBoolean()) {
+                  since = System.nanoTime();
+                } else if (System.nanoTime() - since >= GOODBYE_MILLIS * 1_000_000) {
+                  Runtime.getRuntime().halt(exitCode);
+                }
               }
             },
-            GOODBYE_MILLIS);
+            CHECK_MILLIS,
+            CHECK_MILLIS);
     System.exit(exitCode);
   }
 }

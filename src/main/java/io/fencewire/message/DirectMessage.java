@@ -138,7 +138,8 @@ public sealed interface DirectMessage extends BusRecord {
       boolean isHere,
       long slowMillis,
       @Nullable Failure failure,
-      String why)
+      String why,
+      boolean isRestarting)
       implements DirectMessage {}
 
   /**
@@ -146,7 +147,9 @@ public sealed interface DirectMessage extends BusRecord {
    *
    * @param failure null if it was answered
    * @param way how long its bytes were under way, in nanoseconds
+   * @param isHandedBack whether the node refused it because it drains
    */
-  record Done(Service service, long number, @Nullable Failure failure, long way)
+  record Done(
+      Service service, long number, @Nullable Failure failure, long way, boolean isHandedBack)
       implements DirectMessage {}
 }

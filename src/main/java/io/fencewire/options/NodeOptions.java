@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param refresh the peer count and the address book
  * @param reach the ways to peers that are not connected
  * @param journal the messages on disk
+ * @param drain how long a drain waits for running jobs
  */
 public record NodeOptions(
     String node,
@@ -50,7 +51,11 @@ public record NodeOptions(
     GossipOptions gossip,
     RefreshOptions refresh,
     ReachOptions reach,
-    JournalOptions journal) {
+    JournalOptions journal,
+    Duration drain) {
+  /** The default of {@link #drain}. */
+  public static final Duration DRAIN = Duration.ofSeconds(10);
+
   /**
    * Reads the options from JSON; what is missing takes its default.
    *
@@ -118,7 +123,8 @@ public record NodeOptions(
             all.get(OptionKeys.REACH_ASK),
             all.get(OptionKeys.REACH_PASS),
             all.get(OptionKeys.REACH_CARD)),
-        journal(all));
+        journal(all),
+        all.get(OptionKeys.WORK_DRAIN));
   }
 
   private static JournalOptions journal(Settings all) {
@@ -136,7 +142,8 @@ public record NodeOptions(
 
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
-    return new NodeOptions(name, roles, key, server, heartbeat, gossip, refresh, reach, journal);
+    return new NodeOptions(
+        name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain);
   }
 
   /** What the node's key looks like. */

@@ -195,6 +195,12 @@ final class OptionKeys {
       "what the whole network is told when it looks for the node: peers that pass on to it, or its"
           + " own address too; nothing in Aleo networks");
 
+  static final OptionKey<Duration> WORK_DRAIN = key(
+      "work.drain",
+      duration(),
+      NodeOptions.DRAIN,
+      "how long a handler or the node waits for running jobs when it stops");
+
   static final OptionKey<Integer> SERVER_LOOPS = key(
       "server.loops",
       integer(1, ServerOptions.LOOPS_MAX),

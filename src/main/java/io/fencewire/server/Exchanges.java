@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.direct.ConnectionDrain;
 import io.fencewire.direct.ConnectionRequests;
 import io.fencewire.direct.ConnectionRequests.Answer;
 import io.fencewire.message.DirectMessage.Accepted;
@@ -12,12 +13,14 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.Outcome;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.DrainNotice;
 import io.fencewire.wire.Frame;
 import io.fencewire.wire.Message;
 import io.fencewire.wire.Reply;
 import io.fencewire.wire.Request;
 import io.fencewire.wire.StreamOpen;
 import io.fencewire.wire.WireException;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ final class Exchanges {
   private final ServerPort port;
   private final Counters counters;
   private boolean stopping;
+  private boolean isWorker;
 
   Exchanges(ConnectionTable table, Sending sending, ServerPort port, Counters counters) {
     this.table = table;
@@ -40,17 +44,38 @@ final class Exchanges {
     this.counters = counters;
   }
 
-  /** The server is about to stop: what is open may end, nothing new begins. */
-  void finish() {
+  /**
+   * The server is about to stop: what is open may end, nothing new begins. It is called until nothing
+   * is {@link #isUnderWay}, for a connection may be new or have had no room for the notice.
+   *
+   * @param isWorker whether peers that have sent no request yet are told, too
+   */
+  void finish(boolean isWorker, long now) {
     stopping = true;
+    this.isWorker = isWorker;
+    for (Connection connection : table.listLive()) {
+      ConnectionDrain drain = connection.requests().drain();
+      drain.check(connection.requests().isOpenByApplication(), now);
+      if (!drain.isNotified()
+          && (isWorker || drain.isCaller())
+          && connection.facts().traits().hasExtensions()
+          && connection.requests().handled(DrainNotice.ID) == null // after the ids have wrapped
+          && isWritten(connection, drain.notice())) {
+        drain.notified(now);
+      }
+    }
   }
 
   /**
-   * Whether somebody waits for an answer, or bytes for their way. A stream alone may last for ever.
+   * Whether somebody waits for an answer, or bytes for their way, or a caller may have a request on the
+   * wire. A stream alone may last for ever.
    */
   boolean isUnderWay() {
     return table.listHeld().stream()
-        .anyMatch(one -> one.requests().isOpenByApplication() || one.streams().waitingBytes() > 0);
+        .anyMatch(one -> one.requests().isOpenByApplication()
+            || one.streams().waitingBytes() > 0
+            || (stopping && !one.requests().drain().mayClose())
+            || (isWorker && one.is(ConnectionState.PREPARING))); // the peer may be LIVE already
   }
 
   // What our applications want.
@@ -131,6 +156,7 @@ final class Exchanges {
   void received(Connection connection, Message message, int size, long now) throws WireException {
     connection.exchanged(now, connection.requests().isInternal(message));
     if (message instanceof Request request) {
+      connection.requests().drain().received(request, now);
       if (!stopping && connection.requests().begin(request)) {
         counters.count(Counters.Event.EXCHANGE_REQUESTS_RECEIVED);
         port.requested(connection, request);
@@ -142,7 +168,7 @@ final class Exchanges {
       if (!connection.requests().isAsked(reply.id())) {
         connection.rate().take(size, now);
       }
-      if (connection.requests().answered(reply)) {
+      if (!isOfDrain(connection, reply) && connection.requests().answered(reply)) {
         connection.activity().served(now);
       }
       writeRequests(connection, now);
@@ -167,8 +193,27 @@ final class Exchanges {
     }
   }
 
+  /** Handles a drain notice or its acknowledgement; false for any other reply. */
+  private boolean isOfDrain(Connection connection, Reply reply) {
+    OptionalLong lastId = DrainNotice.parse(reply);
+    if (lastId.isPresent()) {
+      if (connection.requests().peerDrains(lastId.getAsLong())) {
+        isWritten(connection, DrainNotice.ACK); // without it the worker closes a little later
+      }
+      return true;
+    }
+    if (reply.equals(DrainNotice.ACK)) {
+      connection.requests().drain().acknowledged();
+      return true;
+    }
+    return false;
+  }
+
   private void refuse(Connection connection, Request request) {
-    if (!isWritten(connection, new Reply(request.id(), Failure.BUSY, Bytes.EMPTY))) {
+    Reply refusal = stopping && !ConnectionRequests.isInternal(request.topic())
+        ? connection.requests().drain().handBack(request)
+        : new Reply(request.id(), Failure.BUSY, Bytes.EMPTY);
+    if (!isWritten(connection, refusal)) {
       counters.count(Counters.Event.EXCHANGE_REPLIES_DROPPED); // who asks and does not read
     }
   }

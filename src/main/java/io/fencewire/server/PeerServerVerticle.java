@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.flight.Note;
 import io.fencewire.identity.Identity;
@@ -339,8 +340,14 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   /** Requests that are open may be answered, and bytes of streams leave, within some seconds. */
   private Future<Boolean> finishExchanges() {
-    server().exchange(now(), Exchanges::finish);
-    return await(() -> !server().isExchanging(), FINISH_NANOS);
+    JobRegistry jobs = JobRegistry.find(vertx, node);
+    boolean isWorker = jobs != null && jobs.hasHadHandler();
+    return await(
+        () -> {
+          server().exchange(now(), exchanges -> exchanges.finish(isWorker, now()));
+          return !server().isExchanging();
+        },
+        FINISH_NANOS);
   }
 
   /** Whether something has come true in time. */

@@ -29,6 +29,7 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.DrainNotice;
 import io.fencewire.wire.Message;
 import io.fencewire.wire.Reply;
 import io.fencewire.wire.Request;
@@ -456,7 +457,9 @@ final class ServerBus implements ServerPort {
 
   private static Reply refusal(long id, Throwable problem) {
     Failure failure = NodeBus.failure(problem);
-    return new Reply(id, failure, failure == Failure.REFUSED ? why(problem) : Bytes.EMPTY);
+    return failure == Failure.BUSY && DrainNotice.HANDED_BACK.equals(problem.getMessage())
+        ? DrainNotice.handBack(id, failure)
+        : new Reply(id, failure, failure == Failure.REFUSED ? why(problem) : Bytes.EMPTY);
   }
 
   private DirectMessage.@Nullable Asked asked(ConnectionToken token, long id) {

@@ -116,11 +116,20 @@ final class Desk implements Jobs.Port {
    * @param failure null if it was answered
    * @param way how much of the time its bytes were under way, in nanoseconds
    */
-  void ended(Jobs.Choice choice, @Nullable Failure failure, long way) {
+  void ended(Jobs.Choice choice, @Nullable Failure failure, long way, boolean isHandedBack) {
     turn(same -> {
       open--;
-      same.ended(choice, failure, way, now());
+      if (isHandedBack) {
+        same.handedBack(choice, now());
+      } else {
+        same.ended(choice, failure, way, now());
+      }
     });
+  }
+
+  /** A node has closed its connection because it stops. */
+  void stopped(PeerId peer) {
+    turn(same -> same.stopped(peer, now()));
   }
 
   /** A node provides the service, or may do so. */

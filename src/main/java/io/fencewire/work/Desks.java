@@ -41,10 +41,11 @@ final class Desks implements Chooser {
       asker.accept(new Choice(
           worker == null ? null : worker.peer(),
           worker != null && self.equals(worker.peer()),
+          choice.isRestarting(),
           choice.slowNanos() / 1_000_000,
           choice.failure(),
           choice.why(),
-          (failure, way) -> desk.ended(choice, failure, way)));
+          (failure, way, isHandedBack) -> desk.ended(choice, failure, way, isHandedBack)));
     });
   }
 

@@ -104,15 +104,17 @@ final class Jobs {
    *
    * @param begun when it got the request
    * @param slowNanos after so long, another one may be asked as well
+   * @param isRestarting whether the worker has drained, and is not known to be back
    */
   record Choice(
       @Nullable Worker worker,
       long begun,
       long slowNanos,
+      boolean isRestarting,
       @Nullable Failure failure,
       String why) {
     private static Choice none(Failure failure, String why) {
-      return new Choice(null, 0, 0, failure, why);
+      return new Choice(null, 0, 0, false, failure, why);
     }
   }
 
@@ -176,7 +178,7 @@ final class Jobs {
 
   private Choice choice(Worker worker, long now) {
     long slow = Math.max(SLOW_NANOS_MIN, (long) (Worker.SLOW * worker.usual()));
-    return new Choice(worker, now, slow, null, "");
+    return new Choice(worker, now, slow, workers.isRestarting(worker, now), null, "");
   }
 
   private static Choice nobody() {
@@ -192,6 +194,20 @@ final class Jobs {
       }
       settle(now);
     }
+  }
+
+  /** The worker drains, and has not begun the request. */
+  void handedBack(Choice choice, long now) {
+    if (choice.worker != null) {
+      workers.handedBack(choice.worker, choice.begun, now);
+      settle(now);
+    }
+  }
+
+  /** A node has closed its connection because it stops. */
+  void stopped(PeerId peer, long now) {
+    workers.stopped(peer, now);
+    settle(now);
   }
 
   /** A node provides the service, or may do so. */
@@ -269,7 +285,7 @@ final class Jobs {
     }
     while (!line.isEmpty()) {
       long asked = line.element().asked;
-      if (hasNoHandler(confirmedSearchBegan, asked)) {
+      if (hasNoHandler(confirmedSearchBegan, asked) && !workers.expectRestart(asked)) {
         line.remove().taker.accept(nobody());
       } else if (isTired(line.element(), now)) {
         line.remove().taker.accept(workers.areBusy() ? busy() : expired(asked));
@@ -311,7 +327,7 @@ final class Jobs {
   }
 
   private long tiredAt(Waiting waiting) {
-    if (!workers.mayHelp() || workers.mayHaveRoom()) {
+    if (!workers.mayHelp() || workers.mayHaveRoom() || workers.expectRestart(waiting.asked)) {
       return waiting.until;
     }
     return (waiting.since - heardAt > 0 ? waiting.since : heardAt) + BUSY_TIMEOUT_NANOS;

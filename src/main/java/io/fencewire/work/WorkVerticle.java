@@ -11,7 +11,10 @@ import io.fencewire.message.DirectMessage.Done;
 import io.fencewire.message.DirectMessage.Provides;
 import io.fencewire.message.RoleAnswer.RoleStats;
 import io.fencewire.message.RoleQuestion;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -55,6 +58,7 @@ public final class WorkVerticle extends VerticleBase {
     Chooser.all(vertx).put(node, desks);
     vertx.setPeriodic(GONE_MILLIS, due -> forgetGone());
     return Future.all(
+        bus.onEvent(this::noteStop).completion(),
         bus.listen(bus.addresses().work(), Choose.class, this::choose).completion(),
         bus.listen(bus.addresses().work(bus.jvm()), this::heard).completion());
   }
@@ -74,10 +78,19 @@ public final class WorkVerticle extends VerticleBase {
     } else if (message.body() instanceof Done done) {
       Given request = given.remove(done.number());
       if (request != null) {
-        request.choice.ending().told(done.failure(), done.way());
+        request.choice.ending().told(done.failure(), done.way(), done.isHandedBack());
       }
     } else if (message.body() instanceof RoleQuestion) {
       NodeBus.answer(message, figures());
+    }
+  }
+
+  /** A worker that stops between two jobs hands none back. */
+  private void noteStop(PeerEvent event) {
+    if (event instanceof PeerEvent.Disconnected ended
+        && ended.reason() == CloseReason.SHUTDOWN
+        && ended.origin() == CloseOrigin.PEER) {
+      desks.list().forEach(desk -> desk.stopped(ended.connection().peer()));
     }
   }
 
@@ -86,7 +99,7 @@ public final class WorkVerticle extends VerticleBase {
     given.values().removeIf(request -> {
       boolean isGone = over - request.until > 0;
       if (isGone) {
-        request.choice.ending().told(Failure.NOT_SENT, 0);
+        request.choice.ending().told(Failure.NOT_SENT, 0, false);
       }
       return isGone;
     });
@@ -129,7 +142,8 @@ public final class WorkVerticle extends VerticleBase {
                   choice.isHere(),
                   choice.slowMillis(),
                   choice.failure(),
-                  choice.why()));
+                  choice.why(),
+                  choice.isRestarting()));
         }));
   }
 }

@@ -29,7 +29,11 @@ final class Worker {
   /** One that is full with jobs of other callers is retried after this at the latest. */
   private static final double RETRY_MAX = SECOND / 2;
 
+  /** For so long after a drain it is expected to come back. */
+  private static final double RESTART = 30 * SECOND;
+
   private final PeerId peer;
+  private boolean hasSaidSo;
   private boolean isSure;
   private double spent;
   private double usual;
@@ -54,9 +58,15 @@ final class Worker {
   private boolean isSilent;
   private int failures;
 
+  private double answeredAt = Double.NEGATIVE_INFINITY;
+
+  // When it was last seen to drain; never, if it has answered a later request.
+  private double drainedAt = Double.NEGATIVE_INFINITY;
+
   Worker(PeerId peer, boolean isSure, double spent) {
     this.peer = peer;
     this.isSure = isSure;
+    this.hasSaidSo = isSure;
     this.spent = spent;
   }
 
@@ -81,6 +91,7 @@ final class Worker {
 
   void saysSo() {
     isSure = true;
+    hasSaidSo = true;
   }
 
   /** How long it takes for an answer; 0 if that is not known. */
@@ -104,6 +115,11 @@ final class Worker {
   /** Whether it is away because it did not answer in time. */
   boolean isSilent() {
     return isSilent;
+  }
+
+  /** Whether it has drained lately, and is not known to be back. */
+  boolean isRestarting(double time) {
+    return time - drainedAt < RESTART;
   }
 
   /** Until when it gets nothing; negative if it does. */
@@ -151,6 +167,23 @@ final class Worker {
     moreAt = time + quiet;
   }
 
+  /** It drains, and has not begun this request. */
+  void handedBack(double began, double time) {
+    open--;
+    begun -= began;
+    drains(time);
+  }
+
+  /** A request tries it twice a second, until it is back. */
+  void drains(double time) {
+    drainedAt = time;
+    room = 1;
+    moreAt = time + RETRY_MAX;
+    refusedAt = -1;
+    quiet = QUIET;
+    leave(time, RETRY_MAX, RETRY_MAX);
+  }
+
   /**
    * A request has ended.
    *
@@ -167,15 +200,20 @@ final class Worker {
       usual += (took - usual) / (usual == 0 ? 1 : 8);
       lastWithWay = time - began;
       withWay += (lastWithWay - withWay) / (withWay == 0 ? 1 : 8);
-      room = Math.min(ROOM_MAX, room + (refusedAt >= 0 ? 1 / room : 1));
+      if (began > drainedAt) { // else it is a job that the drain has finished
+        drainedAt = Double.NEGATIVE_INFINITY;
+        room = Math.min(ROOM_MAX, room + (refusedAt >= 0 ? 1 / room : 1));
+      }
       failures = 0;
       hasAnswered = true;
+      answeredAt = time;
       return;
     }
     switch (failure) {
       case REFUSED, TOO_LARGE -> {
         spent += Math.max(SECOND, FAILURE_ANSWERS * usualOfAll);
         hasAnswered = true;
+        drainedAt = began > drainedAt ? Double.NEGATIVE_INFINITY : drainedAt;
       }
       case BUSY -> {
         if (began >= refusedAt) { // those that left before say the same once more
@@ -190,7 +228,10 @@ final class Worker {
       }
       case NO_HANDLER, UNSUPPORTED -> {
         isSure = false;
-        leave(time, hasAnswered ? SECOND : 600 * SECOND, 600 * SECOND);
+        if (time - answeredAt < RESTART && !isRestarting(time)) { // it drained between two jobs
+          drains(time);
+        }
+        leave(time, hasAnswered || hasSaidSo ? SECOND : 600 * SECOND, 600 * SECOND);
       }
       case NOT_CONNECTED, PEER_GONE -> leave(time, SECOND / 2, 600 * SECOND);
       case NOT_SENT -> restsUntil = Math.max(restsUntil, time + SECOND / 100);
@@ -207,7 +248,10 @@ final class Worker {
 
   /** Each failure in a row doubles the pause; what fails together is one. */
   private void leave(double time, double shortest, double longest) {
-    if (!isAway) {
+    if (!isAway && !isSilent && isRestarting(time)) {
+      restsUntil = time + RETRY_MAX;
+      isAway = true;
+    } else if (!isAway) {
       restsUntil = time + Math.min(longest, shortest * Math.pow(2, failures));
       failures = Math.min(30, failures + 1);
       isAway = true;

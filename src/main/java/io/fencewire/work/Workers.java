@@ -134,6 +134,29 @@ final class Workers {
     worker.end(time(begun), failure, took, usual, time(now));
   }
 
+  /** A worker that drains has handed a request back. */
+  void handedBack(Worker worker, long begun, long now) {
+    worker.handedBack(time(begun), time(now));
+  }
+
+  /** A node has closed its connection because it stops. */
+  void stopped(PeerId peer, long now) {
+    Worker worker = all.get(peer);
+    if (worker != null && worker.isProvider()) {
+      worker.drains(time(now));
+    }
+  }
+
+  /** See {@link Worker#isRestarting}. */
+  boolean isRestarting(Worker worker, long now) {
+    return worker.isRestarting(time(now));
+  }
+
+  /** Whether a request that was made at this time waits for a drained worker to come back. */
+  boolean expectRestart(long asked) {
+    return any(one -> one.isRestarting(time(asked)));
+  }
+
   /** How long a caller waits for an answer, on the average of those not away; 0 if nobody knows. */
   double usualWait() {
     return average(one -> one.isAway() ? 0 : one.withWay());

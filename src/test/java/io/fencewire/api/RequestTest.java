@@ -49,9 +49,11 @@ class RequestTest {
   private final TwoNodes nodes = new TwoNodes();
   private final PeerNetwork alpha = PeerNetwork.of(nodes.vertx, "alpha");
   private final PeerNetwork beta = PeerNetwork.of(nodes.vertx, "beta");
+  private final Promise<Buffer> slow = Promise.promise();
 
   @AfterEach
   void stop() {
+    slow.complete(QUESTION); // else the close would wait for it
     nodes.close();
   }
 
@@ -313,7 +315,7 @@ class RequestTest {
   @Test
   void withoutAnAnswerItEndsByItsOwnPatience() {
     connect();
-    await(beta.handle("slow", request -> Promise.<Buffer>promise().future()));
+    await(beta.handle("slow", request -> slow.future()));
 
     PeerException late = failsWith(
         Failure.TIMEOUT, alpha.request(nodes.betaId(), "slow", QUESTION, Duration.ofMillis(200)));
@@ -326,7 +328,7 @@ class RequestTest {
     Promise<Void> there = Promise.promise();
     await(beta.handle("slow", request -> {
       there.complete();
-      return Promise.<Buffer>promise().future();
+      return slow.future();
     }));
     Future<Buffer> answer = alpha.request(nodes.betaId(), "slow", QUESTION, Duration.ofMinutes(10));
     await(there.future());

@@ -7,6 +7,7 @@ import io.fencewire.message.ServerCommand.Ask;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.DrainNotice;
 import io.fencewire.wire.Reply;
 import io.fencewire.wire.Request;
 import java.util.ArrayList;
@@ -42,6 +43,41 @@ class ConnectionRequestsTest {
         .extracting(Answer::failure)
         .containsExactly(Failure.PEER_GONE, Failure.NOT_SENT);
     assertThat(requests.open()).isZero();
+  }
+
+  @Test
+  void aDrainNoticeHandsBackWhatFollowsTheLastAcceptedRequest() {
+    ask(1_000);
+    ask(1_000);
+    ask(1_000, 0);
+
+    requests.peerDrains(DrainNotice.parse(DrainNotice.after(1)).orElseThrow());
+    ask(1_000, 0);
+    requests.end("SHUTDOWN", frame -> false);
+
+    assertThat(answers)
+        .extracting(Answer::failure)
+        .containsExactly(Failure.BUSY, Failure.BUSY, Failure.BUSY, Failure.PEER_GONE);
+    assertThat(DrainNotice.isAfter(2, 0xffffffffL)).isTrue();
+  }
+
+  @Test
+  void aCallerThatIgnoresTheNoticeIsToldToPauseAndThenClosed() {
+    ConnectionDrain drain = requests.drain();
+    Request known = new Request(1, 5, 1_000, "chess", Bytes.EMPTY);
+    drain.received(known, 0);
+    requests.begin(known);
+    requests.reply(new Reply(1, null, Bytes.EMPTY));
+    drain.notified(0);
+    Request other = new Request(2, 6, 1_000, "go", Bytes.EMPTY);
+    drain.received(other, 10);
+
+    assertThat(drain.handBack(known).failure()).isEqualTo(Failure.NO_HANDLER);
+    assertThat(drain.handBack(other).failure()).isEqualTo(Failure.BUSY);
+    drain.check(false, ConnectionDrain.QUIET_NANOS);
+    assertThat(drain.mayClose()).isFalse();
+    drain.check(false, ConnectionDrain.QUIET_NANOS + 10);
+    assertThat(drain.mayClose()).isTrue();
   }
 
   @Test

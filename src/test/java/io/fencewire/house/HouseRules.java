@@ -164,6 +164,7 @@ final class HouseRules {
       room(
           "api",
           "AnyNode Asking Blocks ChangeListeners Codec Dialer Discovery Feed From"
+              + " HandlerRegistration JsonHandlers"
               + " JsonCommands JsonGateway JsonRequest JsonTables Key Latest MessageStream"
               + " NamedReader NodeServers PeerDirectory PeerException PeerNetwork PeerRequest"
               + " PeerStream Publisher ReaderRegistration Reading Requests StatusListener"
@@ -172,7 +173,8 @@ final class HouseRules {
       room(
           "bus",
           "Bookmarks BusCodec Chooser Departures Enrolment Environment Gate JsonCodec"
-              + " JsonForm NodeBus Presence RecordCodec ServerClient Tables TimerSet"),
+              + " JsonForm NodeBus Presence RecordCodec ServerClient Tables TimerSet"
+              + " JobRegistry StopWaits"),
       room(
           "history",
           "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream ReaderState"

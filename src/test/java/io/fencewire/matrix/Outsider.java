@@ -139,7 +139,8 @@ final class Outsider {
         GossipOptions.of(server.profile().genesis().slice(0, 32)),
         refresh(home),
         ReachOptions.DEFAULT,
-        JournalOptions.NONE);
+        JournalOptions.NONE,
+        NodeOptions.DRAIN);
   }
 
   private RefreshOptions refresh(int home) {

@@ -4,6 +4,7 @@ import static io.fencewire.sim.SimVertx.proxy;
 
 import io.fencewire.bus.BusCodec;
 import io.fencewire.message.BusRecord;
+import io.fencewire.message.DirectMessage.Asked;
 import io.fencewire.message.Undecodable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -177,6 +178,8 @@ final class SimCluster {
         if (!to.context.isUndeployed()
             && consumers.getOrDefault(address, List.of()).contains(to)) {
           to.handler.handle(message(to.context.jvm(), address, arrived, request));
+        } else if (arrived instanceof Asked && request != null && to.context.jvm() == jvm) {
+          complete(request, new ReplyException(ReplyFailure.TIMEOUT, "Discarded the request"));
         }
       });
     }

@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.impl.future.PromiseImpl;
@@ -14,10 +15,13 @@ import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,8 @@ final class SimContext {
   private final ContextInternal context = proxy(ContextInternal.class, this::invoke);
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final Set<Closeable> closeHooks = new LinkedHashSet<>();
+  private final List<Deployable> children = new ArrayList<>();
+  private final ConcurrentMap<Object, Object> data = new ConcurrentHashMap<>();
   private long orderedWorkEndsAt;
   private boolean isScheduled;
   private boolean isUndeployed;
@@ -109,8 +115,21 @@ final class SimContext {
     }
   }
 
-  /** Runs the close hooks. Then timers and consumers end, as after an undeployment. */
+  /** Deploys a verticle as a child of this one. It shares the event loop. */
+  Future<String> deployChild(Deployable child) {
+    children.add(child);
+    return attempt(() -> child.deploy(context)).compose(started -> started.map("child"));
+  }
+
+  /** Undeploys the children, and runs the close hooks. Then timers and consumers end. */
   Future<?> undeploy() {
+    return Future.join(children.stream()
+            .map(child -> attempt(() -> child.undeploy(context)).compose(Future::mapEmpty))
+            .toList())
+        .compose(stopped -> close());
+  }
+
+  private Future<?> close() {
     List<Future<Void>> closed = List.copyOf(closeHooks).stream()
         .map(hook -> Future.<Void>future(hook::close))
         .toList();
@@ -124,6 +143,7 @@ final class SimContext {
       case "owner" -> jvm.vertx();
       case "promise" -> promise();
       case "isDeployment" -> true;
+      case "contextData" -> data;
       case "runOnContext" -> {
         post(() -> handler(args[0]).handle(null));
         yield null;

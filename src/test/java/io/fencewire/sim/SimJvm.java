@@ -4,6 +4,7 @@ import static io.fencewire.sim.SimVertx.handler;
 import static io.fencewire.sim.SimVertx.proxy;
 
 import io.fencewire.bus.Environment;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -24,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a process: a Vert.x with several event loops, shared data and a cluster. What is not
@@ -130,7 +132,7 @@ final class SimJvm {
             : method.invoke(fired.future(), args));
   }
 
-  private Object invoke(Object self, Method method, Object[] args) {
+  private @Nullable Object invoke(Object self, Method method, Object[] args) {
     return switch (method.getName()) {
       case "environment" -> environment;
       case "eventBus" -> bus;
@@ -139,6 +141,8 @@ final class SimJvm {
       case "sharedData" -> sharedData;
       case "nettyEventLoopGroup" -> SimVertx.LOOPS;
       case "getOrCreateContext" -> current().context();
+      case "deployVerticle" -> current().deployChild((Deployable) args[0]);
+      case "addCloseHook", "removeCloseHook" -> null; // it is undeployed or killed, never closed
       case "createEventLoopContext" -> newContext("loop").context();
       case "setTimer" -> setTimer(current(), (Long) args[0], false, handler(args[1]));
       case "setPeriodic" -> setTimer(current(), (Long) args[0], true, handler(args[1]));
@@ -172,7 +176,7 @@ final class SimJvm {
   }
 
   /** Iterates in insertion order, over a copy: identity hashes must not decide a schedule. */
-  private static final class OrderedLocalMap extends LinkedHashMap<Object, Object>
+  static final class OrderedLocalMap extends LinkedHashMap<Object, Object>
       implements LocalMap<Object, Object> {
     private static final long serialVersionUID = 1;
 

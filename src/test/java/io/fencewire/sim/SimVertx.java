@@ -10,6 +10,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.shareddata.SharedData;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Collections;
@@ -43,10 +44,13 @@ final class SimVertx {
     Environment environment =
         new Environment(actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()));
     SimBus.Port port = bus.portOf(actor);
+    SharedData sharedData = // nothing is shared: each actor has its own Vert.x
+        proxy(SharedData.class, (proxy, method, args) -> new SimJvm.OrderedLocalMap());
     this.vertx = proxy(Simulated.class, (proxy, method, args) -> switch (method.getName()) {
       case "environment" -> environment;
       case "eventBus" -> port;
       case "isClustered" -> false;
+      case "sharedData" -> sharedData;
       case "nettyEventLoopGroup" -> LOOPS;
       case "setTimer" -> actor.setTimer((Long) args[0], handler(args[1]));
       case "cancelTimer" -> actor.cancelTimer((Long) args[0]);

@@ -112,6 +112,37 @@ class JobsTest {
   }
 
   @Test
+  void requestsWaitForAWorkerThatHasDrainedUntilItIsBack() {
+    Caller caller = new Caller();
+    caller.request(60);
+    caller.run(1_000);
+    caller.jobs.handedBack(caller.choices.remove(0), caller.now);
+    caller.hasWorker = false;
+    for (int i = 0; i < 5; i++) {
+      caller.request(60);
+    }
+
+    for (int tenths = 0; tenths < 200; tenths++) {
+      caller.run(100);
+      assertThat(caller.failures()).isEmpty();
+      for (Jobs.Choice tried : List.copyOf(caller.choices)) {
+        assertThat(tried.isRestarting()).isTrue();
+        caller.choices.remove(tried);
+        Failure failure = tenths < 100 ? Failure.NOT_CONNECTED : Failure.NO_HANDLER;
+        caller.jobs.ended(tried, failure, 0, caller.now);
+        caller.request(60);
+      }
+    }
+
+    caller.choices.clear();
+    caller.run(600);
+    caller.jobs.ended(caller.choices.remove(0), null, 0, caller.now);
+    assertThat(caller.choices)
+        .last()
+        .matches(next -> next.worker() != null && !next.isRestarting());
+  }
+
+  @Test
   void aShortTimeoutEndsTheWaitForLateAnswers() {
     caller.hasWorker = false;
     caller.request(1);

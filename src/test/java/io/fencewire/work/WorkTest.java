@@ -34,20 +34,22 @@ class WorkTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
   private final Vertx vertx = Vertx.vertx();
-  private final Node hub = await(Fencewire.start(vertx));
+  private final Node hub = await(Fencewire.start(vertx, options()));
 
   @AfterEach
   void close() {
     await(vertx.close());
   }
 
+  /** Some jobs never end, and the close would wait for them. */
+  private static FencewireOptions options() {
+    return new FencewireOptions().set("work.drain", "100ms");
+  }
+
   private Node beside(Node peer) {
     Node node = await(Fencewire.start(
         vertx,
-        new FencewireOptions()
-            .setBootstrap(peer.address())
-            .set("peers.inbound", 0)
-            .set("peers.dialled", 1)));
+        options().setBootstrap(peer.address()).set("peers.inbound", 0).set("peers.dialled", 1)));
     await(node.network().connect(peer.address()));
     return node;
   }

@@ -2,6 +2,7 @@ package io.fencewire.sim.proof;
 
 import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CrowdSchedule;
+import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.ReplicaSchedule;
@@ -26,6 +27,8 @@ final class Schedules {
       CompanySchedule::new,
       "replica",
       ReplicaSchedule::new,
+      "drain",
+      DrainSchedule::new,
       "loops",
       LoopsSchedule::new));
 

@@ -1,0 +1,133 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.DrainVerticle;
+import io.fencewire.bus.JobRegistry;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.message.DirectMessage.Asked;
+import io.fencewire.wire.DrainNotice;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * An application's handler of one topic, from its registration to the end of its drain. It drains when
+ * it is cancelled, when its verticle is undeployed, and when the node stops.
+ */
+final class HandlerRegistration implements Subscription {
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final String topic;
+  private final Places places;
+  private final Function<Message<Asked>, Future<?>> answer;
+  private final JobRegistry.Handler jobs;
+  private volatile MessageConsumer<?>[] consumers = {};
+
+  /**
+   * One that does not listen yet.
+   *
+   * @param answer runs a job, and completes when it has replied
+   */
+  HandlerRegistration(
+      Vertx vertx,
+      NodeBus bus,
+      String topic,
+      Places places,
+      Function<Message<Asked>, Future<?>> answer) {
+    this.vertx = vertx;
+    this.bus = bus;
+    this.topic = topic;
+    this.places = places;
+    this.answer = answer;
+    this.jobs = JobRegistry.register(vertx, bus.addresses().node(), topic, places::handBack);
+  }
+
+  Future<Subscription> start() {
+    return bus.call(this::drainOnUndeploy)
+        .compose(guarded -> Requests.listen(bus, topic, this::arrived))
+        .<Subscription>map(consumer -> {
+          consumers = new MessageConsumer<?>[] {consumer};
+          return this;
+        })
+        .onFailure(problem -> jobs.cancel());
+  }
+
+  private Future<String> drainOnUndeploy() {
+    ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
+    if (!context.isDeployment()) {
+      return Future.succeededFuture();
+    }
+    VerticleHandlers all = (VerticleHandlers) context
+        .contextData()
+        .computeIfAbsent(VerticleHandlers.class, none -> new VerticleHandlers(vertx));
+    all.add(this);
+    jobs.whenRemoved().onComplete(removed -> all.remove(this));
+    return all.deployed;
+  }
+
+  /** Vert.x gives each message a duplicate of the context, by which its job is recognised. */
+  private void arrived(Message<Asked> message) {
+    Context context = vertx.getOrCreateContext();
+    if (jobs.isOpen()) {
+      places.take(
+          () -> bus.run(context, () -> run(message, context)),
+          () -> message.fail(NodeBus.BUSY, places.whyFull()),
+          () -> handBack(message));
+    } else {
+      handBack(message);
+    }
+  }
+
+  /** In a turn of its own: on a virtual thread the handler may wait, and others are answered. */
+  private void run(Message<Asked> message, Context context) {
+    JobRegistry.Job job = jobs.begin(context);
+    if (job == null) {
+      handBack(message);
+      places.free();
+    } else {
+      answer.apply(message).onComplete(replied -> job.end());
+    }
+  }
+
+  private static void handBack(Message<Asked> message) {
+    message.fail(NodeBus.BUSY, DrainNotice.HANDED_BACK);
+  }
+
+  /** Frees the topic at once. A job that cancels its own handler must not wait for itself. */
+  @Override
+  public Future<Void> cancel() {
+    boolean isOwnJob = jobs.hasJobOn(Vertx.currentContext());
+    Future<Void> drained = jobs.cancel();
+    Future<Void> unregistered = bus.stop(consumers);
+    return isOwnJob ? unregistered : drained.compose(done -> unregistered);
+  }
+
+  /** The handlers of one verticle instance. A child verticle drains them before that stops. */
+  private static final class VerticleHandlers {
+    private final List<HandlerRegistration> all = new ArrayList<>();
+    private final Future<String> deployed;
+
+    private VerticleHandlers(Vertx vertx) {
+      deployed = vertx.deployVerticle(new DrainVerticle(
+          () -> Future.join(list().stream().map(HandlerRegistration::cancel).toList())));
+    }
+
+    private synchronized void add(HandlerRegistration handler) {
+      all.add(handler);
+    }
+
+    private synchronized void remove(HandlerRegistration handler) {
+      all.remove(handler);
+    }
+
+    private synchronized List<HandlerRegistration> list() {
+      return List.copyOf(all);
+    }
+  }
+}
