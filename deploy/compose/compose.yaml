@@ -47,8 +47,8 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: on-failure
-    # The goodbye to the peers takes 5 s at most.
-    stop_grace_period: 15s
+    # work.drain (10 s), gossip.linger (10 s), the goodbye to the peers (5 s), and a margin.
+    stop_grace_period: 30s
     mem_limit: 512m
 
   two:
@@ -76,8 +76,8 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: on-failure
-    # The goodbye to the peers takes 5 s at most.
-    stop_grace_period: 15s
+    # work.drain (10 s), gossip.linger (10 s), the goodbye to the peers (5 s), and a margin.
+    stop_grace_period: 30s
     mem_limit: 512m
 
   three:
@@ -105,8 +105,8 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: on-failure
-    # The goodbye to the peers takes 5 s at most.
-    stop_grace_period: 15s
+    # work.drain (10 s), gossip.linger (10 s), the goodbye to the peers (5 s), and a margin.
+    stop_grace_period: 30s
     mem_limit: 512m
 
 networks:

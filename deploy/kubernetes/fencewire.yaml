@@ -131,8 +131,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # preStop's 5 s, the goodbye to the peers (5 s), and as much again for a busy machine.
-      terminationGracePeriodSeconds: 20
+      # preStop (5 s), work.drain (10 s), gossip.linger (10 s), the goodbye (5 s), and a margin.
+      terminationGracePeriodSeconds: 35
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -124,11 +124,11 @@ class KubernetesTest {
   }
 
   @Test
-  void thereIsTimeForTheGoodbye() {
+  void thereIsTimeForTheDrainTheLingerAndTheGoodbye() {
     int grace = (Integer) at(pod, "terminationGracePeriodSeconds");
     List<String> pause = texts(node, "lifecycle", "preStop", "exec", "command");
     assertThat(pause.get(0)).isEqualTo("sleep");
-    assertThat(grace - Integer.parseInt(pause.get(1))).isGreaterThanOrEqualTo(10);
+    assertThat(grace - Integer.parseInt(pause.get(1))).isGreaterThanOrEqualTo(25);
   }
 
   /** Kubernetes and the launcher would each have a patience of their own, and the shorter one wins. */
