@@ -21,6 +21,7 @@ public final class ConfiguredTable extends VerticleBase {
   private final String removedField;
   private @Nullable Latest<Buffer> table;
   private long unknownKeys;
+  private long nextWarning = 1;
 
   /**
    * A table of the node with this name.
@@ -65,16 +66,17 @@ public final class ConfiguredTable extends VerticleBase {
     }
   }
 
-  /** Warns at the first such message, and whenever their number has doubled. */
+  /** Warns at the first such message, the tenth, the hundredth and so on. */
   private Key unknown() {
-    if (Long.bitCount(++unknownKeys) == 1) {
+    if (++unknownKeys == nextWarning) {
+      nextWarning *= 10;
       LOG.warn(
-          "gossip.latest: table '{}' of '{}' has met {} messages that are no JSON object with a key"
-              + " in the field '{}'. It keeps them all, within gossip.tables",
+          "gossip.latest: table '{}' of '{}' got a message that is no JSON object with a key in the"
+              + " field '{}' ({} so far). It keeps them all, within gossip.tables",
           name,
           topic,
-          unknownKeys,
-          keyField);
+          keyField,
+          unknownKeys);
     }
     return Key.UNKNOWN;
   }

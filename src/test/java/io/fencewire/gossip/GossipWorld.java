@@ -524,6 +524,12 @@ final class GossipWorld {
       return counts;
     }
 
+    /** Runs the retention timer of a node with these options. */
+    void expire(JournalOptions options) {
+      gossip.configure(options.rules());
+      turn(() -> gossip.expire(options, now));
+    }
+
     long gauge(String name) {
       return gossip.gauges().get(name);
     }
