@@ -112,7 +112,7 @@ class RetentionRulesTest {
     store.journal.note("used", Bytes.wrap(new byte[] {1}));
     for (int i = 1; i <= 100; i++) {
       store.live(2, i, i, i <= 50 ? Row.OTHERS : Row.WANTED);
-      store.live(4, 20 * i - 19, 20 * i, Row.WANTED);
+      store.live(4, 20L * i - 19, 20L * i, Row.WANTED);
       store.pass(i % 10 == 0 ? HOUR : 0);
     }
     store.fetch(3, 20, 0, Row.OTHERS);
