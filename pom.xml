@@ -290,6 +290,12 @@
       <version>${snakeyaml.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Not on the class path of the tests; LenientJsonTest loads it by itself. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The model alone: with Jackson's data binding on the class path, Vert.x would read JSON by it. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -404,6 +410,9 @@
           <argLine>${test.argLine}</argLine>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
+          <classpathDependencyExcludes>
+            <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
+          </classpathDependencyExcludes>
         </configuration>
       </plugin>
       <plugin>

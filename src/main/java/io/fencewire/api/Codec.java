@@ -35,6 +35,17 @@ public interface Codec<T> {
     return of(Json::encodeToBuffer, bytes -> Json.decodeValue(bytes, type));
   }
 
+  /**
+   * Like {@link #json(Class)}, but ignores fields that the class does not have. So a newer program
+   * may add fields before its readers are upgraded.
+   *
+   * @throws IllegalStateException without {@code com.fasterxml.jackson.core:jackson-databind}
+   */
+  static <T> Codec<T> lenientJson(Class<T> type) {
+    return of(
+        Json::encodeToBuffer, LenientJsonDecoder.of(Json.CODEC, PeerNetwork.given(type, "class")));
+  }
+
   /** A codec of two functions. */
   static <T> Codec<T> of(Function<T, Buffer> encoder, Function<Buffer, T> decoder) {
     PeerNetwork.given(encoder, "encoder");
