@@ -15,6 +15,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerQuestion;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -36,6 +37,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -82,6 +84,9 @@ class PublicMethodsTest {
             new Asking(),
             From.beginning(),
             new Reading(),
+            new PublishOptions(),
+            network.reader("news", "audit"),
+            Instant.EPOCH,
             Key.of("tea"),
             network.subscribe("news"),
             network.topic("prices", Codec.json()).latest(price -> Key.of("tea")),

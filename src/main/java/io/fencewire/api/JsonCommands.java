@@ -29,7 +29,8 @@ public final class JsonCommands {
   private static final long PATIENCE_SECONDS_MAX = Duration.ofHours(1).toSeconds();
   private static final long PATIENCE_SECONDS = 5;
   private static final String COMMANDS =
-      "publish, flush, subscribe, continue, readers, read, latest, forget, request, handle, peers,"
+      "publish, flush, subscribe, continue, readers, deadLetters, retry, discard, seek,"
+          + " read, latest, forget, request, handle, peers,"
           + " connect, disconnect or ban";
 
   /** How many messages one answer has, if no number is given; and at most. */

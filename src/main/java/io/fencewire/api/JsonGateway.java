@@ -66,6 +66,8 @@ public final class JsonGateway extends VerticleBase {
     return switch (command) {
       case "subscribe" -> subscribe(body);
       case "continue" -> read(body);
+      case "deadLetters", "retry", "discard", "seek" ->
+        new JsonReaders(network).execute(command, body);
       case "latest" -> tables.read(body);
       case "handle" -> handle(body);
       default -> commands.execute(body);
@@ -99,7 +101,7 @@ public final class JsonGateway extends VerticleBase {
       JsonRequest request = JsonRequest.of(body);
       String topic = request.text("topic", JsonCommands::topic);
       String name = request.text("as");
-      Reading how = new Reading().setFromNow(request.flag("fromNow"));
+      Reading how = JsonReaders.options(request, (JsonObject) body);
       request.end();
       String address = bus.addresses().jsonReader(topic, name);
       if (readers.size() >= TOPICS_MAX && !readers.containsKey(address)) {

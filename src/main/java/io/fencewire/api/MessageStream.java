@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.message.CursorEvent.BatchesMissed;
 import io.fencewire.message.CursorEvent.PublishTime;
 import io.fencewire.message.CursorEvent.StartMoved;
 import io.fencewire.message.CursorEvent.StatusChanged;
@@ -17,6 +18,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
 import io.fencewire.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -75,7 +77,6 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable Handler<Gap> gapHandler;
   private @Nullable Handler<Void> endHandler;
   private @Nullable Handler<Throwable> exceptionHandler;
-  private BiConsumer<MessageId, Throwable> decodeErrors = (message, problem) -> {};
   private @Nullable Handler<Void> caughtUpHandler;
   private @Nullable Handler<SyncStatus> statusHandler;
   private volatile SyncStatus status = Feed.ATTACHING;
@@ -84,7 +85,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
   private long batch;
-  private int size;
+  private @Nullable LogRange gapBatches;
   private boolean draining;
   private boolean isDrainScheduled;
   private volatile boolean over;
@@ -143,8 +144,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   /** A message for the application. The last one of a batch has the bytes of the whole batch. */
   private record Waiting(MessageId name, long batch, Instant time, Buffer body, int bytes) {}
 
-  /** A gap for the application, and the first batch that had not been read before it. */
-  private record WaitingGap(Gap gap, long batch) {}
+  /** A gap for the application, the first batch that had not been read before it, and its batches. */
+  private record WaitingGap(Gap gap, long batch, @Nullable LogRange batches) {}
 
   // From the node.
 
@@ -182,7 +183,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   private void take(Delivery.Part part) {
     if (part.gap() != null) {
-      take(part.gap());
+      take(part.gap(), part.event() instanceof BatchesMissed missed ? missed.batches() : null);
     }
     if (part.batch() != null) {
       take(
@@ -219,7 +220,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
   }
 
-  private void take(Gap gap) {
+  private void take(Gap gap, @Nullable LogRange batches) {
     LogId log = gap.log();
     Position before = positions.getOrDefault(log, starts.get(log));
     long first = Math.max(gap.from(), firstWanted(log, before));
@@ -230,7 +231,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (before != null || from != null) { // a live subscriber must not go back to batch 1
       positions.put(log, new Position(log, unread, gap.to() + 1));
     }
-    WaitingGap lost = new WaitingGap(new Gap(log, first, gap.to(), gap.reason()), unread);
+    WaitingGap lost = new WaitingGap(new Gap(log, first, gap.to(), gap.reason()), unread, batches);
     if (newest != null) {
       newest.addGap(lost, log);
     } else {
@@ -245,7 +246,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       return; // another instance has given it to us
     }
     int last = batch.count() - 1;
-    long first = firstWanted(batch.log(), before);
+    long first = firstWanted(batch.log(), before != null ? before : starts.get(batch.log()));
     positions.put(
         batch.log(),
         new Position(
@@ -333,9 +334,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return batch;
   }
 
-  /** How many bytes the message has that the application is being given. */
-  int size() {
-    return size;
+  /** The batches of the gap that the application is being given, if they are known. */
+  @Nullable
+  LogRange gapBatches() {
+    return gapBatches;
   }
 
   private void drain() {
@@ -352,6 +354,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
           give(message, handler);
         } else if (next instanceof WaitingGap lost && gapHandler != null) {
           batch = lost.batch;
+          gapBatches = lost.batches;
           context.dispatch(lost.gap, gapHandler);
         }
       }
@@ -374,7 +377,6 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private void give(Waiting next, Handler<Message<T>> taker) {
     feed.took(next.bytes);
     batch = next.batch;
-    size = next.body.length();
     T body;
     try {
       body = codec.decode(next.body);
@@ -388,18 +390,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   private void giveUp(MessageId name, Throwable problem) {
-    decodeErrors.accept(name, problem);
     if (gapHandler != null) {
       long number = name.number();
       context.dispatch(new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
     } else {
       unreadable.accept(name.log().author(), problem);
     }
-  }
-
-  /** Is called for each message that the codec can't read, before its gap. */
-  MessageStream<T> onDecodeError(BiConsumer<MessageId, Throwable> listener) {
-    return inTurn(() -> decodeErrors = listener);
   }
 
   /** Sets the listener for what the codec can't read, where there is no {@link #gapHandler}. */

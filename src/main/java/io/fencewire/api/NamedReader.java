@@ -1,34 +1,40 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.bus.Environment;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.Letter;
+import io.fencewire.message.ReaderCommand.AddLetter;
+import io.fencewire.message.ReaderMessage.Done;
+import io.fencewire.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.wire.Bytes;
+import io.fencewire.wire.LogRange;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a topic under a name, and remembers what is done. Each author's messages are handled one
- * after the other, and those of several authors at a time. One that fails comes again after a pause,
- * and holds up only what its own author said after it: when that becomes too much, it is dropped
- * from memory, and read again later.
+ * after the other, and those of several authors at a time. One that fails is retried after a backoff,
+ * or becomes a dead letter. It holds up only its own author's later messages: when those become too
+ * many, they are dropped from memory, and read again later.
  */
 final class NamedReader<T> {
   /** Bytes that wait here for the application. */
   private static final long HELD_MAX = 1024 * 1024;
-
-  private static final long PAUSE_MILLIS = 1_000;
-  private static final long PAUSE_MILLIS_MAX = 300_000;
 
   /** Messages that were dropped are read again so often at most. */
   private static final long AGAIN_MILLIS = 1_000;
@@ -39,29 +45,47 @@ final class NamedReader<T> {
   private static final long SLOW_NANOS = 5_000_000_000L;
 
   private final ContextInternal context;
-  private final MessageStream<T> stream;
-  private final Function<Message<T>, Future<Void>> handler;
-  private final @Nullable Handler<Gap> gaps;
+  private final MessageStream<Buffer> stream;
+  private final ReaderHandler<T> handler;
   private final Bookmark bookmark;
+  private final DeadLetterRetrier retrier;
+  private final LateFeed late;
   private final LongSupplier nanoTime;
-  private final Map<PeerId, Author<T>> authors = new LinkedHashMap<>();
+  private final Map<PeerId, Author> authors = new LinkedHashMap<>();
+  private @Nullable PeerId retriedAuthor;
   private long held;
   private boolean isPaused;
   private boolean isComingAgain;
   private volatile boolean isStopped;
   private boolean over;
 
-  /** A message or a gap, in its place. */
-  private record Item<T>(
-      @Nullable Message<T> message, @Nullable Gap gap, Position next, int size) {}
+  /** A message or a gap, in its place. An undecodable message is both. */
+  private static final class Item {
+    private final @Nullable Message<Buffer> message;
+    private final Position next;
+    private final int size;
+    private @Nullable Gap gap;
+    private @Nullable LogRange batches;
+    private int attempts;
+
+    // Set from the last attempt until the node has taken the dead letter.
+    private Letter.@Nullable Status deadLetter;
+    private boolean isDeadLetter;
+    private boolean hasWaitedForSpace;
+
+    private Item(@Nullable Message<Buffer> message, Position next) {
+      this.message = message;
+      this.next = next;
+      this.size = OVERHEAD + (message == null ? 0 : message.body().length());
+    }
+  }
 
   /** What waits of one author. */
-  private static final class Author<T> {
-    private final ArrayDeque<Item<T>> waiting = new ArrayDeque<>(1);
+  private static final class Author {
+    private final ArrayDeque<Item> waiting = new ArrayDeque<>(1);
     private boolean isBusy;
     private long busySince;
     private boolean isResting;
-    private long pause = PAUSE_MILLIS;
 
     // Where it goes on, by log, if what came after this was dropped.
     private @Nullable Map<LogId, Position> missed;
@@ -74,33 +98,34 @@ final class NamedReader<T> {
   /** Begins where the bookmark is. To be called on the context on which the handlers are to run. */
   NamedReader(
       ContextInternal context,
-      MessageStream<T> stream,
+      NodeBus bus,
+      MessageStream<Buffer> stream,
       Bookmark bookmark,
-      Function<Message<T>, Future<Void>> handler,
-      @Nullable Handler<Gap> gaps,
-      LongSupplier nanoTime) {
+      ReaderHandler<T> handler) {
+    ReaderPosition position = bookmark.position();
     this.context = context;
-    this.nanoTime = nanoTime;
+    this.nanoTime = Environment.of(context.owner()).nanoTime();
     this.stream = stream;
     this.bookmark = bookmark;
     this.handler = handler;
-    this.gaps = gaps;
-    stream.goTo(bookmark.places());
-    stream.startAt(bookmark.start(), bookmark::moveStart);
-    stream.gapHandler(gap -> heard(
-        gap.log(),
-        new Item<>(null, gap, new Position(gap.log(), stream.batch(), gap.to() + 1), OVERHEAD)));
+    this.retrier = new DeadLetterRetrier(context, bookmark, handler, this::reserve);
+    this.late = new LateFeed(context, bus, bookmark, position.generation(), handler, retrier::poll);
+    stream.goTo(position.offsets());
+    stream.startAt(position.start(), bookmark::moveStart);
+    stream.gapHandler(gap -> {
+      Item item = new Item(null, new Position(gap.log(), stream.batch(), gap.to() + 1));
+      item.gap = gap;
+      item.batches = stream.gapBatches();
+      heard(gap.log(), item);
+    });
     stream.handler(message -> heard(
         message.id().log(),
-        new Item<>(
-            message,
-            null,
-            new Position(message.id().log(), stream.batch(), message.number() + 1),
-            OVERHEAD + stream.size())));
+        new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1))));
+    late.refresh();
   }
 
-  private void heard(LogId log, Item<T> item) {
-    Author<T> author = authors.computeIfAbsent(log.author(), none -> new Author<>());
+  private void heard(LogId log, Item item) {
+    Author author = authors.computeIfAbsent(log.author(), none -> new Author());
     Map<LogId, Position> missed = author.missed;
     if (missed != null) {
       missed.putIfAbsent(log, first(item));
@@ -113,35 +138,31 @@ final class NamedReader<T> {
   }
 
   /** Where a reader has to go to get this item once more. */
-  private static Position first(Item<?> item) {
+  private static Position first(Item item) {
     Gap gap = item.gap;
     long message = gap != null ? gap.from() : item.next.message() - 1;
     return new Position(item.next.log(), item.next.batch(), message);
   }
 
   /** Gives the application what is next, unless it works on that or has failed lately. */
-  private void handle(PeerId peer, Author<T> author) {
-    while (!isStopped && !author.isBusy && !author.isResting && !author.waiting.isEmpty()) {
-      Item<T> item = author.waiting.element();
+  private void handle(PeerId peer, Author author) {
+    while (!isStopped
+        && !author.isBusy
+        && !author.isResting
+        && !author.waiting.isEmpty()
+        && !peer.equals(retriedAuthor)) {
+      Item item = author.waiting.element();
       author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
       author.busySince = nanoTime.getAsLong();
-      Future<Void> done = call(item);
-      if (done.succeeded()) {
-        author.isBusy = false;
-        finished(author, item);
+      Future<?> step = call(item);
+      if (step.succeeded()) {
+        stepped(peer, author, step);
       } else {
-        done.onComplete(end -> context.runOnContext(turn -> {
-          author.isBusy = false;
-          if (over) {
-            return;
+        step.onComplete(end -> context.runOnContext(turn -> {
+          if (!over) {
+            stepped(peer, author, end);
+            handle(peer, author);
           }
-          if (end.succeeded()) {
-            finished(author, item);
-          } else {
-            rest(peer, author);
-            context.reportException(end.cause());
-          }
-          handle(peer, author);
         }));
       }
     }
@@ -156,55 +177,121 @@ final class NamedReader<T> {
     }
   }
 
-  private Future<Void> call(Item<T> item) {
-    try {
-      if (item.message == null) {
-        report(Objects.requireNonNull(item.gap));
-        return Future.succeededFuture();
+  /** Takes an item's next step: an attempt, its dead letter, or its gap. */
+  private Future<?> call(Item item) {
+    Message<Buffer> message = item.message;
+    if (message != null && item.deadLetter != null) {
+      return bookmark.call(new AddLetter(
+          message.id(),
+          message.time().toEpochMilli(),
+          Bytes.wrap(message.body().getBytes()),
+          item.deadLetter));
+    }
+    item.attempts++;
+    return item.gap != null
+        ? handler.report(item.gap, bookmark)
+        : handler.attempt(context, Objects.requireNonNull(message));
+  }
+
+  private void stepped(PeerId peer, Author author, AsyncResult<?> step) {
+    Item item = author.waiting.element();
+    author.isBusy = false;
+    if (item.deadLetter != null) {
+      added(peer, author, item, step);
+    } else if (step.succeeded()) {
+      finished(author, item);
+    } else {
+      failed(peer, author, item, step.cause());
+    }
+    if (peer.equals(retriedAuthor)) {
+      retrier.poll();
+    }
+  }
+
+  private void failed(PeerId peer, Author author, Item item, Throwable problem) {
+    Letter.Status status = handler.statusAfter(problem, item.attempts);
+    if (item.message == null || item.isDeadLetter || status.isRetrying()) {
+      rest(peer, author, handler.policy().backoffMillis(item.attempts));
+    } else {
+      item.deadLetter = status;
+    }
+    if (status.reason() == Letter.Reason.FAILED) {
+      context.reportException(problem);
+    }
+  }
+
+  /** Without space for its dead letter, a message blocks its author. */
+  private void added(PeerId peer, Author author, Item item, AsyncResult<?> reply) {
+    MessageId id = Objects.requireNonNull(item.message).id();
+    Letter.Status status = Objects.requireNonNull(item.deadLetter);
+    if (!(reply.result() instanceof Done done) || done.count() == 0) {
+      rest(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
+      if (reply.succeeded() && !item.hasWaitedForSpace) { // a failure restarts the reader
+        item.hasWaitedForSpace = true;
+        context.reportException(handler.full(id));
       }
-      return PeerNetwork.given(handler.apply(item.message), "future");
-    } catch (Throwable problem) { // in Kotlin it may be any
-      return Future.failedFuture(problem);
+    } else if (status.reason() == Letter.Reason.UNDECODABLE) {
+      item.deadLetter = null;
+      item.isDeadLetter = true;
+      item.attempts = 0;
+      item.gap = new Gap(id.log(), id.number(), id.number(), Gap.Reason.UNREADABLE);
+    } else {
+      bookmark.logSkip("message " + id + " after " + status.attempts()
+          + " failed attempts, and keeps it as a dead letter");
+      finished(author, item);
     }
   }
 
-  private void report(Gap gap) {
-    if (gaps != null) {
-      gaps.handle(gap);
-    } else if (gap.reason() != Gap.Reason.UNREADABLE) { // that was reported with its cause
-      bookmark.logSkip(
-          "messages " + gap.from() + " to " + gap.to() + " of " + gap.log() + ": " + gap.reason());
-    }
-  }
-
-  private void finished(Author<T> author, Item<T> item) {
+  private void finished(Author author, Item item) {
     author.waiting.remove();
-    author.pause = PAUSE_MILLIS;
     held -= item.size;
     if (item.gap != null) {
-      bookmark.skip(item.gap);
+      bookmark.skip(item.gap, item.batches);
+      if (item.batches != null) {
+        late.refreshSoon();
+      }
     }
     bookmark.put(item.next);
   }
 
-  private void rest(PeerId peer, Author<T> author) {
+  private void rest(PeerId peer, Author author, long millis) {
     author.isResting = true;
     context
         .owner()
         .setTimer(
-            author.pause,
+            millis,
             due -> context.runOnContext(turn -> {
               author.isResting = false;
               handle(peer, author);
             }));
-    author.pause = Math.min(2 * author.pause, PAUSE_MILLIS_MAX);
+  }
+
+  /**
+   * Holds an author's messages back for the retry of a dead letter, and lets the author before
+   * continue. Returns whether the retry may begin now; else the retrier is polled when it may.
+   */
+  private boolean reserve(@Nullable PeerId peer) {
+    PeerId before = retriedAuthor;
+    retriedAuthor = peer;
+    Author released = before == null || before.equals(peer) ? null : authors.get(before);
+    if (before != null && released != null) {
+      handle(before, released);
+    }
+    Author author = peer == null ? null : authors.get(peer);
+    return !isStopped && (author == null || !author.isBusy);
+  }
+
+  /** Looks for dead letters that are to be retried. May be called on any thread. */
+  void pollRetries() {
+    context.runOnContext(turn -> retrier.poll());
   }
 
   /** What waits for a message that has failed goes first; else the application is slow. */
   private void makeRoom() {
     while (held > HELD_MAX) {
-      Author<T> most = authors.values().stream()
-          .filter(one -> (one.isResting || isSlow(one)) && one.waiting.size() > 1)
+      Author retried = retriedAuthor == null ? null : authors.get(retriedAuthor);
+      Author most = authors.values().stream()
+          .filter(one -> (one.isResting || one == retried || isSlow(one)) && one.waiting.size() > 1)
           .max(Comparator.comparingInt(one -> one.waiting.size()))
           .orElse(null);
       if (most == null) {
@@ -222,7 +309,7 @@ final class NamedReader<T> {
     }
   }
 
-  private boolean isSlow(Author<T> author) {
+  private boolean isSlow(Author author) {
     return author.isBusy && nanoTime.getAsLong() - author.busySince >= SLOW_NANOS;
   }
 
@@ -236,10 +323,10 @@ final class NamedReader<T> {
     }
   }
 
-  private void drop(Author<T> author) {
+  private void drop(Author author) {
     Map<LogId, Position> missed = new LinkedHashMap<>();
-    Item<T> head = author.waiting.remove();
-    for (Item<T> item : author.waiting) {
+    Item head = author.waiting.remove();
+    for (Item item : author.waiting) {
       missed.putIfAbsent(item.next.log(), first(item));
       held -= item.size;
     }
@@ -281,6 +368,7 @@ final class NamedReader<T> {
   /** Calls the handler no more. May be called on any thread. */
   void stop() {
     isStopped = true;
+    retrier.stop();
   }
 
   /** Ends the stream. Acknowledgements that are already queued on the context still count. */
@@ -290,6 +378,6 @@ final class NamedReader<T> {
       over = true;
       authors.clear();
     });
-    return stream.cancel();
+    return Future.join(stream.cancel(), late.cancel()).mapEmpty();
   }
 }

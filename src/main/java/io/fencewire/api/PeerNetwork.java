@@ -1,6 +1,5 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.Bookmarks;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.Tables;
@@ -27,7 +26,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -52,8 +50,6 @@ import org.jspecify.annotations.Nullable;
 public final class PeerNetwork {
   static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  private static final int NAME_MAX = 255;
-
   /** All files that have the topic are written anew. */
   private static final long FORGET_MILLIS = 60_000;
 
@@ -68,10 +64,12 @@ public final class PeerNetwork {
   private final Requests requests;
   private final Streams streams;
   private final AnyNode anyNode;
+  private final NamedReaders readers;
 
   private PeerNetwork(Vertx vertx, NodeBus bus) {
     this.vertx = vertx;
     this.bus = bus;
+    this.readers = new NamedReaders(vertx, bus);
     LongSupplier nanoTime = Environment.of(vertx).nanoTime();
     this.servers = new NodeServers(vertx, bus, nanoTime);
     this.dialer = new Dialer(vertx, servers);
@@ -167,12 +165,12 @@ public final class PeerNetwork {
    * Reads a topic under a name, and goes on behind the last message that was done, also after a
    * restart or a crash. A message is done when the future of the handler succeeds. One that fails
    * comes again after a pause, and holds up only what its own author has said after it. Each message
-   * comes at least once.
+   * comes at least once. {@link Reading} can limit the attempts; see {@link #reader} for dead letters.
    *
    * <p>If several applications of the node read with one name, one gets the messages, and the next
    * one goes on when that ends. A new name begins with all there is.
    *
-   * @return fails with an {@link IllegalStateException} if the node does not run in this JVM, and
+   * @return fails with an {@link IllegalStateException} if the node runs in no JVM of the cluster, and
    *     with the cause if the reader's offset file can't be created
    */
   public Future<Subscription> read(
@@ -180,7 +178,7 @@ public final class PeerNetwork {
     return read(topic, name, new Reading(), handler);
   }
 
-  /** The same, where a new name may begin with what is published from now on. */
+  /** The same with options: the start of a new name, attempts, backoff and a timeout. */
   public Future<Subscription> read(
       String topic, String name, Reading how, Function<Message<Buffer>, Future<Void>> handler) {
     return read(topic, name, BYTES, (author, problem) -> {}, how, handler);
@@ -193,46 +191,7 @@ public final class PeerNetwork {
       BiConsumer<PeerId, Throwable> unreadable,
       Reading how,
       Function<Message<T>, Future<Void>> handler) {
-    return bus.call(() -> {
-      TopicMessage.check(topic);
-      checkName(name);
-      given(how, "way to read");
-      given(handler, "handler");
-      boolean isFromNow = how.isFromNow();
-      Handler<Gap> gaps = how.gaps();
-      Handler<SyncStatus> statusHandler = how.statusHandler();
-      return new ReaderRegistration(
-              vertx,
-              timeoutMillis ->
-                  bus.call(() -> bookmarks().open(topic, name, isFromNow, timeoutMillis)),
-              (context, bookmark) -> {
-                MessageStream<T> stream =
-                    stream(topic, From.beginning(), codec).statusHandler(statusHandler);
-                if (gaps == null) {
-                  stream.onDecodeError((id, problem) -> {
-                    unreadable.accept(id.log().author(), problem);
-                    bookmark.logSkip("message " + id + ", which its codec can't read");
-                  });
-                }
-                return new NamedReader<>(
-                    context,
-                    stream,
-                    bookmark,
-                    handler,
-                    gaps,
-                    Environment.of(vertx).nanoTime());
-              })
-          .start();
-    });
-  }
-
-  private Bookmarks bookmarks() {
-    Bookmarks here = Bookmarks.all(vertx).get(bus.addresses().node());
-    if (here == null) {
-      throw new IllegalStateException("node '" + bus.addresses().node()
-          + "' does not run in this JVM; it stores the readers' offsets");
-    }
-    return here;
+    return readers.read(topic, name, codec, unreadable, how, handler);
   }
 
   <T> Latest<T> latest(
@@ -255,22 +214,14 @@ public final class PeerNetwork {
     return table;
   }
 
-  private static void checkName(String name) {
-    given(name, "name of a reader");
-    int length = name.getBytes(StandardCharsets.UTF_8).length;
-    if (length < 1 || length > NAME_MAX) {
-      throw new IllegalArgumentException(
-          "the name of a reader has 1 to " + NAME_MAX + " bytes of UTF-8, not " + length);
-    }
+  /** The dead letters and the position of a named reader. */
+  public ReaderAdmin reader(String topic, String name) {
+    return readers.admin(topic, name);
   }
 
   /** The readers with a name that this node knows, whether they read now or not. */
   public Future<List<ReaderStatus>> readers() {
-    return bus.call(() -> bookmarks()
-        .list()
-        .map(all -> all.stream()
-            .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
-            .toList()));
+    return readers.list();
   }
 
   /**
@@ -280,11 +231,7 @@ public final class PeerNetwork {
    * @return fails with an {@link IllegalArgumentException} if there is no such reader
    */
   public Future<List<Gap>> skipped(String topic, String name) {
-    return bus.call(() -> {
-      TopicMessage.check(topic);
-      checkName(name);
-      return bookmarks().skipped(topic, name);
-    });
+    return readers.skipped(topic, name);
   }
 
   /** How the store of this JVM compares with the replicas; without one, that of another JVM. */
@@ -303,17 +250,12 @@ public final class PeerNetwork {
   }
 
   /**
-   * Forgets a reader with a name: the next one of that name is a new one.
+   * Forgets a reader with a name, and its dead letters: the next one of that name is a new one.
    *
    * @return fails with an {@link IllegalStateException} while it reads, or if the node does not run
-   *     in this JVM
    */
   public Future<Void> deleteReader(String topic, String name) {
-    return bus.call(() -> {
-      TopicMessage.check(topic);
-      checkName(name);
-      return bookmarks().delete(topic, name);
-    });
+    return readers.delete(topic, name);
   }
 
   /**

@@ -11,7 +11,10 @@ import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a reader's name, runs the reader, and releases the name on cancel or undeploy. */
+/**
+ * Takes a reader's name, runs the reader, and releases the name on cancel or undeploy. A reader whose
+ * bookmark is stale is replaced by a new one.
+ */
 final class ReaderRegistration implements Subscription {
   /** If the name is taken for this long, the reader is a standby. */
   private static final long FIRST_TIMEOUT_MILLIS = 200;
@@ -22,12 +25,14 @@ final class ReaderRegistration implements Subscription {
 
   private final Vertx vertx;
   private final ContextInternal context;
+  private final ContextInternal lockContext;
   private final LongFunction<Future<@Nullable Bookmark>> open;
   private final BiFunction<ContextInternal, Bookmark, NamedReader<?>> factory;
   private final UndeployHook hook;
   private final Promise<Subscription> registered = Promise.promise();
   private @Nullable Bookmark bookmark;
   private @Nullable NamedReader<?> reader;
+  private Future<Void> released = Future.succeededFuture();
   private boolean over;
 
   /**
@@ -44,18 +49,17 @@ final class ReaderRegistration implements Subscription {
     this.open = open;
     this.factory = factory;
     this.hook = new UndeployHook(context, () -> {
-      release();
-      return Future.succeededFuture(); // the reader's stream has its own hook
+      stop(); // the reader's feeds have their own hooks
+      return release();
     });
+    // Not the verticle's context: a lock granted to an undeployed one would never be released.
+    this.lockContext = ((VertxInternal) vertx).createEventLoopContext();
   }
 
   /** Succeeds when the reader runs or is a standby. Fails if its offsets can't be opened. */
   Future<Subscription> start() {
     hook.add();
-    // Not on the verticle's context: a lock granted to an undeployed one would never be released.
-    ((VertxInternal) vertx)
-        .createEventLoopContext()
-        .runOnContext(turn -> acquire(FIRST_TIMEOUT_MILLIS));
+    lockContext.runOnContext(turn -> acquire(FIRST_TIMEOUT_MILLIS));
     return registered.future();
   }
 
@@ -86,7 +90,7 @@ final class ReaderRegistration implements Subscription {
 
   private synchronized void acquired(Bookmark taken) {
     if (over) {
-      taken.close();
+      taken.close().onFailure(context::reportException);
     } else {
       bookmark = taken;
       context.runOnContext(turn -> read(taken));
@@ -96,7 +100,26 @@ final class ReaderRegistration implements Subscription {
   private synchronized void read(Bookmark taken) {
     if (!over) {
       reader = factory.apply(context, taken);
+      taken.onChange(() -> changed(taken));
+      changed(taken);
     }
+  }
+
+  private synchronized void changed(Bookmark taken) {
+    NamedReader<?> running = reader;
+    if (over || running == null || bookmark != taken) {
+      return;
+    }
+    if (!taken.isStale()) {
+      running.pollRetries();
+      return;
+    }
+    reader = null;
+    running
+        .cancel()
+        .eventually(this::release)
+        .onFailure(context::reportException)
+        .onComplete(ended -> lockContext.runOnContext(turn -> retry(1)));
   }
 
   private synchronized @Nullable NamedReader<?> stop() {
@@ -107,22 +130,20 @@ final class ReaderRegistration implements Subscription {
     return reader;
   }
 
-  private synchronized void release() {
-    stop();
+  private synchronized Future<Void> release() {
+    Bookmark held = bookmark;
     reader = null;
-    if (bookmark != null) {
-      bookmark.close();
-      bookmark = null;
+    bookmark = null;
+    if (held != null) {
+      released = held.close();
     }
+    return released;
   }
 
   @Override
   public Future<Void> cancel() {
     NamedReader<?> running = stop();
     Future<Void> ended = running == null ? Future.succeededFuture() : running.cancel();
-    return ended.andThen(end -> {
-      release();
-      hook.remove();
-    });
+    return ended.eventually(this::release).andThen(end -> hook.remove());
   }
 }

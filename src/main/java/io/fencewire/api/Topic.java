@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A topic whose messages are more than bytes. Anybody can publish anything on it: what the codec
  * can't read is rejected if there is a validator, and for a subscriber it is a gap, {@link
- * Gap.Reason#UNREADABLE}. Where nobody is told of gaps, the log says so, once for each author.
+ * Gap.Reason#UNREADABLE}. Where nobody is told of gaps, the log says so, once for each author. A
+ * named reader also keeps it as a {@link DeadLetter}.
  */
 public final class Topic<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Topic.class);
@@ -91,6 +92,11 @@ public final class Topic<T> {
   public Future<Subscription> read(
       String reader, Reading how, Function<Message<T>, Future<Void>> handler) {
     return network.read(name, reader, codec, this::report, how, handler);
+  }
+
+  /** Like {@link PeerNetwork#reader}. */
+  public ReaderAdmin reader(String reader) {
+    return network.reader(name, reader);
   }
 
   /**

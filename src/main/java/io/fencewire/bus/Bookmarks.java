@@ -1,43 +1,56 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.ReaderCommand;
+import io.fencewire.message.ReaderMessage;
+import io.fencewire.message.ReaderMessage.ReaderCall;
+import io.fencewire.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
+import io.fencewire.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.Shareable;
-import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far readers with a name have come. The node keeps that; applications in its JVM call it from
- * any thread, because a round trip on the bus for each message would cost more than the message.
+ * The offsets and dead letters of named readers. The node stores them. Applications in its JVM call
+ * it from any thread, because a round trip on the bus for each message would cost more than the message.
  */
 public interface Bookmarks extends Shareable {
-  /** Where one reader is. */
+  /** A running reader's hold on its name, for one generation. Its calls take effect in their order. */
   interface Bookmark {
-    /** What is older than the reader, as of now. */
-    CursorOptions start();
+    /** Where the reader continues, as of now. */
+    ReaderPosition position();
 
     /** What is before this offset is older than the reader. */
     void moveStart(Position start);
 
-    /** Remembers a gap. No later offset of its log is saved before the gap is. */
-    void skip(Gap gap);
+    /**
+     * Remembers a gap. No later offset of its log is saved before the gap is.
+     *
+     * @param batches those that may arrive late; null if none can
+     */
+    void skip(Gap gap, @Nullable LogRange batches);
 
-    /** Where it is in each log, as far as it has read there. */
-    Collection<Position> places();
+    /** Saves an offset. It waits for the fsync of earlier gaps and dead letters of its log. */
+    void put(Position offset);
 
-    /** It is there now. Except directly after a gap, that survives a crash once this returns. */
-    void put(Position place);
-
-    /** Logs and counts messages that were skipped, for a reader without a gap handler. */
+    /** Logs and counts messages that were skipped. */
     void logSkip(String messages);
 
-    /** Another reader may have the name. */
-    void close();
+    /** Executes a command for this reader. */
+    Future<ReaderMessage> call(ReaderCommand command);
+
+    /** Whether the reader must open its name again: it was moved, or its node does not answer. */
+    boolean isStale();
+
+    /** Is called on any thread when this may have become stale, or a retry may be due. */
+    void onChange(Runnable listener);
+
+    /** Releases the name. */
+    Future<Void> close();
   }
 
   /**
@@ -47,24 +60,31 @@ public interface Bookmarks extends Shareable {
    */
   Future<@Nullable Bookmark> open(String topic, String name, boolean isFromNow, long timeoutMillis);
 
-  /**
-   * A reader with a name.
-   *
-   * @param lag how many messages that are known it has not done
-   */
-  record Known(String topic, String name, long lag, boolean isReading) {}
-
-  /** All names that are known. */
-  Future<List<Known>> list();
-
-  /** The gaps that a reader has passed; fails for an unknown name. */
-  Future<List<Gap>> skipped(String topic, String name);
-
-  /** Forgets a name; fails while somebody reads with it. */
-  Future<Void> delete(String topic, String name);
+  /** Executes a command. */
+  Future<ReaderMessage> call(ReaderCall call);
 
   /** Those of all nodes that run in this Vert.x, by the nodes' names. */
   static LocalMap<String, Bookmarks> all(Vertx vertx) {
     return vertx.sharedData().getLocalMap("fencewire.bookmarks");
+  }
+
+  /** Those of a node: in this JVM if it runs here, else in another one. */
+  static Bookmarks of(Vertx vertx, NodeBus bus) {
+    Bookmarks here = all(vertx).get(bus.addresses().node());
+    if (here == null && !bus.isClustered()) {
+      throw new IllegalStateException("node '" + bus.addresses().node()
+          + "' does not run in this JVM; it stores the readers' offsets");
+    }
+    return here != null ? here : new RemoteBookmarks(vertx, bus);
+  }
+
+  /** Takes the cluster's lock on a reader's name. */
+  static Future<Lock> lock(
+      Vertx vertx, NodeBus bus, String topic, String name, long timeoutMillis) {
+    return vertx
+        .sharedData()
+        .getLockWithTimeout(
+            "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name,
+            timeoutMillis);
   }
 }

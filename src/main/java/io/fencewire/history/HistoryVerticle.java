@@ -314,6 +314,7 @@ public final class HistoryVerticle extends VerticleBase {
     gauges.compute("waiting", (name, none) -> ofGossip.get("cursors_waiting"));
     gauges.put("streams", server.open() + legacyServer.open());
     gauges.put("named_readers", readers == null ? 0 : readers.reading());
+    gauges.put("dead_letters", readers == null ? 0 : readers.deadLetters());
     gauges.put("lag", readers == null ? 0 : readers.lag());
     return new RoleStats(
         gauges,

@@ -2,12 +2,16 @@ package io.fencewire.history;
 
 import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.Letter;
+import io.fencewire.message.ReaderMessage.GapList;
+import io.fencewire.message.ReaderMessage.ReaderPosition;
 import io.fencewire.message.ReaderMessage.ReaderProgress;
 import io.fencewire.message.ReaderMessage.ReaderStart;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.wire.ByteReader;
 import io.fencewire.wire.ByteWriter;
+import io.fencewire.wire.LogRange;
 import io.fencewire.wire.WireException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +20,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A named reader's offsets, start and gaps. All but the offsets are encoded for its state file. */
+/**
+ * A named reader's offsets, start and gaps in one generation. All but the offsets are encoded for its
+ * state file.
+ */
 final class ReaderState {
   private static final String HEAD = "fwcursor";
   private static final long FROM_BEGINNING = Long.MIN_VALUE;
@@ -28,11 +35,16 @@ final class ReaderState {
   private final Map<LogId, Position> offsets = new LinkedHashMap<>();
   private final Map<LogId, Position> starts = new LinkedHashMap<>();
   private final SkippedRanges skipped = new SkippedRanges();
+  // The batches of the gaps, and those of them that have become dead letters.
+  private final RangeTable<LogId> missed = new RangeTable<>(SkippedRanges.MAX);
+  private final RangeTable<LogId> recovered = new RangeTable<>(SkippedRanges.MAX);
+  private final long generation;
   private long startId = FROM_BEGINNING;
   private long startMillis;
 
   /** A new reader; without a start, it begins with the oldest message. */
-  ReaderState(@Nullable ReaderStart start, long wallMillis) {
+  ReaderState(long generation, @Nullable ReaderStart start, long wallMillis) {
+    this.generation = generation;
     setStart(start, wallMillis);
   }
 
@@ -87,17 +99,48 @@ final class ReaderState {
     return skipped;
   }
 
+  /** The batches of a gap; false if they were known. */
+  boolean miss(LogRange batches) {
+    return missed.add(batches.log(), batches.from(), batches.to());
+  }
+
+  /** Missed batches have become dead letters; false if that was known. */
+  boolean recover(LogRange batches) {
+    return recovered.add(batches.log(), batches.from(), batches.to());
+  }
+
+  boolean isMissing(LogId log, long batch) {
+    return missed.has(log, batch) && !recovered.has(log, batch);
+  }
+
+  /** The gaps, and their batches that have not arrived since. */
+  GapList gaps() {
+    return new GapList(skipped.all(), missed.without(recovered, LogRange::new));
+  }
+
+  long generation() {
+    return generation;
+  }
+
+  /** Whether it has nothing that the state file would hold. */
+  boolean hasOnlyOffsets() {
+    return generation == 0 && !isFromNow() && skipped.all().isEmpty();
+  }
+
   List<Position> offsets() {
     return List.copyOf(offsets.values());
   }
 
-  boolean isFromNow() {
+  private boolean isFromNow() {
     return startId != FROM_BEGINNING;
   }
 
-  /** What a cursor skips. If the clock is before the start, it skips nothing for its age. */
-  CursorOptions start(long wallMillis) {
-    return new CursorOptions(age(wallMillis), List.copyOf(starts.values()), null);
+  /** Where a cursor continues. If the clock is before the start, it skips nothing for its age. */
+  ReaderPosition position(long wallMillis) {
+    return new ReaderPosition(
+        generation,
+        new CursorOptions(age(wallMillis), List.copyOf(starts.values()), null),
+        offsets());
   }
 
   private long age(long wallMillis) {
@@ -105,16 +148,25 @@ final class ReaderState {
   }
 
   /** The state in these logs, or with null in all, for another JVM. */
-  ReaderProgress progress(String topic, String name, @Nullable Set<LogId> logs, long wallMillis) {
+  ReaderProgress progress(
+      String topic,
+      String name,
+      @Nullable Set<LogId> logs,
+      Letter.Changes letters,
+      long wallMillis) {
     return new ReaderProgress(
         topic,
         name,
+        generation,
         isFromNow() ? new ReaderStart(startId, age(wallMillis)) : null,
         select(starts, logs),
         select(offsets, logs),
         skipped.all().stream()
             .filter(gap -> logs == null || logs.contains(gap.log()))
-            .toList());
+            .toList(),
+        missed.list(logs, LogRange::new),
+        recovered.list(logs, LogRange::new),
+        letters);
   }
 
   private static List<Position> select(Map<LogId, Position> all, @Nullable Set<LogId> logs) {
@@ -137,7 +189,7 @@ final class ReaderState {
   }
 
   byte[] encode() {
-    ByteWriter out = StateCodec.begin(HEAD).u64(startId).u64(startMillis);
+    ByteWriter out = StateCodec.begin(HEAD).u64(generation).u64(startId).u64(startMillis);
     StateCodec.writeOffsets(out, starts.values());
     List<Gap> gaps = skipped.all();
     out.u32(gaps.size());
@@ -145,12 +197,19 @@ final class ReaderState {
         .u64(gap.from())
         .u64(gap.to())
         .u8(REASONS.indexOf(gap.reason())));
+    for (RangeTable<LogId> table : List.of(missed, recovered)) {
+      out.u32(table.rangeCount());
+      table
+          .list(null, LogRange::new)
+          .forEach(
+              range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+    }
     return StateCodec.finish(out);
   }
 
   static ReaderState decode(byte[] file) throws WireException {
     ByteReader in = StateCodec.open(file, HEAD);
-    ReaderState state = new ReaderState(null, 0);
+    ReaderState state = new ReaderState(in.u64("generation"), null, 0);
     state.startId = in.u64("start id");
     state.startMillis = in.u64("start time");
     StateCodec.readOffsets(in).forEach(state::moveStart);
@@ -163,6 +222,11 @@ final class ReaderState {
         throw new WireException("unknown gap reason " + reason);
       }
       state.skipped.add(new Gap(log, from, to, REASONS.get(reason)));
+    }
+    for (RangeTable<LogId> table : List.of(state.missed, state.recovered)) {
+      for (long left = in.u32("ranges"); left > 0; left--) {
+        table.add(StateCodec.readLog(in), in.u64("first batch"), in.u64("last batch"));
+      }
     }
     return state;
   }

@@ -7,15 +7,17 @@ import io.fencewire.journal.BookmarkFile;
 import io.fencewire.journal.Disk;
 import io.fencewire.journal.FailureLog;
 import io.fencewire.message.BusRecord;
-import io.fencewire.message.CursorOptions;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.ReaderCommand;
 import io.fencewire.message.ReaderMessage;
-import io.fencewire.message.ReaderMessage.AskReaders;
-import io.fencewire.message.ReaderMessage.DeleteReader;
-import io.fencewire.message.ReaderMessage.ReaderList;
+import io.fencewire.message.ReaderMessage.KnownReader;
+import io.fencewire.message.ReaderMessage.ReaderCall;
+import io.fencewire.message.ReaderMessage.ReaderPosition;
 import io.fencewire.message.ReaderMessage.ReaderProgress;
 import io.fencewire.message.ReaderMessage.ReaderStart;
+import io.fencewire.message.ReaderMessage.Refusal;
 import io.fencewire.peer.Gap;
+import io.fencewire.wire.LogRange;
 import io.fencewire.wire.WireException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -29,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,14 +39,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The named readers that this JVM knows. The other JVMs of the node get their changes every second,
- * and ask for the whole state when they join and when they take a name.
+ * The named readers that this JVM knows, and which of them run. {@link ReaderCommands} executes
+ * commands for them, and {@link ReaderSync} keeps them equal in the JVMs of the node.
  */
 final class Readers implements Bookmarks {
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
@@ -53,8 +53,8 @@ final class Readers implements Bookmarks {
   /** The lag metric is updated so often. */
   private static final int LAG_SECONDS = 15;
 
-  private static final long TIMEOUT_MILLIS = 2_000;
-  private static final long DELETE_TIMEOUT_MILLIS = 30_000;
+  /** A reader in a JVM without the node counts as running for so long after its last commit. */
+  private static final int REMOTE_LEASE_SECONDS = 5;
 
   private final Vertx vertx;
   private final Context context;
@@ -66,10 +66,12 @@ final class Readers implements Bookmarks {
   private final Map<Key, ReaderStore> all =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
   private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
-  private final Set<String> askedJvms = new HashSet<>();
+  private final ReaderSync sync;
+  private final ReaderCommands commands;
+  private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
   private final LocalMap<Key, Lease> running; // shared with the next start of the node
   private volatile boolean isClosed;
-  private long seconds;
+  private volatile long seconds;
   private volatile long lag;
 
   private record Key(String topic, String name) implements Shareable {}
@@ -94,6 +96,8 @@ final class Readers implements Bookmarks {
     this.ends = ends;
     this.failures = failures;
     this.wallMillis = Environment.of(vertx).wallMillis();
+    this.sync = new ReaderSync(bus, this, failures, wallMillis);
+    this.commands = new ReaderCommands(vertx, bus, this, sync, ends);
     this.running =
         vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
     try {
@@ -116,12 +120,16 @@ final class Readers implements Bookmarks {
   /** A read error fails the start: a reader that started over could skip messages. */
   private void load(Disk disk, String name) throws IOException {
     try {
-      ReaderStore store = ReaderStore.load(disk, name, failures);
+      ReaderStore store = ReaderStore.load(disk, name, newOrigin(), failures);
       all.put(new Key(store.topic(), store.name()), store);
     } catch (WireException damaged) {
       LOG.warn(
           "{}: {} is damaged, so its reader starts over: {}", disk, name, damaged.getMessage());
     }
+  }
+
+  private long newOrigin() {
+    return Environment.of(vertx).random().nextLong();
   }
 
   /** Listens to the other JVMs, until the calling verticle ends. */
@@ -132,7 +140,7 @@ final class Readers implements Bookmarks {
   @Override
   public Future<@Nullable Bookmark> open(
       String topic, String name, boolean isFromNow, long timeoutMillis) {
-    return lock(topic, name, timeoutMillis)
+    return Bookmarks.lock(vertx, bus, topic, name, timeoutMillis)
         .compose(
             lock -> begin(new Key(topic, name), isFromNow, lock).andThen(opened -> {
               if (opened.result() == null) {
@@ -142,50 +150,60 @@ final class Readers implements Bookmarks {
             busy -> Future.succeededFuture());
   }
 
-  private Future<Lock> lock(String topic, String name, long timeoutMillis) {
-    return vertx
-        .sharedData()
-        .getLockWithTimeout(
-            "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name,
-            timeoutMillis);
-  }
-
   private Future<@Nullable Bookmark> begin(Key key, boolean isFromNow, Lock lock) {
-    if (isClosed) { // the node has stopped meanwhile; its next start has the offsets
-      return Future.succeededFuture();
-    }
-    return Future.join(otherJvms().stream()
-            .map(jvm -> fetch(jvm, new AskReaders(key.topic, key.name)))
-            .toList())
-        .transform(asked -> {
-          ReaderStore known = all.get(key);
-          if (known != null) {
-            return Future.succeededFuture(new Lease(this, key, known, lock));
-          }
-          if (asked.failed() && isFromNow) { // a later start than another JVM's would skip messages
-            return Future.failedFuture(new IllegalStateException(
-                "another JVM may know reader '" + key.name + "', and could not be asked; try again",
-                asked.cause()));
-          }
-          ReaderStart start = isFromNow ? new ReaderStart(wallMillis.getAsLong(), 0) : null;
-          Future<List<Position>> starts =
-              isFromNow ? ends.apply(key.topic) : Future.succeededFuture(List.of());
-          return starts
-              .compose(some ->
-                  merge(new ReaderProgress(key.topic, key.name, start, some, List.of(), List.of())))
-              .map(store -> new Lease(this, key, store, lock));
-        });
+    return isClosed // the node has stopped meanwhile; its next start has the offsets
+        ? Future.succeededFuture()
+        : findOrCreate(key.topic, key.name, isFromNow)
+            .map(store -> new Lease(this, key, store, lock));
   }
 
-  private Future<ReaderStore> merge(ReaderProgress progress) {
-    ReaderStore known = all.get(new Key(progress.topic(), progress.name()));
+  /** A reader, with all that the other JVMs know of it. */
+  Future<ReaderStore> findOrCreate(String topic, String name, boolean isFromNow) {
+    return sync.fetch(topic, name).transform(asked -> {
+      ReaderStore known = find(topic, name);
+      if (known != null) {
+        return Future.succeededFuture(known);
+      }
+      if (asked.failed() && isFromNow) { // a later start than another JVM's would skip messages
+        return Future.failedFuture(new IllegalStateException(
+            "another JVM may know reader '" + name + "', and could not be asked; try again",
+            asked.cause()));
+      }
+      ReaderStart start = isFromNow ? new ReaderStart(wallMillis.getAsLong(), 0) : null;
+      Future<List<Position>> starts =
+          isFromNow ? ends.apply(topic) : Future.succeededFuture(List.of());
+      return starts.compose(some -> merge(ReaderProgress.startingAt(topic, name, 0, start, some)));
+    });
+  }
+
+  @Nullable
+  ReaderStore find(String topic, String name) {
+    return all.get(new Key(topic, name));
+  }
+
+  Collection<ReaderStore> stores() {
+    return all.values();
+  }
+
+  /** Takes in the whole state of a reader. */
+  Future<ReaderStore> merge(ReaderProgress progress) {
+    ReaderStore known = find(progress.topic(), progress.name());
     Future<ReaderStore> found = known != null
         ? Future.succeededFuture(known)
         : vertx.executeBlocking(() -> create(progress));
     return found.map(store -> {
       store.merge(progress, wallMillis.getAsLong());
+      changed(store);
       return store;
     });
+  }
+
+  /** Tells the reader, if it runs here, that it may have been moved or have a retry. */
+  void changed(ReaderStore store) {
+    Lease lease = running.get(new Key(store.topic(), store.name()));
+    if (lease != null) {
+      lease.listener.run();
+    }
   }
 
   /** Creates a reader, unless another thread has just done so. */
@@ -196,7 +214,7 @@ final class Readers implements Bookmarks {
       if (isClosed) {
         throw new IllegalStateException("the node has stopped");
       }
-      store = ReaderStore.create(folder, first, wallMillis.getAsLong(), failures);
+      store = ReaderStore.create(folder, first, newOrigin(), wallMillis.getAsLong(), failures);
       all.put(key, store);
     }
     return store;
@@ -206,6 +224,8 @@ final class Readers implements Bookmarks {
   private static final class Lease implements Bookmark, Shareable {
     private final Key key;
     private final Lock lock;
+    private final long generation;
+    private volatile Runnable listener = () -> {};
     private Readers readers;
     private ReaderStore store;
 
@@ -214,6 +234,7 @@ final class Readers implements Bookmarks {
       this.key = key;
       this.store = store;
       this.lock = lock;
+      this.generation = store.query(ReaderState::generation);
       readers.running.put(key, this);
     }
 
@@ -226,89 +247,99 @@ final class Readers implements Bookmarks {
     }
 
     @Override
-    public synchronized CursorOptions start() {
-      return store.query(state -> state.start(readers.wallMillis.getAsLong()));
+    public synchronized ReaderPosition position() {
+      return store.query(state -> state.position(readers.wallMillis.getAsLong()));
     }
 
     @Override
     public synchronized void moveStart(Position start) {
-      store.moveStart(start);
+      store.moveStart(generation, start);
     }
 
     @Override
-    public synchronized Collection<Position> places() {
-      return store.query(ReaderState::offsets);
+    public synchronized void put(Position offset) {
+      store.put(generation, offset);
     }
 
     @Override
-    public synchronized void put(Position place) {
-      store.put(place);
-    }
-
-    @Override
-    public synchronized void skip(Gap gap) {
-      store.skip(gap);
+    public synchronized void skip(Gap gap, @Nullable LogRange batches) {
+      store.skip(generation, List.of(gap), batches == null ? List.of() : List.of(batches));
       readers.save(store);
     }
 
     @Override
     public synchronized void logSkip(String messages) {
-      readers.failures.report(
-          "deliver to a reader",
-          new IOException("reader '" + key.name + "' of '" + key.topic + "' skips " + messages));
+      readers.logSkip(store, messages);
     }
 
     @Override
-    public synchronized void close() {
+    public synchronized Future<ReaderMessage> call(ReaderCommand command) {
+      return Future.succeededFuture(readers.commands.executeRunning(store, command));
+    }
+
+    @Override
+    public synchronized boolean isStale() {
+      return generation != store.query(ReaderState::generation);
+    }
+
+    @Override
+    public void onChange(Runnable changeListener) {
+      listener = changeListener;
+    }
+
+    @Override
+    public synchronized Future<Void> close() {
       readers.running.remove(key, this);
       lock.release();
+      return Future.succeededFuture();
     }
   }
 
+  void logSkip(ReaderStore store, String messages) {
+    failures.report(
+        "deliver to a reader",
+        new IOException(
+            "reader '" + store.name() + "' of '" + store.topic() + "' skips " + messages));
+  }
+
+  /** A reader in a JVM without the node runs, or has stopped. */
+  void setRunsRemotely(ReaderStore store, boolean isRunning) {
+    remoteUntil.compute(
+        new Key(store.topic(), store.name()),
+        (key, before) -> isRunning ? seconds + REMOTE_LEASE_SECONDS : null);
+  }
+
+  private boolean isRunning(Key key) {
+    return running.containsKey(key) || remoteUntil.containsKey(key);
+  }
+
   @Override
-  public Future<List<Known>> list() {
+  public Future<ReaderMessage> call(ReaderCall call) {
+    return commands.execute(call);
+  }
+
+  Future<List<KnownReader>> list() {
     return list(key -> true);
   }
 
-  private Future<List<Known>> list(Predicate<Key> filter) {
+  private Future<List<KnownReader>> list(Predicate<Key> filter) {
     Map<String, Future<List<Position>>> byTopic = new HashMap<>();
-    List<Future<Known>> known = new ArrayList<>();
+    List<Future<KnownReader>> known = new ArrayList<>();
     all.forEach((key, store) -> {
       if (filter.test(key)) {
         known.add(byTopic
             .computeIfAbsent(key.topic, ends)
-            .map(last -> new Known(
-                key.topic,
-                key.name,
-                store.query(state -> state.lag(last)),
-                running.containsKey(key))));
+            .map(last -> new KnownReader(
+                key.topic, key.name, store.query(state -> state.lag(last)), isRunning(key))));
       }
     });
     return Future.all(known).map(done -> done.list());
   }
 
-  @Override
-  public Future<List<Gap>> skipped(String topic, String name) {
-    ReaderStore store = all.get(new Key(topic, name));
-    return store == null
-        ? Future.failedFuture(
-            new IllegalArgumentException("topic '" + topic + "' has no reader '" + name + "'"))
-        : Future.succeededFuture(store.query(state -> state.skipped().all()));
-  }
-
-  @Override
-  public Future<Void> delete(String topic, String name) {
-    return deleteHere(new Key(topic, name))
-        .compose(deleted -> Future.all(otherJvms().stream()
-                .map(jvm -> ask(jvm, new DeleteReader(topic, name), DELETE_TIMEOUT_MILLIS))
-                .toList())
-            .recover(problem -> Future.failedFuture(new IllegalStateException(
-                "another JVM has not deleted the reader: " + problem.getMessage(), problem))))
-        .mapEmpty();
-  }
-
-  private Future<Void> deleteHere(Key key) {
-    if (running.containsKey(key)) {
+  /** Deletes a reader in this JVM. */
+  Future<Void> delete(String topic, String name) {
+    Key key = new Key(topic, name);
+    if (isRunning(key)) {
       return Future.failedFuture(new IllegalStateException(
           "somebody reads '" + key.topic + "' as '" + key.name + "' now; cancel that first"));
     }
@@ -331,34 +362,45 @@ final class Readers implements Bookmarks {
 
   /** How many read here now. */
   long reading() {
-    return running.size();
+    return running.size() + remoteUntil.size();
+  }
+
+  /** The dead letters of all readers, whether they run or not. */
+  long deadLetters() {
+    return all.values().stream()
+        .mapToLong(store -> store.withLetters(DeadLetterQueue::size))
+        .sum();
   }
 
   /** Sends the changes to the other JVMs, and fsyncs them. */
   void everySecond() {
-    if (seconds++ % LAG_SECONDS == 0) {
-      list(running::containsKey)
-          .onSuccess(known -> lag = known.stream().mapToLong(Known::lag).sum())
+    long second = seconds;
+    seconds = second + 1;
+    remoteUntil.values().removeIf(until -> until < second);
+    if (second % LAG_SECONDS == 0) {
+      list(this::isRunning)
+          .onSuccess(known -> lag = known.stream().mapToLong(KnownReader::lag).sum())
           .onFailure(problem -> failures.report("count the lag of readers", problem));
     }
-    List<String> others = otherJvms();
-    askedJvms.retainAll(others);
-    for (String jvm : others) {
-      if (askedJvms.add(jvm)) {
-        fetch(jvm, new AskReaders("", "")).onFailure(problem -> askedJvms.remove(jvm));
-      }
-    }
-    for (ReaderStore store : all.values()) {
-      ReaderProgress changes = store.takeChanges(wallMillis.getAsLong());
-      if (changes != null) {
-        others.forEach(jvm -> bus.tell(listener(jvm), changes));
-      }
-      save(store);
-    }
+    sync.everySecond(second);
+    all.values().forEach(this::save);
+  }
+
+  /** Completes when all changes of a reader are durable. */
+  Future<Void> flush(ReaderStore store) {
+    return vertx.executeBlocking(
+        () -> {
+          store.save();
+          if (isClosed) {
+            throw new IllegalStateException("the node has stopped");
+          }
+          return null;
+        },
+        false);
   }
 
   /** After a failure, the next second retries. */
-  private void save(ReaderStore store) {
+  void save(ReaderStore store) {
     if (store.isDirty() && saving.add(store)) {
       bus.run(
           context,
@@ -373,50 +415,19 @@ final class Readers implements Bookmarks {
                 saving.remove(store);
                 if (saved.failed()) {
                   failures.report(ReaderStore.SAVE, saved.cause());
-                } else if (store.hasUnsavedGaps()) {
+                } else if (store.holdsOffsets()) {
                   save(store);
                 }
               }));
     }
   }
 
-  private List<String> otherJvms() {
-    return bus.members().stream().filter(jvm -> !jvm.equals(bus.jvm())).sorted().toList();
-  }
-
-  private NodeBus.RemoteListener listener(String jvm) {
-    return new NodeBus.RemoteListener(jvm, bus.addresses().readers(jvm));
-  }
-
-  /** A JVM that does not run the node has no readers. */
-  private Future<ReaderList> ask(String jvm, ReaderMessage question, long timeoutMillis) {
-    return bus.ask(listener(jvm), question, timeoutMillis, ReaderList.class)
-        .recover(problem -> NodeBus.isAbsence(problem)
-            ? Future.succeededFuture(new ReaderList(List.of()))
-            : Future.failedFuture(problem));
-  }
-
-  private Future<?> fetch(String jvm, AskReaders question) {
-    return ask(jvm, question, TIMEOUT_MILLIS)
-        .compose(list -> Future.all(list.readers().stream().map(this::merge).toList())
-            .onFailure(problem -> failures.report(ReaderStore.SAVE, problem)));
-  }
-
   private void heard(Message<BusRecord> message) {
-    if (message.body() instanceof ReaderProgress progress) {
-      merge(progress).onFailure(problem -> failures.report(ReaderStore.SAVE, problem));
-    } else if (message.body() instanceof AskReaders ask) {
-      Stream<ReaderStore> some = ask.name().isEmpty()
-          ? all.values().stream()
-          : Stream.ofNullable(all.get(new Key(ask.topic(), ask.name())));
-      NodeBus.answer(
-          message,
-          new ReaderList(
-              some.map(store -> store.progress(wallMillis.getAsLong())).toList()));
-    } else if (message.body() instanceof DeleteReader delete) {
-      deleteHere(new Key(delete.topic(), delete.name()))
-          .onSuccess(deleted -> NodeBus.answer(message, new ReaderList(List.of())))
-          .onFailure(problem -> message.fail(0, problem.getMessage()));
+    if (message.body() instanceof ReaderMessage request) {
+      bus.call(() -> request instanceof ReaderCall call ? call(call) : sync.handle(request))
+          .otherwise(problem -> new Refusal(
+              problem instanceof IllegalArgumentException, String.valueOf(problem.getMessage())))
+          .onSuccess(reply -> NodeBus.answer(message, reply));
     }
   }
 

@@ -1,11 +1,13 @@
 package io.fencewire.history;
 
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The gaps that a reader has passed, oldest first. Adjacent gaps of one reason are merged. */
 final class SkippedRanges {
@@ -57,6 +59,15 @@ final class SkippedRanges {
   private void remove(Gap gap) {
     byLog.remove(gap);
     byAge.remove(gap);
+  }
+
+  /** Whether a message was in a gap because it was missing. */
+  boolean wasMissing(LogId log, long number) {
+    return Stream.of(Gap.Reason.LOST, Gap.Reason.TOO_LATE).anyMatch(reason -> {
+      Gap one = new Gap(log, number, number, reason);
+      Gap before = byLog.floor(one);
+      return before != null && touches(before, one) && before.to() >= number;
+    });
   }
 
   List<Gap> all() {

@@ -21,7 +21,7 @@ final class StateCodec {
   private StateCodec() {}
 
   static ByteWriter begin(String head) {
-    return new ByteWriter(4_096).bytes(head.getBytes(StandardCharsets.US_ASCII)).u32(FORMAT);
+    return new ByteWriter(256).bytes(head.getBytes(StandardCharsets.US_ASCII)).u32(FORMAT);
   }
 
   /** Appends the checksum. */

@@ -46,6 +46,7 @@ public final class BookmarkFile implements Closeable {
   private final CRC32C sum = new CRC32C();
   private final String topic;
   private final String name;
+  private final long generation;
   private byte[] content;
   private int logs;
   private boolean isForced = true;
@@ -62,12 +63,18 @@ public final class BookmarkFile implements Closeable {
 
   /** Creates the file of a new reader atomically, with the offsets at which it begins. */
   public BookmarkFile(
-      Disk disk, String fileName, String topic, String name, Map<LogId, Place> start)
+      Disk disk,
+      String fileName,
+      String topic,
+      String name,
+      long generation,
+      Map<LogId, Place> start)
       throws IOException {
     this.disk = disk;
     this.fileName = fileName;
     this.topic = topic;
     this.name = name;
+    this.generation = generation;
     byte[] about = topic.getBytes(StandardCharsets.UTF_8);
     byte[] called = name.getBytes(StandardCharsets.UTF_8);
     byte[] head = new ByteWriter(HEAD_SIZE)
@@ -77,6 +84,7 @@ public final class BookmarkFile implements Closeable {
         .bytes(about)
         .u16(called.length)
         .bytes(called)
+        .u64(generation)
         .toArray();
     this.content = Arrays.copyOf(head, position(2 * LOGS_MIN));
     places.putAll(start);
@@ -101,6 +109,7 @@ public final class BookmarkFile implements Closeable {
     }
     this.topic = text(in);
     this.name = text(in);
+    this.generation = in.u64("generation");
     readPlaces();
     this.file = disk.update(fileName);
   }
@@ -119,6 +128,11 @@ public final class BookmarkFile implements Closeable {
 
   public String name() {
     return name;
+  }
+
+  /** The seek after which these offsets were saved; 0 if there was none. */
+  public long generation() {
+    return generation;
   }
 
   /**

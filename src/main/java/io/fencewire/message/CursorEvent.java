@@ -19,6 +19,9 @@ public sealed interface CursorEvent {
   /** What is before this offset is older than the subscriber's start. */
   record StartMoved(Position start) implements CursorEvent {}
 
+  /** Comes with a gap: its messages are in these batches. */
+  record BatchesMissed(LogRange batches) implements CursorEvent {}
+
   /** To a table: the validator has refused these batches, so they are no hole. */
   record RangeRefused(LogRange range) implements CursorEvent {}
 

@@ -12,11 +12,17 @@ import org.jspecify.annotations.Nullable;
  *     subscriber began are skipped, in milliseconds; negative to skip none
  * @param starts where logs without an offset start. {@code ageMax} still applies to them
  * @param table null unless the subscriber is a table
+ * @param late if not empty, the subscriber wants only these batches, whenever they turn up
  */
 public record CursorOptions(
-    long ageMax, List<Position> starts, @Nullable TableState table) {
+    long ageMax, List<Position> starts, @Nullable TableState table, List<LogRange> late) {
   /** A plain replay. */
   public static final CursorOptions NONE = new CursorOptions(-1, List.of(), null);
+
+  /** Options without late batches. */
+  public CursorOptions(long ageMax, List<Position> starts, @Nullable TableState table) {
+    this(ageMax, starts, table, List.of());
+  }
 
   /**
    * What a table has. It gets every other batch once, also late, and no gaps.

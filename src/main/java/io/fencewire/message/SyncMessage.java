@@ -2,6 +2,7 @@ package io.fencewire.message;
 
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.Batch;
@@ -286,6 +287,12 @@ public sealed interface SyncMessage extends BusRecord {
 
   /** Asks where the logs of a topic end, without reading a file. Answered with {@link LogEnds}. */
   record AskEnds(String topic) implements SyncMessage {}
+
+  /**
+   * Asks for the offsets of a reader that starts at this message. Answered with {@link LogEnds},
+   * which is empty if the message is not stored, or with a {@link SyncFailure}.
+   */
+  record AskOffsets(String topic, MessageId id) implements SyncMessage {}
 
   /** The offset after the last known batch of each log. */
   record LogEnds(List<Position> ends) implements SyncMessage {}

@@ -4,6 +4,7 @@ import io.fencewire.basics.BoundedMap;
 import io.fencewire.basics.Ranges;
 import io.fencewire.journal.BatchStore.RefusedBatch;
 import io.fencewire.journal.BatchStore.StoredBatch;
+import io.fencewire.message.CursorEvent.BatchesMissed;
 import io.fencewire.message.CursorEvent.PublishTime;
 import io.fencewire.message.CursorEvent.StartMoved;
 import io.fencewire.message.CursorOptions;
@@ -14,6 +15,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
 import io.fencewire.wire.Run;
 import java.util.HashMap;
 import java.util.Map;
@@ -62,7 +64,7 @@ final class ReplayCursor extends StoreCursor {
   void forgotten(LogIndex log) {
     LogOffset offset = offset(log.id);
     if (offset.hasBegun) {
-      reportGap(log, offset, log.nextMessage);
+      reportGap(log, offset, log.highest + 1, log.nextMessage);
       offset.pass(log.highest, log.nextMessage);
     }
     offsets.remove(log.id);
@@ -221,10 +223,10 @@ final class ReplayCursor extends StoreCursor {
       }
       RefusedBatch refused = log.stored.has(number) ? null : log.refused.get(number);
       if (number == Ranges.NONE) {
-        reportGap(log, offset, log.nextMessage);
+        reportGap(log, offset, log.highest + 1, log.nextMessage);
         offset.pass(log.highest, log.nextMessage);
       } else if (refused != null) {
-        reportGap(log, offset, refused.firstMessage());
+        reportGap(log, offset, number, refused.firstMessage());
         offset.pass(number, refused.nextMessage());
       } else {
         return obtainWithLaterRuns(track, number);
@@ -292,7 +294,7 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     if (!skipIfOld(offset, stored) && next > offset.message) {
       long publishedAt = node.clock().now() - stored.age();
-      reportGap(track.log, offset, batch.first());
+      reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {
         send(new Delivery.Part(
             batch, null, null, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
@@ -307,7 +309,7 @@ final class ReplayCursor extends StoreCursor {
   }
 
   /** A signed batch shows that the messages from the offset up to this one have existed. */
-  private void reportGap(LogIndex log, LogOffset offset, long nextMessage) {
+  private void reportGap(LogIndex log, LogOffset offset, long nextBatch, long nextMessage) {
     if (offset.message != 0 && nextMessage > offset.message) {
       boolean wasHere = offset.batch <= log.evicted && log.evictedAt >= openedAt;
       send(new Delivery.Part(
@@ -316,7 +318,11 @@ final class ReplayCursor extends StoreCursor {
               log.id,
               offset.message,
               nextMessage - 1,
-              wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST)));
+              wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST),
+          null,
+          asked.cursor() == null || nextBatch <= offset.batch
+              ? null
+              : new BatchesMissed(new LogRange(log.id, offset.batch, nextBatch - 1))));
       offset.hasBegun = true;
     }
   }

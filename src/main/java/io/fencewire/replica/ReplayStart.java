@@ -10,6 +10,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Run;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the offsets at which {@code From.last} and {@code From.after} start. */
+/** Finds the offsets at which {@code From.last}, {@code From.after} and a seek to a message start. */
 final class ReplayStart {
   private static final long RETRY_MILLIS = 500;
 
@@ -70,33 +71,65 @@ final class ReplayStart {
       Consumer<String> errors,
       Consumer<List<Position>> result,
       BooleanSupplier isCancelled) {
+    if (!isCancelled.getAsBoolean()) {
+      cut(node, topic, id, cut -> result.accept(offsets(node.store(), topic, id, cut)), cause -> {
+        errors.accept(cause);
+        node.clock()
+            .task(() -> after(node, topic, id, errors, result, isCancelled))
+            .after(RETRY_MILLIS);
+      });
+    }
+  }
+
+  /** Finds the offsets at a message in the arrival order; none if it is not stored. */
+  static void at(
+      CursorContext node,
+      String name,
+      MessageId id,
+      Consumer<List<Position>> result,
+      Consumer<String> failure) {
+    TopicIndex topic = node.store().findTopic(name);
+    if (topic == null) {
+      result.accept(List.of());
+      return;
+    }
+    Consumer<ArrivalCut> found = cut -> {
+      List<Position> starts = new ArrayList<>();
+      if (cut.named != null) {
+        starts.addAll(offsets(node.store(), topic, id, cut));
+        starts.set(0, new Position(id.log(), cut.named.number(), id.number()));
+      }
+      result.accept(starts);
+    };
+    cut(node, topic, id, found, failure);
+  }
+
+  private static void cut(
+      CursorContext node,
+      TopicIndex topic,
+      MessageId id,
+      Consumer<ArrivalCut> result,
+      Consumer<String> failure) {
     BatchStore disk = node.store().disk();
     List<LogId> logs = List.copyOf(topic.logs.keySet());
     if (disk == null) {
-      result.accept(offsets(node.store(), topic, id, cutInMemory(node.gossip(), logs, id)));
-    } else if (!isCancelled.getAsBoolean()) {
-      node.port()
-          .readDisk(
-              () -> {
-                BatchMark named = logs.contains(id.log()) ? disk.find(id) : null;
-                Map<LogId, BatchMark> before = new HashMap<>();
-                for (LogId log : logs) {
-                  BatchMark last =
-                      named == null ? null : disk.lastBefore(log, bound(log, id, named));
-                  if (last != null) {
-                    before.put(log, last);
-                  }
-                }
-                return new ArrivalCut(named, before);
-              },
-              cut -> result.accept(offsets(node.store(), topic, id, cut)),
-              cause -> {
-                errors.accept(cause);
-                node.clock()
-                    .task(() -> after(node, topic, id, errors, result, isCancelled))
-                    .after(RETRY_MILLIS);
-              });
+      result.accept(cutInMemory(node.gossip(), logs, id));
+    } else {
+      node.port().readDisk(() -> cutOnDisk(disk, logs, id), result, failure);
     }
+  }
+
+  private static ArrivalCut cutOnDisk(BatchStore disk, List<LogId> logs, MessageId id)
+      throws IOException {
+    BatchMark named = logs.contains(id.log()) ? disk.find(id) : null;
+    Map<LogId, BatchMark> before = new HashMap<>();
+    for (LogId log : logs) {
+      BatchMark last = named == null ? null : disk.lastBefore(log, bound(log, id, named));
+      if (last != null) {
+        before.put(log, last);
+      }
+    }
+    return new ArrivalCut(named, before);
   }
 
   /** Equal order keys are sorted by log, as in {@link LogTrack#BY_ARRIVAL}. */

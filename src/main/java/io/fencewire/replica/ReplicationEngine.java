@@ -12,6 +12,7 @@ import io.fencewire.message.SyncMessage.AckMode;
 import io.fencewire.message.SyncMessage.AckRequest;
 import io.fencewire.message.SyncMessage.AgedBatch;
 import io.fencewire.message.SyncMessage.AskEnds;
+import io.fencewire.message.SyncMessage.AskOffsets;
 import io.fencewire.message.SyncMessage.AwaitCopies;
 import io.fencewire.message.SyncMessage.CatalogPage;
 import io.fencewire.message.SyncMessage.CatalogRequest;
@@ -32,6 +33,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.wire.Batch;
+import io.fencewire.wire.LogRange;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -219,6 +221,13 @@ public final class ReplicationEngine {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {
       merge(snapshot, reply);
+    } else if (message instanceof AskOffsets ask) {
+      ReplayStart.at(
+          context,
+          ask.topic(),
+          ask.id(),
+          offsets -> reply.accept(new LogEnds(offsets)),
+          cause -> reply.accept(new SyncFailure(FailureKind.TEMPORARY, cause)));
     } else if (message instanceof AskEnds ask) {
       reply.accept(new LogEnds(store.logs(ask.topic()).stream()
           .filter(log -> log.highest > 0)
@@ -298,9 +307,10 @@ public final class ReplicationEngine {
     store.applyRemovals();
     gossip.use(asked.topic());
     TableState table = asked.cursor() == null ? null : asked.cursor().table();
-    StoreCursor cursor = table == null
-        ? new ReplayCursor(context, asked)
-        : new TableCursor(context, asked, table, this::list);
+    List<LogRange> late = asked.cursor() == null ? List.of() : asked.cursor().late();
+    StoreCursor cursor = table != null
+        ? new TableCursor(context, asked, table, this::list)
+        : late.isEmpty() ? new ReplayCursor(context, asked) : new LateCursor(context, asked, late);
     if (cursor.topic.cursors.isEmpty()) {
       port.topicUse(new TopicUse(asked.topic(), true));
     }

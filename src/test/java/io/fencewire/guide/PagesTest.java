@@ -30,6 +30,7 @@ class PagesTest {
         "docs/PEERS.md",
         "docs/BUILD.md",
         "docs/JSON.md",
+        "docs/READERS.md",
         "junit5/README.md"
       })
   void codeOnAPageIsCompiled(String page) throws IOException {

@@ -4,11 +4,14 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TestCluster;
-import io.fencewire.bus.Bookmarks;
 import io.fencewire.bus.Bookmarks.Bookmark;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.journal.FailureLog;
 import io.fencewire.message.Delivery.Position;
+import io.fencewire.message.ReaderCommand;
+import io.fencewire.message.ReaderMessage.GapList;
+import io.fencewire.message.ReaderMessage.KnownReader;
+import io.fencewire.message.ReaderMessage.ReaderCall;
 import io.fencewire.peer.Gap;
 import io.fencewire.storm.Patience;
 import io.fencewire.wire.Batches;
@@ -38,34 +41,38 @@ class ReaderHandoverTest {
     return Objects.requireNonNull(await(readers.open("t", name, true, 10_000)));
   }
 
+  private static List<Gap> gaps(Readers readers) {
+    ReaderCall call = new ReaderCall("t", "billing", new ReaderCommand.ListGaps());
+    return ((GapList) await(readers.call(call))).gaps();
+  }
+
   @Test
   void aJvmThatJoinsLaterGetsStartsOffsetsGapsAndDeletions() throws IOException {
     try (TestCluster cluster = new TestCluster()) {
       Readers first = start(cluster.join(), START);
-      open(first, "audit").close();
+      await(open(first, "audit").close());
       Bookmark before = open(first, "billing");
-      before.skip(new Gap(Batches.LOG, 3, 4, Gap.Reason.LOST));
+      before.skip(new Gap(Batches.LOG, 3, 4, Gap.Reason.LOST), null);
       before.put(new Position(Batches.LOG, 3, 5));
       first.everySecond();
-      before.close();
+      await(before.close());
 
       Readers second = start(cluster.join(), new Position(Batches.LOG, 50, 50));
       Bookmark after = open(second, "billing");
-      assertThat(after.start().starts()).containsExactly(START);
-      assertThat(after.places()).containsExactly(new Position(Batches.LOG, 3, 5));
-      after.skip(new Gap(Batches.LOG, 5, 6, Gap.Reason.LOST));
+      assertThat(after.position().start().starts()).containsExactly(START);
+      assertThat(after.position().offsets()).containsExactly(new Position(Batches.LOG, 3, 5));
+      after.skip(new Gap(Batches.LOG, 5, 6, Gap.Reason.LOST), null);
       after.put(new Position(Batches.LOG, 3, 7));
       List<Gap> merged = List.of(new Gap(Batches.LOG, 3, 6, Gap.Reason.LOST));
-      assertThat(await(second.skipped("t", "billing"))).isEqualTo(merged);
+      assertThat(gaps(second)).isEqualTo(merged);
       second.everySecond();
       Patience.until(
-          () -> await(first.skipped("t", "billing")).equals(merged)
-              && await(second.list()).size() == 2,
+          () -> gaps(first).equals(merged) && await(second.list()).size() == 2,
           () -> "the JVMs differ");
 
-      after.close();
-      await(second.delete("t", "billing"));
-      assertThat(await(first.list())).extracting(Bookmarks.Known::name).containsExactly("audit");
+      await(after.close());
+      await(second.call(new ReaderCall("t", "billing", new ReaderCommand.Delete())));
+      assertThat(await(first.list())).extracting(KnownReader::name).containsExactly("audit");
     }
   }
 }

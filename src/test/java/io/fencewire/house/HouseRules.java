@@ -69,6 +69,8 @@ final class HouseRules {
       "io.fencewire.journal.TopicPurger",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.history.Readers",
+      "io.fencewire.history.DeadLetterFile",
+      "io.fencewire.bus.RemoteBookmark",
       "io.fencewire.journal.BookmarkFile",
       "io.fencewire.history.TableFile",
       "io.fencewire.gossip.Siblings",
@@ -166,6 +168,8 @@ final class HouseRules {
           "AnyNode Asking Blocks ChangeListeners Codec Dialer Discovery Feed From"
               + " HandlerRegistration JsonHandlers"
               + " JsonCommands JsonGateway JsonRequest JsonTables Key Latest MessageStream"
+              + " DeadLetter DeadLetterRetrier JsonReaders LateFeed LenientJsonDecoder NamedReaders"
+              + " ReaderAdmin ReaderHandler"
               + " NamedReader NodeServers PeerDirectory PeerException PeerNetwork PeerRequest"
               + " PeerStream Publisher ReaderRegistration Reading Requests StatusListener"
               + " Streams TableFeed TableProgress TableReplica Topic UndeployHook Validator Ways"
@@ -173,11 +177,13 @@ final class HouseRules {
       room(
           "bus",
           "Bookmarks BusCodec Chooser Departures Enrolment Environment Gate JsonCodec"
-              + " JsonForm NodeBus Presence RecordCodec ServerClient Tables TimerSet"
+              + " JsonForm NodeBus Presence RecordCodec RemoteBookmarks"
+              + " ServerClient Tables TimerSet"
               + " JobRegistry StopWaits"),
       room(
           "history",
           "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream ReaderState"
+              + " ReaderCommands ReaderSync"
               + " ReaderStore StateCodec StoreClient SyncClient SyncException SyncServer"
               + " TableDesk TableStore"),
       room("reach", "Handlers Neighbours Questions Relay Searches"),

@@ -29,7 +29,8 @@ class BookmarkFileTest {
   private Path written() throws Exception {
     Path path = folder.resolve("one.reader");
     try (Disk disk = Disk.folder(folder);
-        BookmarkFile file = new BookmarkFile(disk, "one.reader", "orders", "billing", Map.of())) {
+        BookmarkFile file =
+            new BookmarkFile(disk, "one.reader", "orders", "billing", 0, Map.of())) {
       for (int message = 1; message <= 3; message++) {
         for (int number = 0; number < LOGS; number++) {
           file.put(log(number), new Place(message, message));

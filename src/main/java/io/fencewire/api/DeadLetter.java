@@ -1,0 +1,67 @@
+package io.fencewire.api;
+
+import io.fencewire.message.Letter;
+import io.fencewire.peer.MessageId;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+
+/** A message that a named reader has passed without handling it. See {@link ReaderAdmin}. */
+public final class DeadLetter {
+  private final String topic;
+  private final Letter letter;
+
+  /** Why a message is a dead letter. */
+  public enum Reason {
+    /** The handler has failed or timed out. */
+    FAILED,
+    /** The codec of the topic can't read it. */
+    UNDECODABLE,
+    /** It has arrived after its gap was reported. */
+    LATE
+  }
+
+  DeadLetter(String topic, Letter letter) {
+    this.topic = topic;
+    this.letter = letter;
+  }
+
+  /** The id of the message. */
+  public MessageId id() {
+    return letter.id();
+  }
+
+  /** The message as it was published, also after it has expired from the node's store. */
+  public Message<Buffer> message() {
+    return new Message<>(
+        letter.id(),
+        topic,
+        Instant.ofEpochMilli(letter.time()),
+        Buffer.buffer(letter.body().toArray()));
+  }
+
+  /** What has last happened to it. */
+  public Reason reason() {
+    return Reason.valueOf(letter.status().reason().name());
+  }
+
+  /** The last error, in at most 500 characters. */
+  public String cause() {
+    return letter.status().cause();
+  }
+
+  /** How often the reader has tried to decode and handle it; 0 for a late message. */
+  public int attempts() {
+    return letter.status().attempts();
+  }
+
+  /** Whether it is marked for a retry. */
+  public boolean isRetrying() {
+    return letter.status().isRetrying();
+  }
+
+  @Override
+  public String toString() {
+    return id() + " of '" + topic + "': " + reason() + " after " + attempts() + " attempts: "
+        + cause();
+  }
+}

@@ -1,0 +1,96 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.message.Letter;
+import io.fencewire.message.ReaderCommand.EndRetry;
+import io.fencewire.message.ReaderCommand.NextRetry;
+import io.fencewire.message.ReaderMessage.LetterList;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.internal.ContextInternal;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a running reader the dead letters that are marked for a retry, one at a time. Each is fetched
+ * just before its attempt, so a discard stops all attempts that have not begun.
+ */
+final class DeadLetterRetrier {
+  private final ContextInternal context;
+  private final Bookmark bookmark;
+  private final ReaderHandler<?> handler;
+  private final AuthorGate gate;
+  private boolean isBusy;
+  private boolean isPolledAgain;
+  private volatile boolean isStopped;
+
+  /** Keeps the handler from getting two messages of one author at a time. */
+  interface AuthorGate {
+    /** Reserves an author, or with null none, in place of the last. Returns whether it is idle. */
+    boolean reserve(@Nullable PeerId author);
+  }
+
+  DeadLetterRetrier(
+      ContextInternal context, Bookmark bookmark, ReaderHandler<?> handler, AuthorGate gate) {
+    this.context = context;
+    this.bookmark = bookmark;
+    this.handler = handler;
+    this.gate = gate;
+  }
+
+  /** Retries what is due. If the node does not answer, the bookmark restarts the reader. */
+  void poll() {
+    isPolledAgain = isBusy;
+    if (!isBusy && !isStopped) {
+      isBusy = true;
+      then(bookmark.call(new NextRetry()), reply -> {
+        Letter next = reply.result() instanceof LetterList due && !due.letters().isEmpty()
+            ? due.letters().get(0)
+            : null;
+        if (gate.reserve(next == null ? null : next.id().log().author()) && next != null) {
+          attempt(next);
+        } else {
+          isBusy = false;
+          if (isPolledAgain) {
+            poll();
+          }
+        }
+      });
+    }
+  }
+
+  private void attempt(Letter letter) {
+    then(handler.attempt(context, new DeadLetter(handler.topic(), letter).message()), end -> {
+      if (isStopped && end.failed()) {
+        return; // it stays marked, for the next reader
+      }
+      int attempts = letter.status().attempts() + 1;
+      Letter.Status failure = end.succeeded() ? null : handler.statusAfter(end.cause(), attempts);
+      long backoff = handler.policy().backoffMillis(attempts);
+      then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
+        if (failure != null && failure.isRetrying() && !isStopped) {
+          context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
+        }
+        isBusy = false;
+        context.runOnContext(turn -> poll());
+      });
+      if (failure != null && failure.reason() == Letter.Reason.FAILED) {
+        context.reportException(end.cause());
+      }
+    });
+  }
+
+  private <R> void then(Future<R> step, Consumer<AsyncResult<R>> next) {
+    if (step.isComplete()) {
+      next.accept(step);
+    } else {
+      step.onComplete(end -> context.runOnContext(turn -> next.accept(end)));
+    }
+  }
+
+  /** Begins no further attempt. May be called on any thread. */
+  void stop() {
+    isStopped = true;
+  }
+}

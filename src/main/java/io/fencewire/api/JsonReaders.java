@@ -1,0 +1,157 @@
+package io.fencewire.api;
+
+import io.fencewire.basics.QuantityParser;
+import io.fencewire.basics.Word;
+import io.fencewire.peer.MessageId;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON commands for the dead letters and the position of a named reader, and its options. */
+final class JsonReaders {
+  private static final int PAGE = 100;
+  private static final int PAGE_MAX = 1_000;
+
+  /** A page ends with the dead letter that passes this size. The admin port takes a million bytes. */
+  private static final int PAGE_BYTES = 256 * 1024;
+
+  private static final long SECONDS_MAX = Duration.ofDays(365).toSeconds();
+  private static final Comparator<MessageId> BY_ID =
+      Comparator.comparing(MessageId::log).thenComparingLong(MessageId::number);
+
+  private final PeerNetwork network;
+
+  JsonReaders(PeerNetwork network) {
+    this.network = network;
+  }
+
+  /** The options of the command {@code continue}. */
+  static Reading options(JsonRequest request, JsonObject json) {
+    Reading how = new Reading()
+        .setFromNow(request.flag("fromNow"))
+        .setDeliverLate(request.flag("deliverLate"))
+        .setMaxAttempts(
+            (int) request.number("maxAttempts", 1, RetryPolicy.UNLIMITED, RetryPolicy.UNLIMITED));
+    if (request.has("timeout")) {
+      how.setHandlerTimeout(duration(request, json, "timeout"));
+    }
+    RetryPolicy usual = how.retryPolicy();
+    Duration first = request.has("backoff") ? duration(request, json, "backoff") : null;
+    Duration max = request.has("maxBackoff")
+        ? duration(request, json, "maxBackoff")
+        : Duration.ofMillis(
+            Math.max(usual.maxBackoffMillis(), first == null ? 0 : first.toMillis()));
+    if (first == null) {
+      first = Duration.ofMillis(Math.min(usual.firstBackoffMillis(), max.toMillis()));
+    } else if (first.compareTo(max) > 0) {
+      throw new JsonRequest.Fault("maxBackoff", "maxBackoff must not be less than backoff");
+    }
+    return how.setBackoff(first, max);
+  }
+
+  /** A number of seconds, or a text such as {@code 500ms}. */
+  private static Duration duration(JsonRequest request, JsonObject json, String key) {
+    if (!(json.getValue(key) instanceof String typed) || typed.strip().matches("[0-9]+")) {
+      return Duration.ofSeconds(request.number(key, 1, SECONDS_MAX));
+    }
+    return request.text(key, text -> {
+      Duration duration = QuantityParser.duration(text);
+      QuantityParser.durationWarning(text).ifPresent(why -> {
+        throw new IllegalArgumentException(why);
+      });
+      Reading.millis(duration, "duration");
+      return duration;
+    });
+  }
+
+  /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
+  Future<JsonObject> execute(String command, Object body) {
+    return network.call(() -> {
+      JsonRequest request = JsonRequest.of(body);
+      ReaderAdmin reader =
+          network.reader(request.text("topic", JsonCommands::topic), request.text("as"));
+      return switch (command) {
+        case "retry" -> change(request, reader::retry, reader::retryAll);
+        case "discard" -> change(request, reader::discard, reader::discardAll);
+        case "seek" -> seek(request, reader).map(done -> new JsonObject());
+        default -> list(request, reader);
+      };
+    });
+  }
+
+  private static Future<JsonObject> change(
+      JsonRequest request,
+      Function<MessageId, Future<Boolean>> one,
+      Supplier<Future<Integer>> all) {
+    MessageId id = request.has("id") ? request.text("id", MessageId::parse) : null;
+    boolean isAll = request.flag("all");
+    request.end();
+    if (isAll == (id != null)) {
+      throw new JsonRequest.Fault("id", "either id or \"all\": true is needed, and not both");
+    }
+    return (id == null ? all.get() : one.apply(id).map(isFound -> isFound ? 1 : 0))
+        .map(count -> new JsonObject().put("count", count));
+  }
+
+  private static Future<Void> seek(JsonRequest request, ReaderAdmin reader) {
+    String to = request.text("to").strip();
+    request.end();
+    return switch (to.toLowerCase(Locale.ROOT)) {
+      case "start" -> reader.seekToStart();
+      case "end" -> reader.seekToEnd();
+      default ->
+        to.matches("[^:]+\\.[^:]+\\.[^:]+")
+            ? reader.seek(request.<MessageId>text("to", MessageId::parse))
+            : reader.seek(time(to));
+    };
+  }
+
+  private static Instant time(String text) {
+    try {
+      return OffsetDateTime.parse(text.replaceFirst(" ", "T")).toInstant();
+    } catch (DateTimeParseException wrong) {
+      throw new JsonRequest.Fault(
+          "to",
+          "to must be start, end, a message id, or a time with its zone such as"
+              + " 2027-01-15T08:00:00Z, not '" + text + "'");
+    }
+  }
+
+  private static Future<JsonObject> list(JsonRequest request, ReaderAdmin reader) {
+    int most = (int) request.number("most", 1, PAGE_MAX, PAGE);
+    MessageId after = request.has("after") ? request.text("after", MessageId::parse) : null;
+    request.end();
+    return reader.deadLetters().map(all -> page(all, after, most));
+  }
+
+  /** By id, so that the next page follows also if its {@code after} is discarded meanwhile. */
+  private static JsonObject page(List<DeadLetter> all, @Nullable MessageId after, int most) {
+    List<DeadLetter> rest = all.stream()
+        .filter(letter -> after == null || BY_ID.compare(letter.id(), after) > 0)
+        .sorted(Comparator.comparing(DeadLetter::id, BY_ID))
+        .toList();
+    JsonArray page = new JsonArray();
+    long bytes = 0;
+    while (page.size() < Math.min(most, rest.size()) && bytes < PAGE_BYTES) {
+      DeadLetter letter = rest.get(page.size());
+      JsonObject json = JsonCommands.message(letter.message())
+          .put("reason", Word.of(letter.reason()))
+          .put("cause", letter.cause())
+          .put("attempts", letter.attempts())
+          .put("isRetrying", letter.isRetrying());
+      page.add(json);
+      bytes += json.toBuffer().length();
+    }
+    return new JsonObject().put("deadLetters", page).put("isAll", page.size() == rest.size());
+  }
+}

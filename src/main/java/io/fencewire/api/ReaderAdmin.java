@@ -1,0 +1,109 @@
+package io.fencewire.api;
+
+import io.fencewire.message.ReaderCommand;
+import io.fencewire.message.ReaderMessage;
+import io.fencewire.message.ReaderMessage.Done;
+import io.fencewire.message.ReaderMessage.LetterList;
+import io.fencewire.peer.MessageId;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The dead letters and the position of one named reader. It works from every JVM of a cluster,
+ * whether the reader runs or not. A change succeeds when it is durable, and all running JVMs of the
+ * node have it. All methods fail with an {@link IllegalArgumentException} if there is no such reader.
+ */
+public final class ReaderAdmin {
+  private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
+
+  private final String topic;
+  private final Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node;
+
+  ReaderAdmin(String topic, Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node) {
+    this.topic = topic;
+    this.node = node;
+  }
+
+  /** All dead letters, oldest first. A reader has at most 10,000, with 16 MiB of bodies. */
+  public Future<List<DeadLetter>> deadLetters() {
+    return node.apply(ReaderCommand.ListLetters::new)
+        .map(reply -> ((LetterList) reply)
+            .letters().stream().map(letter -> new DeadLetter(topic, letter)).toList());
+  }
+
+  /**
+   * Marks a dead letter for a retry. The reader gets it now, or when it next runs. It is removed when
+   * the handler has succeeded. It gets one attempt, and more while it is below the reader's maximum.
+   *
+   * @return false if there is no such dead letter
+   */
+  public Future<Boolean> retry(MessageId id) {
+    return count(() -> new ReaderCommand.Retry(given(id))).map(count -> count > 0);
+  }
+
+  /** Marks all dead letters for a {@link #retry}, and counts them. */
+  public Future<Integer> retryAll() {
+    return count(() -> new ReaderCommand.Retry(null));
+  }
+
+  /**
+   * Removes a dead letter. An attempt that has begun is not interrupted, but is the last.
+   *
+   * @return false if there is no such dead letter
+   */
+  public Future<Boolean> discard(MessageId id) {
+    return count(() -> new ReaderCommand.Discard(given(id))).map(count -> count > 0);
+  }
+
+  /** Removes all dead letters, and counts them. */
+  public Future<Integer> discardAll() {
+    return count(() -> new ReaderCommand.Discard(null));
+  }
+
+  /** Moves the reader to the oldest message. Every seek keeps the dead letters, and forgets the gaps. */
+  public Future<Void> seekToStart() {
+    return count(ReaderCommand.SeekToStart::new).mapEmpty();
+  }
+
+  /** Moves the reader behind all that is published until now, as {@link Reading#setFromNow} does. */
+  public Future<Void> seekToEnd() {
+    return count(ReaderCommand.SeekToEnd::new).mapEmpty();
+  }
+
+  /**
+   * Moves the reader to what was published at this time or later. It goes by a message's age, not by
+   * its author's clock. In doubt the message is delivered.
+   *
+   * @return fails with an {@link IllegalArgumentException} for a time in the future
+   */
+  public Future<Void> seek(Instant time) {
+    return count(() -> new ReaderCommand.SeekToTime(millis(PeerNetwork.given(time, "time"))))
+        .mapEmpty();
+  }
+
+  /**
+   * Moves the reader to this message, and to all that has come to this node after it.
+   *
+   * @return fails with an {@link IllegalArgumentException} if the node does not store the message
+   */
+  public Future<Void> seek(MessageId id) {
+    return count(() -> new ReaderCommand.SeekToMessage(given(id))).mapEmpty();
+  }
+
+  private static long millis(Instant time) {
+    return time.isBefore(Instant.EPOCH)
+        ? 0
+        : time.isAfter(LATEST) ? Long.MAX_VALUE : time.toEpochMilli();
+  }
+
+  private static MessageId given(MessageId id) {
+    return PeerNetwork.given(id, "message id");
+  }
+
+  private Future<Integer> count(Supplier<ReaderCommand> command) {
+    return node.apply(command).map(reply -> ((Done) reply).count());
+  }
+}

@@ -1,0 +1,120 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.message.Letter;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the application of a named reader: its codec, its handler with the timeout, and its gap handler.
+ *
+ * @param unreadable is told of what the codec can't read, if there is no gap handler
+ */
+record ReaderHandler<T>(
+    String topic,
+    String name,
+    Codec<T> codec,
+    Function<Message<T>, Future<Void>> handler,
+    @Nullable Handler<Gap> gaps,
+    BiConsumer<PeerId, Throwable> unreadable,
+    RetryPolicy policy) {
+  /** A message that finds no space among the dead letters tries again so often. */
+  static final long FULL_RETRY_MILLIS = 1_000;
+
+  /** The codec has thrown its cause. */
+  private static final class DecodeFailure extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private DecodeFailure(Throwable cause) {
+      super(cause.toString(), cause, false, false);
+    }
+  }
+
+  /** Decodes a message and handles it. It throws nothing. */
+  Future<Void> attempt(ContextInternal context, Message<Buffer> message) {
+    T body;
+    try {
+      // A handler may change its buffer, and a dead letter needs the original.
+      boolean isKept = policy.maxAttempts() != RetryPolicy.UNLIMITED;
+      body = codec.decode(isKept ? message.body().copy() : message.body());
+    } catch (Throwable problem) { // in Kotlin it may be any
+      if (gaps == null) {
+        unreadable.accept(message.author(), problem);
+      }
+      return Future.failedFuture(new DecodeFailure(problem));
+    }
+    try {
+      Future<Void> done = PeerNetwork.given(
+          handler.apply(new Message<>(message.id(), topic, message.time(), body)), "future");
+      return policy.timeoutMillis() == 0 || done.isComplete()
+          ? done
+          : withTimeout(context, done, message.id());
+    } catch (Throwable problem) {
+      return Future.failedFuture(problem);
+    }
+  }
+
+  private Future<Void> withTimeout(ContextInternal context, Future<Void> done, MessageId id) {
+    Promise<Void> attempt = Promise.promise();
+    long timer = context
+        .owner()
+        .setTimer(
+            policy.timeoutMillis(),
+            due -> attempt.tryFail(new TimeoutException("reader '" + name + "' of '" + topic
+                + "' has not handled message " + id + " within " + policy.timeoutMillis()
+                + " ms")));
+    done.onComplete(end -> {
+      context.owner().cancelTimer(timer);
+      if (end.succeeded()) {
+        attempt.tryComplete();
+      } else if (!attempt.tryFail(end.cause())) {
+        context.reportException(end.cause());
+      }
+    });
+    return attempt.future();
+  }
+
+  /** What a message is after so many attempts, of which the last has failed. */
+  Letter.Status statusAfter(Throwable problem, int attempts) {
+    return problem instanceof DecodeFailure
+        ? new Letter.Status(
+            Letter.Reason.UNDECODABLE, String.valueOf(problem.getMessage()), attempts, false)
+        : new Letter.Status(
+            Letter.Reason.FAILED, problem.toString(), attempts, policy.allowsRetryAfter(attempts));
+  }
+
+  /** Tells the gap handler, or else the log. */
+  Future<Void> report(Gap gap, Bookmark bookmark) {
+    try {
+      if (gaps != null) {
+        gaps.handle(gap);
+      } else if (gap.reason() == Gap.Reason.UNREADABLE) {
+        bookmark.logSkip("message " + new MessageId(gap.log(), gap.from())
+            + ", which its codec can't read, and keeps it as a dead letter");
+      } else {
+        bookmark.logSkip("messages " + gap.from() + " to " + gap.to() + " of " + gap.log() + ": "
+            + gap.reason());
+      }
+      return Future.succeededFuture();
+    } catch (Throwable problem) {
+      return Future.failedFuture(problem);
+    }
+  }
+
+  /** The error for a message that finds no space among the dead letters. */
+  IllegalStateException full(MessageId id) {
+    return new IllegalStateException("reader '" + name + "' of '" + topic + "' stops at message "
+        + id + ": its dead letters are at their limit of " + Letter.COUNT_MAX + " messages or "
+        + (Letter.BYTES_MAX >> 20) + " MiB; retry or discard some");
+  }
+}

@@ -1,0 +1,24 @@
+package io.fencewire.api;
+
+/**
+ * The settings of a {@link Reading} for messages that fail or are late.
+ *
+ * @param timeoutMillis 0 for none
+ */
+record RetryPolicy(
+    int maxAttempts,
+    long firstBackoffMillis,
+    long maxBackoffMillis,
+    long timeoutMillis,
+    boolean retriesLate) {
+  static final int UNLIMITED = Integer.MAX_VALUE;
+
+  /** The delay after so many failed attempts. */
+  long backoffMillis(int attempts) {
+    return Math.min(maxBackoffMillis, (long) Math.scalb((double) firstBackoffMillis, attempts - 1));
+  }
+
+  boolean allowsRetryAfter(int attempts) {
+    return maxAttempts == UNLIMITED || attempts < maxAttempts;
+  }
+}

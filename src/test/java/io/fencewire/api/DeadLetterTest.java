@@ -1,0 +1,305 @@
+package io.fencewire.api;
+
+import static io.fencewire.Ear.await;
+import static io.fencewire.Ear.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
+import io.fencewire.api.DeadLetter.Reason;
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.MessageId;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Attempts, dead letters and seeks of a named reader, through the public API. */
+class DeadLetterTest {
+  private static final Codec<String> TEXT = Codec.of(Buffer::buffer, Buffer::toString);
+  private static final Codec<String> NUMBERS =
+      Codec.of(Buffer::buffer, bytes -> Integer.valueOf(bytes.toString()).toString());
+
+  @TempDir
+  private Path folder;
+
+  private final List<Throwable> reported = new CopyOnWriteArrayList<>();
+  private final List<String> handled = new CopyOnWriteArrayList<>();
+  private final Vertx vertx = Vertx.vertx().exceptionHandler(reported::add);
+  private final Reading twice =
+      new Reading().setMaxAttempts(2).setBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
+
+  @AfterEach
+  void close() {
+    await(vertx.close());
+  }
+
+  private Node start(String name) {
+    return await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .setName(name)
+            .setKeyFile(folder.resolve(name + ".key").toString())
+            .set("gossip.folder", folder.resolve(name).toString())));
+  }
+
+  private static List<MessageId> publish(Node node, String... orders) {
+    return Stream.of(orders)
+        .map(order -> await(node.network().publish("orders", Buffer.buffer(order))))
+        .toList();
+  }
+
+  private static Subscription read(
+      Node node,
+      Codec<String> codec,
+      Reading how,
+      Function<Message<String>, Future<Void>> handler) {
+    return await(node.network().topic("orders", codec).read("billing", how, handler));
+  }
+
+  private static ReaderAdmin billing(Node node) {
+    return node.network().reader("orders", "billing");
+  }
+
+  private Future<Void> book(Message<String> order) {
+    handled.add(order.body());
+    return Future.succeededFuture();
+  }
+
+  private Future<Void> bookUnlessBad(Message<String> order) {
+    return order.body().startsWith("bad") ? Future.failedFuture("no such article") : book(order);
+  }
+
+  private void awaitHandled(String... orders) {
+    Patience.until(() -> handled.size() >= orders.length, handled::toString);
+    assertThat(handled).containsExactly(orders);
+    handled.clear();
+  }
+
+  private static List<DeadLetter> awaitLetters(Node node, int count) {
+    Patience.until(
+        () -> await(billing(node).deadLetters()).size() == count,
+        () -> await(billing(node).deadLetters()).size() + " dead letters");
+    return await(billing(node).deadLetters());
+  }
+
+  @Test
+  void deadLettersOutliveTheNodeAndTheirMessagesAndTheFixedProgramRetriesThem() {
+    Node node = start("shop");
+    List<Gap> gaps = new CopyOnWriteArrayList<>();
+    List<MessageId> ids = publish(node, "1", "two", "3", "4", "five");
+    Subscription reader = read(
+        node,
+        NUMBERS,
+        twice.setGapHandler(gaps::add),
+        order -> order.body().equals("3") ? Future.failedFuture("no such article") : book(order));
+    awaitHandled("1", "4");
+    awaitLetters(node, 3);
+    await(reader.cancel());
+    assertThat(gaps).extracting(Gap::from).containsExactly(2L, 5L);
+    await(node.network().forget("orders"));
+    await(node.close());
+
+    node = start("shop");
+    List<DeadLetter> letters = await(billing(node).deadLetters());
+    assertThat(letters)
+        .extracting(
+            DeadLetter::id,
+            DeadLetter::reason,
+            DeadLetter::attempts,
+            one -> one.message().body().toString())
+        .containsExactly(
+            tuple(ids.get(1), Reason.UNDECODABLE, 1, "two"),
+            tuple(ids.get(2), Reason.FAILED, 2, "3"),
+            tuple(ids.get(4), Reason.UNDECODABLE, 1, "five"));
+    assertThat(letters.get(1).cause()).contains("no such article");
+    assertThat(await(billing(node).discard(ids.get(4)))).isTrue();
+    assertThat(await(billing(node).retry(ids.get(4)))).isFalse();
+    assertThat(await(billing(node).retryAll())).isEqualTo(2);
+    await(node.close());
+
+    node = start("shop");
+    read(node, TEXT, twice, this::book);
+    awaitHandled("two", "3");
+    awaitLetters(node, 0);
+  }
+
+  @Test
+  void aRetryThatFailsCountsAndOneThatIsDiscardedMeanwhileIsGone() {
+    Node node = start("shop");
+    MessageId id = publish(node, "bad").get(0);
+    List<Promise<Void>> attempts = new CopyOnWriteArrayList<>();
+    read(
+        node,
+        TEXT,
+        new Reading().setMaxAttempts(1),
+        order -> order.id().equals(id) ? Future.future(attempts::add) : book(order));
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      int count = attempt;
+      Patience.until(() -> attempts.size() == count, attempts::toString);
+      attempts.get(count - 1).fail("attempt " + count);
+      Patience.until(
+          () -> awaitLetters(node, 1).get(0).cause().contains("attempt " + count),
+          () -> "no cause");
+      assertThat(awaitLetters(node, 1).get(0).attempts()).isEqualTo(count);
+      await(billing(node).retry(id));
+    }
+    Patience.until(() -> attempts.size() == 3, attempts::toString);
+    publish(node, "next");
+    await(billing(node).discard(id));
+    assertThat(handled).as("one message of an author at a time").isEmpty();
+    attempts.get(2).fail("attempt 3");
+    awaitHandled("next");
+    assertThat(await(billing(node).deadLetters())).isEmpty();
+  }
+
+  @Test
+  void aHandlerThatCompletesAfterItsTimeoutDoesNotCount() {
+    Node node = start("shop");
+    List<Promise<Void>> attempts = new CopyOnWriteArrayList<>();
+    read(node, TEXT, twice.setHandlerTimeout(Duration.ofMillis(20)), order -> {
+      attempts.forEach(Promise::tryComplete);
+      return order.body().equals("slow") ? Future.future(attempts::add) : book(order);
+    });
+    publish(node, "slow", "a", "b");
+    awaitHandled("a", "b");
+    assertThat(attempts).hasSize(2);
+    assertThat(awaitLetters(node, 1).get(0).cause()).contains("TimeoutException", "20 ms");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 128 * 1024})
+  void atTheLimitTheReaderStopsAndSaysSoUntilThereIsSpace(int size) {
+    Node node = start("shop");
+    int limit = size == 4 ? 10_000 : 128;
+    Buffer bad = Buffer.buffer("x".repeat(size));
+    read(node, NUMBERS, new Reading(), this::book);
+    await(Future.all(IntStream.range(0, limit)
+        .mapToObj(i -> node.network().publish("orders", bad))
+        .toList()));
+    MessageId blocked = publish(node, "one more", "7").get(0);
+    Patience.until(() -> !reported.isEmpty(), () -> "nothing is reported");
+    assertThat(reported.get(0)).hasMessageContainingAll("billing", blocked.toString(), "10000");
+    assertThat(handled).isEmpty();
+
+    await(billing(node).discard(awaitLetters(node, limit).get(0).id()));
+    awaitHandled("7");
+    assertThat(awaitLetters(node, limit).get(limit - 1).id()).isEqualTo(blocked);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMessageThatArrivesAfterItsGapIsADeadLetterOrIsDelivered(boolean deliversLate) {
+    Node shop = start("shop");
+    Node archive = start("archive");
+    await(archive.network().connect(shop.address()));
+    MessageId early = publish(shop, "early").get(0);
+    Subscription copy = read(archive, TEXT, new Reading(), this::book);
+    awaitHandled("early");
+    await(copy.cancel());
+    await(archive.close());
+    await(shop.network().forget("orders"));
+    publish(shop, "later");
+    Node till = start("till");
+    await(till.network().connect(shop.address()));
+    read(till, TEXT, new Reading().setDeliverLate(deliversLate), this::book);
+    awaitHandled("later");
+
+    await(start("archive").network().connect(till.address()));
+    if (!deliversLate) {
+      assertThat(awaitLetters(till, 1))
+          .extracting(DeadLetter::id, DeadLetter::reason, DeadLetter::attempts)
+          .containsExactly(tuple(early, Reason.LATE, 0));
+      assertThat(handled).isEmpty();
+      await(billing(till).retry(early));
+    }
+    awaitHandled("early");
+    awaitLetters(till, 0);
+  }
+
+  @Test
+  void aRunningReaderIsMovedAndKeepsItsDeadLetters() {
+    Node node = start("shop");
+    List<MessageId> ids = Future.all(Stream.of("a", "b", "c", "bad") // they share a batch
+            .map(order -> node.network().publish("orders", Buffer.buffer(order)))
+            .toList())
+        .await()
+        .list();
+    read(node, TEXT, twice, this::bookUnlessBad);
+    awaitHandled("a", "b", "c");
+    awaitLetters(node, 1);
+    await(billing(node).seek(ids.get(2)));
+    awaitHandled("c");
+    await(billing(node).seekToStart());
+    awaitHandled("a", "b", "c");
+    await(billing(node).seekToEnd());
+    publish(node, "d");
+    awaitHandled("d");
+    awaitLetters(node, 1);
+  }
+
+  @Test
+  void aStoppedReaderIsMovedToATimeAndStaysThereAfterARestart() {
+    Node node = start("shop");
+    publish(node, "old");
+    Subscription reader = read(node, TEXT, twice, this::book);
+    awaitHandled("old");
+    await(vertx.timer(200)); // ages have a resolution of some milliseconds
+    Instant time = Instant.now();
+    publish(node, "new");
+    awaitHandled("new");
+    await(reader.cancel());
+    await(billing(node).seek(time));
+    await(node.close());
+
+    node = start("shop");
+    reader = read(node, TEXT, twice, this::book);
+    awaitHandled("new");
+    await(reader.cancel());
+    await(billing(node).seekToStart());
+    await(billing(node).seekToEnd());
+    publish(node, "newest");
+    read(node, TEXT, twice, this::book);
+    awaitHandled("newest");
+  }
+
+  @Test
+  void wrongArgumentsAreNamed() {
+    Node node = start("shop");
+    MessageId id = publish(node, "a").get(0);
+    assertThat(failure(billing(node).deadLetters())).hasMessageContaining("no reader 'billing'");
+    read(node, TEXT, twice, this::book);
+    assertThat(failure(billing(node).seek(new MessageId(id.log(), 2))))
+        .hasMessageContaining("does not store");
+    assertThat(failure(billing(node).seek(Instant.MAX))).hasMessageContaining("future");
+    assertThatThrownBy(() -> twice.setMaxAttempts(0)).hasMessageContaining("at least 1");
+    assertThatThrownBy(() -> twice.setHandlerTimeout(Duration.ZERO)).hasMessageContaining("1 ms");
+    assertThatThrownBy(() -> twice.setBackoff(Duration.ofSeconds(2), Duration.ofSeconds(1)))
+        .hasMessageContaining("maximum backoff");
+  }
+
+  @Test
+  void theBackoffDoublesFromOneSecondToFiveMinutes() {
+    RetryPolicy usual = new Reading().retryPolicy();
+    assertThat(IntStream.of(1, 2, 9, 10, Integer.MAX_VALUE).mapToLong(usual::backoffMillis))
+        .containsExactly(1_000L, 2_000L, 256_000L, 300_000L, 300_000L);
+  }
+}

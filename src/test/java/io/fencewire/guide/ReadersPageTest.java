@@ -1,0 +1,63 @@
+package io.fencewire.guide;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.Fencewire;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.Reading;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The code of docs/READERS.md. */
+class ReadersPageTest {
+  private final Vertx vertx = Vertx.vertx().exceptionHandler(problem -> {});
+  private final PeerNetwork network = await(Fencewire.start(vertx)).network();
+  private final AtomicInteger attempts = new AtomicInteger();
+
+  @AfterEach
+  void close() {
+    await(vertx.close());
+  }
+
+  private Future<Void> book(Message<Buffer> order) {
+    return attempts.incrementAndGet() <= 5
+        ? Future.failedFuture("no such article: " + order.body())
+        : Future.succeededFuture();
+  }
+
+  @Test
+  void anOrderIsGivenUpRetriedAndReadAgain() {
+    await(network.publish("orders", Buffer.buffer("tea")));
+
+    Reading how = new Reading()
+        .setMaxAttempts(5)
+        .setBackoff(Duration.ofMillis(100), Duration.ofSeconds(10))
+        .setHandlerTimeout(Duration.ofSeconds(30));
+    network.read("orders", "billing", how, order -> book(order));
+
+    Patience.until(() -> attempts.get() == 5, attempts::toString);
+    ReaderAdmin admin = network.reader("orders", "billing");
+    Patience.until(() -> await(admin.deadLetters()).size() == 1, () -> "no dead letter");
+
+    ReaderAdmin billing = network.reader("orders", "billing");
+    billing.deadLetters().onSuccess(all -> all.forEach(System.out::println));
+    billing.retryAll().onSuccess(count -> System.out.println(count + " will be retried"));
+
+    Patience.until(() -> await(billing.deadLetters()).isEmpty(), () -> "it is not retried");
+    assertThat(attempts).hasValue(6);
+
+    billing.seek(Instant.now().minus(Duration.ofHours(1)));
+
+    Patience.until(() -> attempts.get() == 7, attempts::toString);
+  }
+}
