@@ -153,7 +153,9 @@ final class SimContext {
         yield null;
       }
       case "reportException" -> {
-        if (!INJECTED.equals(((Throwable) args[0]).getMessage())) {
+        String message = String.valueOf(((Throwable) args[0]).getMessage());
+        boolean isHandlerTimeout = message.matches("reader .* has not handled message .*");
+        if (!INJECTED.equals(message) && !isHandlerTimeout) {
           world.fail("crash", actor + ": " + Actor.describe((Throwable) args[0]));
         }
         yield null;

@@ -5,6 +5,7 @@ import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.NodeSchedule;
+import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
 import java.io.File;
@@ -29,6 +30,8 @@ final class Schedules {
       ReplicaSchedule::new,
       "drain",
       DrainSchedule::new,
+      "reader",
+      ReaderSchedule::new,
       "loops",
       LoopsSchedule::new));
 
