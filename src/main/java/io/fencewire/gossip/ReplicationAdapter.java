@@ -1,5 +1,7 @@
 package io.fencewire.gossip;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.journal.Disk;
 import io.fencewire.journal.DiskJournal;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out what replication decides: on the bus, and on worker threads. */
 final class ReplicationAdapter implements ReplicationPort {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
+
   /** The history verticle bounds each request itself. This covers only its own end. */
   private static final long TIMEOUT_MILLIS = 3_600_000;
 
@@ -137,8 +141,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void reportLoss(String messages) {
-    report(
-        "replicate own messages in time", "evicted before they had a copy: messages " + messages);
+    LOG.warn("{}: evicted before they had a copy: messages {}", bus.addresses().node(), messages);
   }
 
   @Override

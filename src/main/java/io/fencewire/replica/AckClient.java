@@ -139,6 +139,11 @@ final class AckClient {
 
   /** Asks a node which store it has. What an earlier one acknowledged may be gone. */
   void checkStore(PeerId id) {
+    PeerState known = peers.get(id);
+    if (known != null) {
+      known.kind = null;
+      known.isUnsupported = false;
+    }
     if (ledger.knows(id)) {
       send(peer(id), AckMode.NOW, Map.of());
     }

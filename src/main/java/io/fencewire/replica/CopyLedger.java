@@ -1,5 +1,6 @@
 package io.fencewire.replica;
 
+import java.util.stream.Collectors;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.basics.Ranges;
 import io.fencewire.peer.LogId;
@@ -22,6 +23,8 @@ final class CopyLedger {
 
   private static final long GRACE_ALONE_MILLIS = 100;
   private static final long SAVE_MILLIS = 10_000;
+  private static final long LOG_MILLIS = 10_000;
+  private static final int LOGS_PER_LINE = 20;
 
   /** Logs of earlier runs that are remembered only for a loss that no flush has reported. */
   private static final int EVICTED_LOGS_MAX = 1_024;
@@ -39,6 +42,9 @@ final class CopyLedger {
   private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
   private final TaskScheduler.Task evictionCheck;
   private final TaskScheduler.Task save;
+  private final TaskScheduler.Task lossLog;
+  private final Map<OwnLog, Ranges> unlogged = new LinkedHashMap<>();
+  private long loggedAt = TaskScheduler.NEVER;
   private boolean isDirty;
   private boolean expectsCopies;
   private long lostCount;
@@ -51,6 +57,7 @@ final class CopyLedger {
     this.port = node.port();
     this.onLoss = onLoss;
     this.evictionCheck = clock.task(this::checkEvictions);
+    this.lossLog = clock.task(this::logLosses);
     this.save = clock.task(this::save);
   }
 
@@ -182,13 +189,27 @@ final class CopyLedger {
         lostCount += lost.count();
         changed(log);
         if (expectsCopies) {
-          port.reportLoss(log.describe(lost));
+          unlogged.computeIfAbsent(log, none -> new Ranges()).addAll(lost);
+          lossLog.at(loggedAt + LOG_MILLIS);
         }
         onLoss.accept(log);
       }
     }
     if (!evicting.isEmpty()) {
       scheduleCheck();
+    }
+  }
+
+  /** Logs the losses since the last line. */
+  void logLosses() {
+    if (!unlogged.isEmpty()) {
+      int more = unlogged.size() - LOGS_PER_LINE;
+      port.reportLoss(unlogged.entrySet().stream()
+          .limit(LOGS_PER_LINE)
+          .map(one -> one.getKey().describe(one.getValue()))
+          .collect(Collectors.joining("; ", "", more > 0 ? "; and some of " + more + " more logs" : "")));
+      unlogged.clear();
+      loggedAt = clock.now();
     }
   }
 

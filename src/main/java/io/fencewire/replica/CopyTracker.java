@@ -108,6 +108,7 @@ public final class CopyTracker {
   /** Fails all who wait, and saves what is known. */
   public void close() {
     waiters.close();
+    ledger.logLosses();
     ledger.save();
   }
 
