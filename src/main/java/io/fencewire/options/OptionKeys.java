@@ -4,6 +4,7 @@ import static io.fencewire.options.OptionKind.choice;
 import static io.fencewire.options.OptionKind.choices;
 import static io.fencewire.options.OptionKind.duration;
 import static io.fencewire.options.OptionKind.durationOrNone;
+import static io.fencewire.options.OptionKind.durationOrZero;
 import static io.fencewire.options.OptionKind.file;
 import static io.fencewire.options.OptionKind.fileOrNone;
 import static io.fencewire.options.OptionKind.flag;
@@ -139,7 +140,7 @@ final class OptionKeys {
       key("gossip.validate", duration(), GossipOptions.VALIDATE, "how long a validator may take");
   static final OptionKey<Duration> GOSSIP_LINGER = key(
       "gossip.linger",
-      duration(),
+      durationOrZero(),
       GossipOptions.LINGER,
       "how long a closing node waits until a peer has received its messages");
 

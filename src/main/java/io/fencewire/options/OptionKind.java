@@ -166,6 +166,19 @@ record OptionKind<T>(
         .withWarning(QuantityParser::durationWarning);
   }
 
+  /** A wait that may be turned off. */
+  static OptionKind<Duration> durationOrZero() {
+    return OptionKind.<Duration>ofText(
+            "a duration from 0s to 1h, such as 500ms or 20s",
+            text -> {
+              Duration duration =
+                  text.strip().equals("0") ? Duration.ZERO : QuantityParser.duration(text);
+              return require(duration.compareTo(Duration.ofHours(1)) <= 0, duration);
+            },
+            duration -> duration.isZero() ? "0s" : Quantity.text(duration))
+        .withWarning(QuantityParser::durationWarning);
+  }
+
   /** A size of at least a byte, such as {@code 256KiB}. */
   static OptionKind<Integer> size() {
     return size(1);

@@ -254,6 +254,19 @@ class CopiesTest {
     assertThat(notReplicated(flush)).hasMessageContaining("the node has closed");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "0s"})
+  void closeNeedNotWait(String linger) {
+    Node server = startInMemory();
+    await(server
+        .network()
+        .validate("orders", message -> Promise.<Judgement>promise().future()));
+    Node job = connect(start("job", "gossip.linger", linger), server);
+    await(job.network().publish("orders", ORDER));
+    await(job.close());
+    assertThat(warnings()).anyMatch(line -> line.contains("has confirmed messages 1 of 'orders'"));
+  }
+
   @Test
   void wrongOptionsAreRefusedAtOnce() {
     Node till = start("till");
