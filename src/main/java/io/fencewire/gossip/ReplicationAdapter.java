@@ -1,7 +1,5 @@
 package io.fencewire.gossip;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.journal.Disk;
 import io.fencewire.journal.DiskJournal;
@@ -30,6 +28,8 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out what replication decides: on the bus, and on worker threads. */
 final class ReplicationAdapter implements ReplicationPort {

@@ -21,18 +21,6 @@ record Extent(
     long maxOrder) {
   static final int UNSAVED = -1;
 
-  /** Batches of one message each. */
-  Extent(
-      SegmentInfo segment,
-      long from,
-      int count,
-      int slot,
-      long nextMessage,
-      long oldest,
-      long maxOrder) {
-    this(segment, from, count, slot, nextMessage - count, nextMessage, oldest, maxOrder);
-  }
-
   static Extent of(SegmentInfo segment, IndexEntry entry, int slot) {
     return new Extent(
         segment,

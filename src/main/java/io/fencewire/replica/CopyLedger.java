@@ -1,6 +1,5 @@
 package io.fencewire.replica;
 
-import java.util.stream.Collectors;
 import io.fencewire.basics.BoundedMap;
 import io.fencewire.basics.Ranges;
 import io.fencewire.peer.LogId;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The logs of this node, and which of their messages other nodes have. */
@@ -207,7 +207,8 @@ final class CopyLedger {
       port.reportLoss(unlogged.entrySet().stream()
           .limit(LOGS_PER_LINE)
           .map(one -> one.getKey().describe(one.getValue()))
-          .collect(Collectors.joining("; ", "", more > 0 ? "; and some of " + more + " more logs" : "")));
+          .collect(Collectors.joining(
+              "; ", "", more > 0 ? "; and some of " + more + " more logs" : "")));
       unlogged.clear();
       loggedAt = clock.now();
     }

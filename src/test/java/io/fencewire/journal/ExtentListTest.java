@@ -38,6 +38,7 @@ class ExtentListTest {
               (int) value.getAsLong(),
               value.getAsLong(),
               value.getAsLong(),
+              value.getAsLong(),
               value.getAsLong());
           packed.add(index, extent);
           model.add(index, extent);

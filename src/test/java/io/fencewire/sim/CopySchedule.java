@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +28,15 @@ public final class CopySchedule implements Schedule {
   private static final int FAULT_MILLIS = 20_000;
   private static final long RECOVER_NANOS = 600 * SECOND;
 
+  /** With these, a replica would lose messages by itself. */
+  private static final Set<Fault> LOSSES = Set.of(
+      Fault.LOST_FOLDER,
+      Fault.DAMAGE,
+      Fault.EXPIRY,
+      Fault.SMALL_KEEP,
+      Fault.NO_FOLDER,
+      Fault.STORAGE_RULES);
+
   @Override
   public String name() {
     return "copies";
@@ -37,27 +45,8 @@ public final class CopySchedule implements Schedule {
   @Override
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
-    for (int tries = 0; tries < 1_000; tries++) {
-      ReplicaNetwork network = new ReplicaNetwork(world);
-      if (isSuitable(network)) {
-        new Course(network).run();
-        break;
-      }
-    }
+    new Course(new ReplicaNetwork(world, 3, LOSSES)).run();
     return world.violation();
-  }
-
-  /** Three nodes or more, with folders that lose nothing by themselves. */
-  private static boolean isSuitable(ReplicaNetwork network) {
-    return network.hosts.stream().map(CopySchedule::identity).distinct().count() >= 3
-        && Stream.of(
-                Fault.LOST_FOLDER,
-                Fault.DAMAGE,
-                Fault.EXPIRY,
-                Fault.SMALL_KEEP,
-                Fault.NO_FOLDER,
-                Fault.STORAGE_RULES)
-            .noneMatch(network::has);
   }
 
   private static final class Course {
@@ -95,6 +84,13 @@ public final class CopySchedule implements Schedule {
       if (choices.oneIn(2)) {
         flushUntilDone(publisher);
       }
+      await("C2", () -> {
+        if (!acknowledgedOf(publisher).isEmpty()) {
+          return "";
+        }
+        onApp(publisher, app -> publish(publisher, app));
+        return publisher + " gets no two copies";
+      });
       loseDisks(publisher);
     }
 
@@ -205,8 +201,7 @@ public final class CopySchedule implements Schedule {
       if (world.violation() != null) {
         return;
       }
-      Set<MessageId> missing = new LinkedHashSet<>(acknowledged);
-      missing.removeIf(id -> !id.log().author().equals(identity(publisher)));
+      Set<MessageId> missing = acknowledgedOf(publisher);
       world.note(706, () -> missing.size() + " acknowledged messages must survive");
       for (ReplicaHost victim : victims) {
         victim.crash(true);
@@ -218,6 +213,12 @@ public final class CopySchedule implements Schedule {
         stored(publisher).forEach(missing::remove);
         return missing.isEmpty() ? "" : MessageLedger.name(missing.iterator().next()) + " is lost";
       });
+    }
+
+    private Set<MessageId> acknowledgedOf(ReplicaHost host) {
+      Set<MessageId> own = new LinkedHashSet<>(acknowledged);
+      own.removeIf(id -> !id.log().author().equals(identity(host)));
+      return own;
     }
 
     private void await(String rule, Supplier<String> problem) {

@@ -67,10 +67,16 @@ final class ReplicaNetwork {
 
   /** Two to five nodes in a tree, so that some are no direct peers, or in a mesh. */
   ReplicaNetwork(World world) {
+    this(world, 2, Set.of());
+  }
+
+  /** The same with so many nodes at least, and without some faults. */
+  ReplicaNetwork(World world, int nodesMin, Set<Fault> excluded) {
     this.world = world;
     Choices choices = world.choices();
     this.net = new SimNet(world, new Weather(world), HOSTS_MAX, 16 * 1024);
     Stream.of(Fault.values()).filter(fault -> choices.oneIn(3)).forEach(faults::add);
+    faults.removeAll(excluded);
     if (choices.oneIn(2)) {
       faults.remove(Fault.SEVERAL_JVMS); // such a schedule is slow
     }
@@ -80,7 +86,7 @@ final class ReplicaNetwork {
     int nodes = (int)
         (choices.oneIn(8)
             ? choices.among(4, 4, 5)
-            : choices.among(2, 3)); // large ones cost much more
+            : choices.among(nodesMin, 3)); // large ones cost much more
     int clustered = has(Fault.SEVERAL_JVMS) ? choices.pick(nodes) : -1;
     if (clustered == 0) {
       faults.remove(Fault.NAT); // it could not relay between its JVMs

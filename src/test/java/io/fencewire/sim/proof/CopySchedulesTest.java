@@ -6,7 +6,6 @@ import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Silence;
 import io.fencewire.sim.Trace;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,13 +27,6 @@ class CopySchedulesTest {
       System.out.println(trace(finding.seed()));
     }
     assertThat(finding == null ? "" : finding.line()).isEmpty();
-  }
-
-  @Test
-  void mostSchedulesHaveAcknowledgedMessagesToLose() {
-    assertThat(LongStream.range(0, 10).mapToObj(CopySchedulesTest::trace))
-        .filteredOn(text -> !text.contains(" 0 acknowledged messages must survive"))
-        .hasSizeGreaterThan(7);
   }
 
   private static String trace(long seed) {
