@@ -30,7 +30,7 @@ public final class JsonCommands {
   private static final long PATIENCE_SECONDS = 5;
   private static final String COMMANDS =
       "publish, flush, subscribe, continue, readers, deadLetters, retry, discard, seek,"
-          + " read, latest, forget, request, handle, peers,"
+          + " read, latest, forget, request, handle, drain, peers,"
           + " connect, disconnect or ban";
 
   /** How many messages one answer has, if no number is given; and at most. */

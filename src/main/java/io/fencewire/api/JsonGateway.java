@@ -3,8 +3,6 @@ package io.fencewire.api;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.DirectMessage.Asked;
-import io.fencewire.wire.Bytes;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
@@ -20,11 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonGateway extends VerticleBase {
   private static final int TOPICS_MAX = 1_024;
-  private static final int AT_ONCE_MAX = 1_000_000;
 
   private final String node;
   private final Map<String, MessageStream<Buffer>> streams = new HashMap<>();
-  private final Map<String, Subscription> handlers = new HashMap<>();
   private final Map<String, Subscription> readers = new HashMap<>();
   private String id = "";
 
@@ -40,6 +36,9 @@ public final class JsonGateway extends VerticleBase {
   @SuppressWarnings("NullAway.Init")
   private JsonTables tables;
 
+  @SuppressWarnings("NullAway.Init")
+  private JsonHandlers handlers;
+
   /** The gateway of the node with this name. */
   public JsonGateway(String node) {
     this.node = node;
@@ -52,7 +51,8 @@ public final class JsonGateway extends VerticleBase {
     network = PeerNetwork.of(vertx, node);
     commands = new JsonCommands(network);
     tables = new JsonTables(network);
-    return bus.listenInJson(this::heard).completion();
+    handlers = new JsonHandlers(vertx, bus, network);
+    return Future.all(handlers.start(), bus.listenInJson(this::heard).completion());
   }
 
   private void heard(io.vertx.core.eventbus.Message<Object> message) {
@@ -69,7 +69,8 @@ public final class JsonGateway extends VerticleBase {
       case "deadLetters", "retry", "discard", "seek" ->
         new JsonReaders(network).execute(command, body);
       case "latest" -> tables.read(body);
-      case "handle" -> handle(body);
+      case "handle" -> handlers.handle(body);
+      case "drain" -> handlers.drain(body);
       default -> commands.execute(body);
     };
   }
@@ -129,41 +130,6 @@ public final class JsonGateway extends VerticleBase {
 
   private static Future<Void> end(@Nullable Subscription reader) {
     return reader == null ? Future.succeededFuture() : reader.cancel();
-  }
-
-  /**
-   * Nodes that look for a handler find the one that listens in JSON, too. It may come and go: while
-   * it is away, this node is none of those that handle the topic.
-   */
-  private Future<JsonObject> handle(Object body) {
-    try {
-      JsonRequest request = JsonRequest.of(body);
-      String topic = request.text("topic", JsonCommands::topic);
-      int atOnce = (int) request.number("atOnce", 1, AT_ONCE_MAX, AT_ONCE_MAX);
-      request.end();
-      String address = bus.addresses().jsonHandler(topic);
-      return network
-          .handle(
-              topic,
-              atOnce,
-              asked -> bus.handleInJson(new Asked(
-                      asked.from(), topic, asked.call(), Bytes.wrap(asked.body().getBytes())))
-                  .map(answer -> Buffer.buffer(answer.toArray()))
-                  .onFailure(problem -> {
-                    if (NodeBus.isAbsence(problem)) {
-                      Subscription gone = handlers.remove(topic);
-                      if (gone != null) {
-                        gone.cancel();
-                      }
-                    }
-                  }))
-          .onSuccess(handler -> handlers.put(topic, handler))
-          .recover(problem ->
-              handlers.containsKey(topic) ? Future.succeededFuture() : Future.failedFuture(problem))
-          .map(done -> new JsonObject().put("address", address));
-    } catch (RuntimeException problem) {
-      return Future.failedFuture(problem);
-    }
   }
 
   private MessageStream<Buffer> begin(String topic, String address) {

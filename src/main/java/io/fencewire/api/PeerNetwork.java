@@ -348,6 +348,10 @@ public final class PeerNetwork {
   /**
    * Answers what peers ask on a topic. If the handler fails, the peer is told so, and its message.
    *
+   * <p>The handler drains when it is cancelled, its verticle is undeployed or the node stops: it takes
+   * no new request, and the running ones get {@code work.drain} to finish. {@code cancel()} waits for
+   * that, unless one of them calls it.
+   *
    * @return fails with an {@link IllegalStateException} if the topic has a handler in this JVM
    */
   public Future<Subscription> handle(String topic, Function<PeerRequest, Future<Buffer>> handler) {

@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -166,9 +167,31 @@ record Requests(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nano
       if (end.succeeded()) {
         NodeBus.answer(message, end.result());
       } else {
-        message.fail(NodeBus.isAbsence(end.cause()) ? NodeBus.ABSENT : 500, why(end.cause()));
+        message.fail(code(message.body().topic(), end.cause()), why(end.cause()));
       }
     });
+  }
+
+  /** A job that has begun is never called unprocessed, whatever it fails with. */
+  private static int code(String topic, Throwable problem) {
+    if (problem instanceof NotDelivered undelivered) {
+      return undelivered.code;
+    }
+    return ConnectionRequests.isInternal(topic) && NodeBus.isAbsence(problem)
+        ? NodeBus.ABSENT
+        : 500;
+  }
+
+  /** The JSON gateway could not give a job to its consumer. */
+  static final class NotDelivered extends VertxException {
+    private static final long serialVersionUID = 1;
+
+    private final int code;
+
+    NotDelivered(int code, String message) {
+      super(message, true);
+      this.code = code;
+    }
   }
 
   private static String why(Throwable problem) {

@@ -218,6 +218,40 @@ class DrainTest {
   }
 
   @Test
+  void aJobThatFailsOnAMissingBusAddressIsNotCalledUnprocessed() {
+    Node worker = worker("1m");
+    await(worker
+        .network()
+        .handle(TOPIC, request -> vertx.eventBus().request("undeployed", "").map(JOB)));
+
+    assertThatThrownBy(() -> await(ask(worker))).rootCause().hasMessageStartingWith("REFUSED");
+  }
+
+  private JsonObject command(String name, String topic) {
+    JsonObject command = new JsonObject().put("do", name).put("topic", topic);
+    return await(vertx.eventBus().<JsonObject>request("fencewire.worker.json", command))
+        .body();
+  }
+
+  @Test
+  void aDrainedJsonConsumerGetsNoJobUntilItHandlesAgain() {
+    Node worker = worker("1m");
+    vertx
+        .eventBus()
+        .consumer(
+            command("handle", TOPIC).getString("address"),
+            job -> job.reply(new JsonObject().put("text", "small")));
+
+    assertThat(command("drain", TOPIC)).isEqualTo(new JsonObject().put("topic", TOPIC));
+    assertThat(command("drain", TOPIC)).isEqualTo(new JsonObject().put("topic", TOPIC));
+    assertHandedBack(ask(worker));
+    command("handle", TOPIC);
+    assertThat(await(ask(worker))).hasToString("small");
+    assertThat(command("drain", "rezise").getString("error"))
+        .isEqualTo("can't drain 'rezise': no command handle has named this topic");
+  }
+
+  @Test
   void closeWaitsForAJsonConsumerThatHasSentNoCommand() {
     Node worker = worker("1m");
     vertx.eventBus().consumer("fencewire.worker.json.handle." + TOPIC, job -> {

@@ -63,7 +63,7 @@ class RollingRestartTest {
     "UNDEPLOY, PEER",
     "NODE_CLOSE, RELAY",
     "VERTX_CLOSE, PEER",
-    "JSON_NODE_CLOSE, PEER"
+    "JSON_DRAIN, PEER"
   })
   void noJobFailsOrRunsTwice(Stop stop, Route route) {
     roll(stop, route, 500);
@@ -78,6 +78,7 @@ class RollingRestartTest {
     "NODE_CLOSE, ON_DEMAND",
     "NODE_CLOSE, RELAY",
     "VERTX_CLOSE, RELAY",
+    "JSON_DRAIN, PEER",
     "JSON_NODE_CLOSE, PEER"
   })
   void noneOfTenThousandJobsFailsOrRunsTwice(Stop stop, Route route) {
