@@ -299,7 +299,7 @@ class JsonGatewayTest {
       value = {
         "{}                                            | do     | do is missing",
         "{'do':7}                                      | do     | do must be a text, not 7",
-        "{'do':'dance'}                                | do     | do must be publish, subscribe",
+        "{'do':'dance'}                                | do     | do must be publish, flush, subscribe",
         "{'do':'peers','all':true}                     | all    | there is no key 'all'",
         "{'do':'publish','text':'x'}                   | topic  | topic is missing",
         "{'do':'publish','tpoic':'p','text':'x'}       | topic  | there are only [text, tpoic]",
