@@ -6,6 +6,9 @@ import io.fencewire.Node;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.Reading;
 import io.fencewire.api.Topic;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -14,14 +17,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Scanner;
 
 /**
- * Shops that know all prices and take orders, and one of them books these:
- * {@code Shop FOLDER sells|books [ADDRESS OF ANOTHER]}. Type {@code tea=320} for a price, and
- * {@code tea} to order some. All may be off at night.
+ * Tills that know all prices and take orders, and billing that books them: {@code Shop FOLDER
+ * sells|books [ADDRESS]}. The address is that of another shop, or of a hub: {@code java -jar
+ * fencewire.jar -conf shop-hub.json}.
+ *
+ * <p>Type {@code tea=320} to set a price, {@code tea} to order, or an order in JSON. In billing,
+ * {@code /dead} lists the orders that it could not book, and {@code /retry} retries them.
  */
 public final class Shop {
+  /** Stands for a fix in a new version of billing: it also reads a price that is a string. */
+  private static final boolean IS_FIXED = Boolean.getBoolean("shop.fixed");
+
   private Shop() {}
 
   public static void main(String[] args) {
@@ -30,9 +40,17 @@ public final class Shop {
         .setKeyFile(args[0] + ".key")
         .set("gossip.folder", args[0]);
     Vertx vertx = Vertx.vertx();
-    Node node = Fencewire.start(vertx, options).await();
+    try {
+      run(Fencewire.start(vertx, options).await(), args);
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  private static void run(Node node, String[] args) {
+    PublishOptions safe = new PublishOptions().setCopies(0);
     if (args.length > 2) {
-      node.network().connect(args[2]).await();
+      safe.setCopies(1).setReplicas(node.network().connect(args[2]).await().peer());
     }
     System.out.println("Others join with: Shop FOLDER sells " + node.address());
 
@@ -42,35 +60,58 @@ public final class Shop {
     current.complete().await();
 
     Topic<JsonObject> orders = node.network().topic("orders", Codec.json());
+    ReaderAdmin billing = node.network().reader("orders", "billing");
     if (args[1].equals("books")) {
       Path book = Path.of(args[0] + ".book");
-      orders.read("billing", order -> book(book, order.body()));
+      Reading how =
+          new Reading().setMaxAttempts(3).setBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
+      orders.read("billing", how, order -> book(book, order.body())).await();
     }
-
     System.out.println("open");
+
     Scanner keyboard = new Scanner(System.in);
     while (keyboard.hasNextLine()) {
-      String[] words = keyboard.nextLine().split("=");
+      String line = keyboard.nextLine();
+      String[] words = line.split("=");
       JsonObject article = new JsonObject().put("article", words[0]);
-      if (words.length == 2) {
+      if (line.equals("/dead")) {
+        billing
+            .deadLetters()
+            .await()
+            .forEach(dead -> System.out.println("dead: " + dead.message().body()));
+      } else if (line.equals("/retry")) {
+        System.out.println("retrying " + billing.retryAll().await());
+      } else if (line.startsWith("{")) {
+        orders.publish(new JsonObject(line)).await();
+      } else if (words.length == 2) {
         prices.publish(article.put("cents", Integer.parseInt(words[1]))).await();
-      } else if (current.get(words[0]) == null) {
-        System.out.println("there is no " + words[0]);
+      } else if (current.get(line) == null) {
+        System.out.println("there is no " + line);
       } else {
         orders
-            .publish(article.put("cents", current.get(words[0]).getInteger("cents")))
+            .publish(article.put("cents", current.get(line).getInteger("cents")))
             .await();
       }
     }
-    vertx.close().await();
+
+    if (safe.getCopies() > 0) {
+      node.network().flush(safe).await(); // throws if the other node lacks something
+      System.out.println("all is safe at " + args[2]);
+    }
   }
 
   private static void show(String article, JsonObject price) {
     System.out.println(article + " costs " + price.getInteger("cents"));
   }
 
-  /** An order is done when it is in the book. A failure has it come again. */
+  /** A failure is retried. After three attempts the order is a dead letter. */
   private static Future<Void> book(Path book, JsonObject order) {
+    if (IS_FIXED && order.getValue("cents") instanceof String text) {
+      order.put("cents", Integer.parseInt(text));
+    }
+    if (!(order.getValue("cents") instanceof Integer)) {
+      return Future.failedFuture("cents is no number in " + order);
+    }
     try {
       Files.writeString(
           book, order.encode() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
