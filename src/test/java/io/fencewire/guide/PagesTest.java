@@ -27,6 +27,7 @@ class PagesTest {
       strings = {
         "README.md",
         "docs/GUIDE.md",
+        "docs/COPIES.md",
         "docs/PEERS.md",
         "docs/BUILD.md",
         "docs/JSON.md",

@@ -53,7 +53,8 @@ final class DependOnlyOnWhatIsPure extends ArchCondition<JavaClass> {
       "java.text.Normalizer",
       "java.text.Normalizer$Form",
       "java.util.concurrent.Callable",
-      "java.util.concurrent.TimeUnit");
+      "java.util.concurrent.TimeUnit",
+      "java.util.zip.CRC32C");
 
   DependOnlyOnWhatIsPure() {
     super("depend only on values and on each other");

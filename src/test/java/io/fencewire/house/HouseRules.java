@@ -68,6 +68,7 @@ final class HouseRules {
       "io.fencewire.journal.StateFile",
       "io.fencewire.journal.TopicPurger",
       "io.fencewire.gossip.ReplicationAdapter",
+      "io.fencewire.gossip.LingerTimer",
       "io.fencewire.history.Readers",
       "io.fencewire.history.DeadLetterFile",
       "io.fencewire.bus.RemoteBookmark",
@@ -165,13 +166,13 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnyNode Asking Blocks ChangeListeners Codec Dialer Discovery Feed From"
+          "AnyNode Asking Blocks ChangeListeners Codec CopyClient Dialer Discovery Feed From"
               + " HandlerRegistration JsonHandlers"
               + " JsonCommands JsonGateway JsonRequest JsonTables Key Latest MessageStream"
               + " DeadLetter DeadLetterRetrier JsonReaders LateFeed LenientJsonDecoder NamedReaders"
               + " ReaderAdmin ReaderHandler"
               + " NamedReader NodeServers PeerDirectory PeerException PeerNetwork PeerRequest"
-              + " PeerStream Publisher ReaderRegistration Reading Requests StatusListener"
+              + " PeerStream PublishOptions Publisher ReaderRegistration Reading Requests StatusListener"
               + " Streams TableFeed TableProgress TableReplica Topic UndeployHook Validator Ways"
               + " Work"),
       room(

@@ -2,7 +2,6 @@ package io.fencewire.sim.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Silence;
 import io.fencewire.sim.Trace;
@@ -22,7 +21,8 @@ class CopySchedulesTest {
 
   @Test
   void noScheduleBreaksARule() {
-    Finding finding = new Campaign(CopySchedule::new, 2).run(0, SCHEDULES).finding();
+    Finding finding =
+        new Campaign(Schedules.named("copies"), 2).run(0, SCHEDULES).finding();
     if (finding != null) {
       System.out.println(trace(finding.seed()));
     }
@@ -31,7 +31,7 @@ class CopySchedulesTest {
 
   private static String trace(long seed) {
     Trace trace = Trace.told();
-    Trial.of(new CopySchedule(), new SeededChoices(seed), trace);
+    Trial.of(Schedules.named("copies").get(), new SeededChoices(seed), trace);
     return trace.text();
   }
 }

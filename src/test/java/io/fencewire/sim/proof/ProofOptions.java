@@ -31,6 +31,7 @@ record ProofOptions(
             new Leg("crowd", node.seeds() / 10),
             new Leg("company", node.seeds() / 10),
             new Leg("loops", node.seeds() / 10),
+            new Leg("copies", node.seeds() / 10),
             new Leg("drain", node.seeds() / 10),
             new Leg("reader", node.seeds() / 10),
             node,

@@ -1,6 +1,7 @@
 package io.fencewire.sim.proof;
 
 import io.fencewire.sim.CompanySchedule;
+import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.LoopsSchedule;
@@ -32,6 +33,8 @@ final class Schedules {
       DrainSchedule::new,
       "reader",
       ReaderSchedule::new,
+      "copies",
+      CopySchedule::new,
       "loops",
       LoopsSchedule::new));
 
