@@ -2,7 +2,6 @@ package io.fencewire.history;
 
 import io.fencewire.message.Letter;
 import io.fencewire.message.Letter.Changes;
-import io.fencewire.message.Letter.Key;
 import io.fencewire.message.Letter.KeyRange;
 import io.fencewire.message.Letter.Status;
 import io.fencewire.peer.MessageId;
@@ -65,7 +64,7 @@ final class DeadLetterQueue {
     }
     change(
         known == null
-            ? new Letter(new Key(origin, ++serial), 0, id, time, body, status)
+            ? new Letter(new Letter.Key(origin, ++serial), 0, id, time, body, status)
             : known.letter.with(status),
         Long.MIN_VALUE);
     return true;
@@ -104,7 +103,7 @@ final class DeadLetterQueue {
   }
 
   /** Ends an attempt; without a failure it has succeeded. A letter that was discarded meanwhile stays so. */
-  void endRetry(MessageId id, Key key, @Nullable Status failure, long dueMillis) {
+  void endRetry(MessageId id, Letter.Key key, @Nullable Status failure, long dueMillis) {
     Entry known = entries.get(id);
     if (known == null || !known.letter.key().equals(key)) {
       return;
@@ -190,7 +189,7 @@ final class DeadLetterQueue {
     return isNew;
   }
 
-  private static KeyRange range(Key key) {
+  private static KeyRange range(Letter.Key key) {
     return new KeyRange(key.origin(), key.serial(), key.serial());
   }
 

@@ -362,7 +362,7 @@ final class Readers implements Bookmarks {
 
   /** How many read here now. */
   long reading() {
-    return running.size() + remoteUntil.size();
+    return (long) running.size() + remoteUntil.size();
   }
 
   /** The dead letters of all readers, whether they run or not. */

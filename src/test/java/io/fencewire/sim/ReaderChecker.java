@@ -33,7 +33,7 @@ final class ReaderChecker {
   private final Choices choices;
   private final Node node;
   private final Reading reading;
-  private final Map<ReplicaApp, List<MessageId>> listed = new IdentityHashMap<>();
+  private final IdentityHashMap<ReplicaApp, List<MessageId>> listed = new IdentityHashMap<>();
   private final Map<String, Integer> decodes = new HashMap<>();
   private final Map<MessageId, Long> handledAt = new HashMap<>();
   private final Set<MessageId> missed = new HashSet<>();

@@ -8,7 +8,6 @@ import io.fencewire.sim.ReplicaNetwork.Node;
 import io.vertx.core.Future;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +35,7 @@ public final class ReaderSchedule implements Schedule {
     World world = new World(choices, trace);
     ReplicaNetwork network = new ReplicaNetwork(world);
     FaultInjector faults = new FaultInjector(network);
-    Map<Node, ReaderChecker> readers = new IdentityHashMap<>();
+    IdentityHashMap<Node, ReaderChecker> readers = new IdentityHashMap<>();
     for (ReplicaHost host : network.hosts) {
       readers.computeIfAbsent(host.node, node -> new ReaderChecker(network, node));
       world.after(host.address * MILLI, host::start);
@@ -113,7 +112,7 @@ public final class ReaderSchedule implements Schedule {
     onApp(host, app -> {
       for (int left = 2 + network.world.choices().pick(6); left > 0; left--) {
         app.after(
-            left * 20 * MILLI,
+            20 * MILLI * left,
             () -> app.peers()
                 .publish(
                     ReaderChecker.TOPIC,
