@@ -85,6 +85,7 @@ class PublicMethodsTest {
             From.beginning(),
             new Reading(),
             new PublishOptions(),
+            new PeerId[] {peer.identity()},
             network.reader("news", "audit"),
             Instant.EPOCH,
             Key.of("tea"),
