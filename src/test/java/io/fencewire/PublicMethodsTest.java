@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
+import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.JsonGateway;
@@ -39,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,7 @@ class PublicMethodsTest {
 
   /** The program alone makes these. */
   private static final Set<Class<?>> OF_THE_PROGRAM =
-      Set.of(NodeVerticle.class, JsonCommands.class, JsonGateway.class);
+      Set.of(NodeVerticle.class, JsonCommands.class, JsonGateway.class, ConfiguredTable.class);
 
   private final Vertx vertx = Vertx.vertx();
   private final Node node = start();
@@ -104,6 +106,7 @@ class PublicMethodsTest {
             new String[] {"127.0.0.1:1"},
             new byte[32])
         .forEach(sample -> samples.put(sample.getClass(), sample));
+    samples.put(Collection.class, List.of(peer.identity()));
     LongFunction<byte[]> hashes =
         height -> ByteBuffer.allocate(32).putLong(height + 1).array();
     Subscription subscription = network.onEvent(event -> {});
@@ -211,6 +214,7 @@ class PublicMethodsTest {
             .map(JavaClass::reflect)
             .filter(type -> Modifier.isPublic(type.getModifiers())
                 && !type.isRecord()
+                && !type.isEnum()
                 && !OF_THE_PROGRAM.contains(type))
             .flatMap(type -> Stream.<Executable>concat(
                 Stream.of(type.getConstructors()), Stream.of(type.getDeclaredMethods())))
