@@ -145,8 +145,23 @@ final class AckClient {
       known.isUnsupported = false;
     }
     if (ledger.knows(id)) {
+      ledger.suspend(id);
       send(peer(id), AckMode.NOW, Map.of());
     }
+  }
+
+  /** The check goes on while the peer is connected. Otherwise its last answers count again. */
+  private void retryCheck(PeerState peer) {
+    if (peer.isUnsupported || !replicas.isConnected(new ReplicaAddress(peer.id, ""))) {
+      ledger.resume(peer.id).forEach(waiters::acknowledged);
+      return;
+    }
+    TaskScheduler.Task retry = clock.task(() -> {
+      if (ledger.isSuspended(peer.id) && peer.equals(peers.get(peer.id))) {
+        send(peer, AckMode.NOW, Map.of());
+      }
+    });
+    retry.at(peer.retryAt);
   }
 
   /** A node stores or reads history, and may have more than before. */
@@ -366,6 +381,9 @@ final class AckClient {
             hasProgress = take(peer, request, logs, reply);
           } else {
             failed(peer, answer instanceof SyncFailure failure ? failure : null);
+            if (logs.isEmpty()) {
+              retryCheck(peer);
+            }
           }
           if (mode != AckMode.NOW) {
             TaskScheduler.Task release = clock.task(() -> release(peer, logs, queries));
@@ -397,6 +415,7 @@ final class AckClient {
     peer.failures = 0;
     peer.failure = "";
     ledger.setStore(peer.id, reply.store());
+    ledger.resume(peer.id).forEach(waiters::acknowledged);
     boolean hasProgress = false;
     for (int i = 0; i < logs.size(); i++) {
       OwnLog log = logs.get(i);
@@ -468,7 +487,7 @@ final class AckClient {
     }
     for (OwnLog log : logs) {
       PeerCopy copy = log.copies.get(peer.id);
-      if (copy == null) {
+      if (copy == null || copy.isSuspended) {
         return "it has not answered";
       }
       if (!quorum.counts(peer.id, copy)) {

@@ -6,6 +6,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,6 +41,7 @@ final class CopyLedger {
   private final Set<OwnLog> uncopied = new LinkedHashSet<>();
   private final Set<OwnLog> evicting = new LinkedHashSet<>();
   private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
+  private final Map<PeerId, List<OwnLog>> suspended = new HashMap<>();
   private final TaskScheduler.Task evictionCheck;
   private final TaskScheduler.Task save;
   private final TaskScheduler.Task lossLog;
@@ -122,6 +124,36 @@ final class CopyLedger {
   /** Whether this peer has acknowledged anything. */
   boolean knows(PeerId peer) {
     return stores.containsKey(peer);
+  }
+
+  /** A peer's copies count for no caller until {@link #resume}. It may have lost its folder. */
+  void suspend(PeerId peer) {
+    List<OwnLog> affected =
+        logs.values().stream().filter(log -> log.copies.containsKey(peer)).toList();
+    setSuspended(peer, affected, true);
+    if (!affected.isEmpty()) {
+      suspended.put(peer, affected);
+    }
+  }
+
+  boolean isSuspended(PeerId peer) {
+    return suspended.containsKey(peer);
+  }
+
+  /** Ends {@link #suspend}. Returns the logs that may have more copies now. */
+  List<OwnLog> resume(PeerId peer) {
+    List<OwnLog> affected = Objects.requireNonNullElse(suspended.remove(peer), List.of());
+    setSuspended(peer, affected, false);
+    return affected;
+  }
+
+  private static void setSuspended(PeerId peer, List<OwnLog> logs, boolean isSuspended) {
+    for (OwnLog log : logs) {
+      OwnLog.PeerCopy copy = log.copies.get(peer);
+      if (copy != null) {
+        copy.isSuspended = isSuspended;
+      }
+    }
   }
 
   /** This store answers for a peer now. What its previous one acknowledged may be gone. */

@@ -238,7 +238,7 @@ final class CopyWaiters {
         .toList();
     int replicas =
         quorum.replicas().isEmpty() ? declined.size() : quorum.replicas().size();
-    Ranges lacking = waiter.lacking(log);
+    Ranges lacking = waiter.awaited(log).minus(log.lastKnownReplicated(quorum));
     Ranges hopeless = lacking.minus(store.messages(log.id));
     if (replicas >= quorum.copies()) {
       hopeless.addAll(

@@ -50,6 +50,9 @@ final class OwnLog {
     /** Whether it was asked as a named node. */
     boolean wasNamed;
 
+    /** Whether the peer is back, and has not yet said that it still has this store. */
+    boolean isSuspended;
+
     /** What it will not take. */
     final Ranges declined = new Ranges();
 
@@ -114,7 +117,17 @@ final class OwnLog {
 
   /** The fsynced messages of each peer that counts. */
   List<Ranges> fsynced(Quorum quorum) {
+    return fsynced(quorum, false);
+  }
+
+  /** The messages that have enough copies, unless a suspended peer has lost its store. */
+  Ranges lastKnownReplicated(Quorum quorum) {
+    return inAtLeast(quorum.copies, fsynced(quorum, true));
+  }
+
+  private List<Ranges> fsynced(Quorum quorum, boolean withSuspended) {
     return copies.entrySet().stream()
+        .filter(one -> withSuspended || !one.getValue().isSuspended)
         .filter(one -> quorum.counts(one.getKey(), one.getValue()))
         .map(one -> one.getValue().fsynced)
         .toList();
