@@ -51,6 +51,9 @@ final class AckClient {
   private static final int IN_FLIGHT_MAX = 4;
   private static final int PEERS_MAX = 4_096;
 
+  /** A scan of all demands is followed by a pause, so that scans read this many on average. */
+  private static final int SCANNED_PER_MILLI = 64;
+
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
@@ -60,6 +63,11 @@ final class AckClient {
   private final Map<PeerId, PeerState> peers = new BoundedMap<>(PEERS_MAX, true);
   private final Set<PeerState> inBackground = new LinkedHashSet<>();
   private final Set<OwnLog> written = new LinkedHashSet<>();
+
+  // What callers wait for, and no request has had room for yet. A scan replaces it.
+  private final Map<PeerState, Map<OwnLog, Ranges>> forNamed = new LinkedHashMap<>();
+  private final Map<PeerState, Map<OwnLog, Ranges>> forOthers = new LinkedHashMap<>();
+
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task announce;
 
@@ -68,6 +76,7 @@ final class AckClient {
 
   private boolean isAwaitingReceipts;
   private boolean hasSeenStore;
+  private long scanAt;
 
   private static final class PeerState {
     private final PeerId id;
@@ -235,10 +244,16 @@ final class AckClient {
   }
 
   private void askForWaiters() {
-    List<Demand> demands = waiters.demands();
+    boolean isScan = clock.now() >= scanAt;
+    List<Demand> demands = waiters.takeDemands(isScan);
+    if (isScan) {
+      scanAt = clock.now() + demands.size() / SCANNED_PER_MILLI;
+      forNamed.clear();
+      forOthers.clear();
+    } else {
+      task.at(scanAt);
+    }
     List<ReplicaState> folders = demands.isEmpty() ? List.of() : folders();
-    Map<PeerState, Map<OwnLog, Ranges>> named = new LinkedHashMap<>();
-    Map<PeerState, Map<OwnLog, Ranges>> others = new LinkedHashMap<>();
     for (Demand demand : demands) {
       boolean isNamed = !demand.quorum.replicas().isEmpty();
       Ranges lacking = demand.lacking();
@@ -249,15 +264,15 @@ final class AckClient {
         if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
           task.at(copy.answeredAt + REPEAT_MILLIS);
         } else if (peer.mayHaveFolder() || isNamed) {
-          (isNamed ? named : others)
+          (isNamed ? forNamed : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
               .computeIfAbsent(demand.log, none -> new Ranges())
               .addAll(counts ? lacking.minus(Objects.requireNonNull(copy).fsynced) : lacking);
         }
       }
     }
-    named.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED_NAMED, wanted));
-    others.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED, wanted));
+    forNamed.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED_NAMED, wanted));
+    forOthers.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED, wanted));
   }
 
   /** The reachable nodes that may have a folder. */
@@ -341,7 +356,7 @@ final class AckClient {
     return clock.now() >= peer.retryAt && peer.requests < IN_FLIGHT_MAX;
   }
 
-  /** Asks for what no open request to this peer covers. */
+  /** Asks for what no open request to this peer covers, and removes that from {@code wanted}. */
   private void ask(PeerState peer, AckMode mode, Map<OwnLog, Ranges> wanted) {
     Iterator<Map.Entry<OwnLog, Ranges>> all = wanted.entrySet().iterator();
     while (all.hasNext() && mayAsk(peer)) {
@@ -352,6 +367,7 @@ final class AckClient {
         if (!rest.isEmpty()) {
           some.put(next.getKey(), rest);
         }
+        all.remove();
       }
       if (!some.isEmpty()) {
         send(peer, mode, some);

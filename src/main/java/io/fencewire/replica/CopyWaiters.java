@@ -32,6 +32,7 @@ final class CopyWaiters {
   private final CopyLedger ledger;
   private final BiFunction<Quorum, Collection<OwnLog>, String> diagnosis;
   private final Map<OwnLog, Map<Quorum, Demand>> demands = new LinkedHashMap<>();
+  private Set<Demand> added = new LinkedHashSet<>();
   private int flushes;
 
   /** The ranges of one log that wait for one quorum. */
@@ -134,16 +135,21 @@ final class CopyWaiters {
     messages.minus(log.replicated(waiter.quorum)).all().forEach((from, to) -> {
       Part part = new Part(from, clock.tick(), to, waiter);
       waiter.open.computeIfAbsent(log, none -> new ArrayList<>(1)).add(part);
-      demands
+      Demand demand = demands
           .computeIfAbsent(log, none -> new LinkedHashMap<>())
-          .computeIfAbsent(waiter.quorum, quorum -> new Demand(log, quorum))
-          .parts
-          .add(part);
+          .computeIfAbsent(waiter.quorum, quorum -> new Demand(log, quorum));
+      demand.parts.add(part);
+      added.add(demand);
     });
   }
 
-  List<Demand> demands() {
-    return demands.values().stream().flatMap(some -> some.values().stream()).toList();
+  /** All demands, or only those that have got a new range since the last call. */
+  List<Demand> takeDemands(boolean all) {
+    List<Demand> taken = all
+        ? demands.values().stream().flatMap(some -> some.values().stream()).toList()
+        : added.stream().filter(demand -> !demand.parts.isEmpty()).toList();
+    added = new LinkedHashSet<>(); // clearing would cost its largest size each time
+    return taken;
   }
 
   /** A peer has acknowledged more of a log. */

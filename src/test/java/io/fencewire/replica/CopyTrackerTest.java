@@ -2,6 +2,7 @@ package io.fencewire.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.fencewire.journal.Row;
 import io.fencewire.message.SyncMessage.AckReply;
 import io.fencewire.message.SyncMessage.AckRequest;
@@ -19,6 +20,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -77,6 +79,25 @@ class CopyTrackerTest {
     pass(20_000);
     assertThat(results).extracting(CopyResult::abandoned).containsExactly(0L);
     assertThat(results.get(0).problem()).contains("it has not answered");
+  }
+
+  @Test
+  void aWaitingPublishCostsNoMoreWhenManyTopicsWait() {
+    engine.connected(ADDRESS, true);
+    long first = bytesAllocatedByPublishes(500);
+    bytesAllocatedByPublishes(2_000);
+    assertThat(bytesAllocatedByPublishes(500)).isLessThan(3 * first);
+    acknowledgeAll();
+    assertThat(results).hasSize(3_000).allMatch(result -> result.problem().isEmpty());
+  }
+
+  private long bytesAllocatedByPublishes(int count) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int i = 0; i < count; i++) {
+      publish();
+    }
+    return threads.getCurrentThreadAllocatedBytes() - before;
   }
 
   private void reconnectAndFlush() {
