@@ -267,7 +267,7 @@ final class AckClient {
           (isNamed ? forNamed : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
               .computeIfAbsent(demand.log, none -> new Ranges())
-              .addAll(counts ? lacking.minus(Objects.requireNonNull(copy).fsynced) : lacking);
+              .addAll(counts ? Objects.requireNonNull(copy).toAskFor(lacking) : lacking);
         }
       }
     }
@@ -444,10 +444,13 @@ final class AckClient {
       boolean isReceipt = request.mode() == AckMode.RECEIVED;
       Ranges rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
       boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
-      if (ack.isFinal() && isWhole(ack)) {
-        copy.declined.addAll(rest);
+      Ranges absent = rest.copy();
+      absent.remove(
+          Math.min(lastCovered(ack.received()), lastCovered(ack.fsynced())) + 1, LogRange.NUMBER_MAX + 1);
+      if (ack.isFinal()) {
+        copy.declined.addAll(absent);
       } else if (isReceipt) { // only a folder fetches what gossip no longer has
-        copy.declined.addAll(rest.minus(
+        copy.declined.addAll(absent.minus(
             reply.kind() == StoreKind.FOLDER
                 ? store.messages(log.id)
                 : store.messagesInMemory(log.id)));
@@ -465,8 +468,11 @@ final class AckClient {
     return hasProgress;
   }
 
-  private static boolean isWhole(LogAck ack) {
-    return Math.max(ack.received().size(), ack.fsynced().size()) < AckRequest.RANGES_MAX;
+  /** A full list says nothing of the messages after its last range. */
+  private static long lastCovered(List<LogRange> ranges) {
+    return ranges.size() < AckRequest.RANGES_MAX
+        ? LogRange.NUMBER_MAX
+        : ranges.get(ranges.size() - 1).to();
   }
 
   private void failed(PeerState peer, @Nullable SyncFailure failure) {
@@ -508,6 +514,10 @@ final class AckClient {
       }
       if (!quorum.counts(peer.id, copy)) {
         return "it neither uses '" + log.topic + "' nor has retention for it";
+      }
+      if (copy.fsynced.rangeCount() >= OwnLog.RANGES_MAX) {
+        return "its copy of '" + log.topic + "' has " + OwnLog.RANGES_MAX
+            + " holes, the limit; later messages count only after a restart of this node";
       }
       Ranges rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {

@@ -20,7 +20,7 @@ final class OwnLog {
   private static final int PEERS_MAX = 64;
 
   /** A peer's acknowledgements may have so many holes. */
-  private static final int RANGES_MAX = 1_024;
+  static final int RANGES_MAX = 1_024;
 
   final LogId id;
   final String topic;
@@ -61,6 +61,13 @@ final class OwnLog {
 
     PeerCopy(long store) {
       this.store = store;
+    }
+
+    /** Those that it lacks. A request has few ranges, so declined ones wait for all others. */
+    Ranges toAskFor(Ranges wanted) {
+      Ranges lacking = wanted.minus(fsynced);
+      Ranges open = lacking.minus(declined);
+      return open.isEmpty() ? lacking : open;
     }
   }
 

@@ -157,6 +157,25 @@ class CopiesTest {
   }
 
   @Test
+  void aFlushAbandonsMoreHolesThanOneReplyCanList() {
+    Node hub = using(start("hub"));
+    await(hub.network()
+        .validate(
+            "orders",
+            message -> Future.succeededFuture(
+                message.number() % 2 == 1 ? Judgement.ACCEPT : Judgement.IGNORE)));
+    Node till = connect(start("till"), hub);
+    for (int i = 0; i < 100; i++) {
+      await(till.network().publish("orders", ORDER));
+    }
+    await(till.network().publish("orders", ORDER, new PublishOptions()));
+    NotReplicatedException few =
+        notReplicated(till.network().flush(new PublishOptions().setTimeout(SHORT.multipliedBy(2))));
+    assertThat(List.of(few.missing(), few.abandoned())).containsExactly(50L, 50L);
+    await(till.network().flush());
+  }
+
+  @Test
   void aRestartRemembersWhatHasACopyAndWhatHasNone() {
     Node hub = using(start("hub"));
     Node till = connect(start("till"), hub);
