@@ -446,7 +446,8 @@ final class AckClient {
       boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
       Ranges absent = rest.copy();
       absent.remove(
-          Math.min(lastCovered(ack.received()), lastCovered(ack.fsynced())) + 1, LogRange.NUMBER_MAX + 1);
+          Math.min(lastCovered(ack.received()), lastCovered(ack.fsynced())) + 1,
+          LogRange.NUMBER_MAX + 1);
       if (ack.isFinal()) {
         copy.declined.addAll(absent);
       } else if (isReceipt) { // only a folder fetches what gossip no longer has
