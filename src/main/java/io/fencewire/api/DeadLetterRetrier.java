@@ -4,6 +4,7 @@ import io.fencewire.bus.Bookmarks.Bookmark;
 import io.fencewire.message.Letter;
 import io.fencewire.message.ReaderCommand.EndRetry;
 import io.fencewire.message.ReaderCommand.NextRetry;
+import io.fencewire.message.ReaderMessage.Done;
 import io.fencewire.message.ReaderMessage.LetterList;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.AsyncResult;
@@ -17,12 +18,16 @@ import org.jspecify.annotations.Nullable;
  * just before its attempt, so a discard stops all attempts that have not begun.
  */
 final class DeadLetterRetrier {
+  /** A backoff may have begun under an earlier reader, whose timer is gone. */
+  private static final long BACKOFF_POLL_MILLIS = 1_000;
+
   private final ContextInternal context;
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final AuthorGate gate;
   private boolean isBusy;
   private boolean isPolledAgain;
+  private boolean isPollScheduled;
   private volatile boolean isStopped;
 
   /** Keeps the handler from getting two messages of one author at a time. */
@@ -45,6 +50,9 @@ final class DeadLetterRetrier {
     if (!isBusy && !isStopped) {
       isBusy = true;
       then(bookmark.call(new NextRetry()), reply -> {
+        if (reply.result() instanceof Done) {
+          schedulePoll();
+        }
         Letter next = reply.result() instanceof LetterList due && !due.letters().isEmpty()
             ? due.letters().get(0)
             : null;
@@ -57,6 +65,20 @@ final class DeadLetterRetrier {
           }
         }
       });
+    }
+  }
+
+  private void schedulePoll() {
+    if (!isPollScheduled && !isStopped) {
+      isPollScheduled = true;
+      context
+          .owner()
+          .setTimer(
+              BACKOFF_POLL_MILLIS,
+              due -> context.runOnContext(turn -> {
+                isPollScheduled = false;
+                poll();
+              }));
     }
   }
 

@@ -110,6 +110,9 @@ final class ReaderCommands {
     }
     if (command instanceof NextRetry) {
       Letter next = nextRetry(store);
+      if (next == null && store.withLetters(letters -> letters.nextRetry(Long.MAX_VALUE) != null)) {
+        return new Done(0);
+      }
       return new LetterList(next == null ? List.of() : List.of(next));
     }
     ReaderMessage reply;

@@ -66,7 +66,10 @@ public sealed interface ReaderCommand {
   record AddLate(long generation, Batch batch, int from, boolean isRetrying)
       implements ReaderCommand {}
 
-  /** Asks for the next dead letter whose retry is due. The reply is a {@code LetterList} of one or none. */
+  /**
+   * Asks for the next dead letter whose retry is due. The reply is a {@code LetterList} of one or none,
+   * or {@code Done} if all marked letters are in their backoff.
+   */
   record NextRetry() implements ReaderCommand {}
 
   /**

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -169,6 +170,32 @@ class DeadLetterTest {
     attempts.get(2).fail("attempt 3");
     awaitHandled("next");
     assertThat(await(billing(node).deadLetters())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRetryInItsBackoffContinuesAfterASeekOrARedeploy(boolean seeks) {
+    Node node = start("shop");
+    MessageId id = publish(node, "bad").get(0);
+    Subscription strict = read(node, NUMBERS, new Reading(), this::book);
+    awaitLetters(node, 1);
+    await(strict.cancel());
+    await(billing(node).retry(id));
+    AtomicBoolean isFixed = new AtomicBoolean();
+    Function<Message<String>, Future<Void>> handler =
+        order -> isFixed.get() ? book(order) : bookUnlessBad(order);
+    Subscription reader = read(node, TEXT, new Reading(), handler);
+    Patience.until(() -> awaitLetters(node, 1).get(0).attempts() > 1, () -> "no retry");
+
+    isFixed.set(true);
+    if (seeks) {
+      await(billing(node).seekToEnd());
+    } else {
+      await(reader.cancel());
+      read(node, TEXT, new Reading(), handler);
+    }
+    awaitHandled("bad");
+    awaitLetters(node, 0);
   }
 
   @Test
