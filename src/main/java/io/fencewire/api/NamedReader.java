@@ -36,6 +36,11 @@ final class NamedReader<T> {
   /** Bytes that wait here for the application. */
   private static final long HELD_MAX = 1024 * 1024;
 
+  /** Failed messages have their own budget, so that they hold up no other author. */
+  private static final long FAILED_BYTES_MAX = 16 * 1024 * 1024;
+
+  private static final int FAILED_COUNT_MAX = 10_000;
+
   /** Messages that were dropped are read again so often at most. */
   private static final long AGAIN_MILLIS = 1_000;
 
@@ -54,6 +59,9 @@ final class NamedReader<T> {
   private final Map<PeerId, Author> authors = new LinkedHashMap<>();
   private @Nullable PeerId retriedAuthor;
   private long held;
+  private long failedBytes;
+  private int failedCount;
+  private boolean hasReportedBudget;
   private boolean isPaused;
   private boolean isComingAgain;
   private volatile boolean isStopped;
@@ -72,6 +80,7 @@ final class NamedReader<T> {
     private Letter.@Nullable Status deadLetter;
     private boolean isDeadLetter;
     private boolean hasWaitedForSpace;
+    private boolean isCountedAsFailed;
 
     private Item(@Nullable Message<Buffer> message, Position next) {
       this.message = message;
@@ -244,7 +253,13 @@ final class NamedReader<T> {
 
   private void finished(Author author, Item item) {
     author.waiting.remove();
-    held -= item.size;
+    if (item.isCountedAsFailed) {
+      failedBytes -= item.size;
+      failedCount--;
+      hasReportedBudget &= failedCount > 0;
+    } else {
+      held -= item.size;
+    }
     if (item.gap != null) {
       bookmark.skip(item.gap, item.batches);
       if (item.batches != null) {
@@ -264,6 +279,25 @@ final class NamedReader<T> {
               author.isResting = false;
               handle(peer, author);
             }));
+    countAsFailed(author.waiting.element());
+  }
+
+  /** Beyond their budget, failed messages take the space of the other authors' messages. */
+  private void countAsFailed(Item item) {
+    if (item.isCountedAsFailed) {
+      return;
+    }
+    if (failedCount < FAILED_COUNT_MAX && failedBytes + item.size <= FAILED_BYTES_MAX) {
+      item.isCountedAsFailed = true;
+      failedBytes += item.size;
+      failedCount++;
+      held -= item.size;
+    } else if (!hasReportedBudget) {
+      hasReportedBudget = true;
+      context.reportException(new IllegalStateException("reader '" + handler.name() + "' of '"
+          + handler.topic() + "' may stop for all authors: its failed messages are at their limit"
+          + " of " + FAILED_COUNT_MAX + " authors or " + (FAILED_BYTES_MAX >> 20) + " MiB"));
+    }
   }
 
   /**

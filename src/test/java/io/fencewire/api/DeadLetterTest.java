@@ -199,6 +199,21 @@ class DeadLetterTest {
   }
 
   @Test
+  void largeMessagesThatFailHoldUpOnlyTheirAuthors() {
+    Node node = start("shop");
+    read(node, TEXT, new Reading(), this::bookUnlessBad);
+    for (int till = 0; till < 9; till++) {
+      Node author = await(Fencewire.start(vertx, new FencewireOptions().setName("till" + till)));
+      await(author.network().connect(node.address()));
+      publish(author, "bad" + "x".repeat(128 * 1024 - 3));
+      await(author.close());
+    }
+    Patience.until(() -> reported.size() >= 8, reported::toString);
+    publish(node, "good");
+    awaitHandled("good");
+  }
+
+  @Test
   void aHandlerThatCompletesAfterItsTimeoutDoesNotCount() {
     Node node = start("shop");
     List<Promise<Void>> attempts = new CopyOnWriteArrayList<>();
