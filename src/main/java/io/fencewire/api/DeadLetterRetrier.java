@@ -98,7 +98,7 @@ final class DeadLetterRetrier {
         context.runOnContext(turn -> poll());
       });
       if (failure != null && failure.reason() == Letter.Reason.FAILED) {
-        context.reportException(end.cause());
+        handler.reportFailure(context, end.cause());
       }
     });
   }

@@ -148,7 +148,7 @@ final class LateFeed {
     }
     if (to == from && !hasReportedFull) {
       hasReportedFull = true;
-      context.reportException(handler.full(new MessageId(batch.log(), batch.first() + to)));
+      handler.reportFailure(context, handler.full(new MessageId(batch.log(), batch.first() + to)));
     }
     later(ReaderHandler.FULL_RETRY_MILLIS, () -> add(batch, to));
   }

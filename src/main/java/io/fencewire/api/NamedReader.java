@@ -225,7 +225,7 @@ final class NamedReader<T> {
       item.deadLetter = status;
     }
     if (status.reason() == Letter.Reason.FAILED) {
-      context.reportException(problem);
+      handler.reportFailure(context, problem);
     }
   }
 
@@ -237,7 +237,7 @@ final class NamedReader<T> {
       rest(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
       if (reply.succeeded() && !item.hasWaitedForSpace) { // a failure restarts the reader
         item.hasWaitedForSpace = true;
-        context.reportException(handler.full(id));
+        handler.reportFailure(context, handler.full(id));
       }
     } else if (status.reason() == Letter.Reason.UNDECODABLE) {
       item.deadLetter = null;
@@ -294,9 +294,12 @@ final class NamedReader<T> {
       held -= item.size;
     } else if (!hasReportedBudget) {
       hasReportedBudget = true;
-      context.reportException(new IllegalStateException("reader '" + handler.name() + "' of '"
-          + handler.topic() + "' may stop for all authors: its failed messages are at their limit"
-          + " of " + FAILED_COUNT_MAX + " authors or " + (FAILED_BYTES_MAX >> 20) + " MiB"));
+      handler.reportFailure(
+          context,
+          new IllegalStateException("reader '" + handler.name() + "' of '"
+              + handler.topic()
+              + "' may stop for all authors: its failed messages are at their limit"
+              + " of " + FAILED_COUNT_MAX + " authors or " + (FAILED_BYTES_MAX >> 20) + " MiB"));
     }
   }
 

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls the application of a named reader: its codec, its handler with the timeout, and its gap handler.
@@ -28,6 +30,8 @@ record ReaderHandler<T>(
     @Nullable Handler<Gap> gaps,
     BiConsumer<PeerId, Throwable> unreadable,
     RetryPolicy policy) {
+  private static final Logger LOG = LoggerFactory.getLogger(ReaderHandler.class);
+
   /** A message that finds no space among the dead letters tries again so often. */
   static final long FULL_RETRY_MILLIS = 1_000;
 
@@ -78,7 +82,7 @@ record ReaderHandler<T>(
       if (end.succeeded()) {
         attempt.tryComplete();
       } else if (!attempt.tryFail(end.cause())) {
-        context.reportException(end.cause());
+        reportFailure(context, end.cause());
       }
     });
     return attempt.future();
@@ -108,6 +112,20 @@ record ReaderHandler<T>(
       return Future.succeededFuture();
     } catch (Throwable problem) {
       return Future.failedFuture(problem);
+    }
+  }
+
+  /** Tells the context's exception handler. If that throws, the reader still continues. */
+  void reportFailure(ContextInternal context, Throwable problem) {
+    try {
+      context.reportException(problem);
+    } catch (Throwable thrown) {
+      LOG.warn(
+          "reader '{}' of '{}' could not report {}: the exception handler has failed",
+          name,
+          topic,
+          problem,
+          thrown);
     }
   }
 

@@ -214,6 +214,18 @@ class DeadLetterTest {
   }
 
   @Test
+  void anExceptionHandlerThatThrowsDoesNotStopTheReader() {
+    Node node = start("shop");
+    publish(node, "bad", "good");
+    vertx.exceptionHandler(problem -> {
+      throw new IllegalStateException("the alarm is broken");
+    });
+    read(node, TEXT, twice, this::bookUnlessBad);
+    awaitHandled("good");
+    awaitLetters(node, 1);
+  }
+
+  @Test
   void aHandlerThatCompletesAfterItsTimeoutDoesNotCount() {
     Node node = start("shop");
     List<Promise<Void>> attempts = new CopyOnWriteArrayList<>();
