@@ -8,6 +8,8 @@ import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.MessageStream;
+import io.fencewire.api.PublishOptions;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -58,22 +60,24 @@ class HubTest {
     return JsonObject.of("sku", "sku-" + sku, "cents", sku).encode();
   }
 
-  /** Publishes, and waits until the hub has it. */
-  private static void publish(Node author, Node hub, String topic, List<String> bodies) {
-    Promise<Void> arrived = Promise.promise();
-    bodies.forEach(body -> await(author.network().publish(topic, Buffer.buffer(body))));
-    MessageStream<Buffer> stream = hub.network().replay(topic).handler(one -> {
-      if (one.body().toString().equals(bodies.get(bodies.size() - 1))) {
-        arrived.tryComplete();
-      }
-    });
-    await(arrived.future());
+  /** Topics in use compete for the same space, unless they have a rule. */
+  private static void use(Node hub, String topic) {
+    MessageStream<Buffer> stream = hub.network().replay(topic);
+    await(Future.<Void>future(done -> stream.caughtUpHandler(done::complete).handler(any -> {})));
     await(stream.cancel());
+  }
+
+  /** The hub stores each message before the next is published. */
+  private static void publish(Node author, Node hub, String topic, List<String> bodies) {
+    PublishOptions copy = new PublishOptions().setReplicas(hub.identity());
+    bodies.forEach(body -> await(author.network().publish(topic, Buffer.buffer(body), copy)));
   }
 
   /** The prices, 6 MB of orders and one more price. Then all stop. */
   private void trade(FencewireOptions options, List<String> prices) {
     Node hub = start(options);
+    use(hub, "prices");
+    use(hub, "orders");
     Node office = join(hub);
     publish(office, hub, "hello", List.of("connected")); // so that the rest arrives live
     publish(office, hub, "prices", prices);
