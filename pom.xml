@@ -49,7 +49,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Classes and resources that fencewire.jar alone has: a node inside of an application needs none. -->
-    <program>io/fencewire/admin/**,io/fencewire/cli/**,io/fencewire/crawl/**,io/fencewire/devnet/**,io/fencewire/launcher/**</program>
+    <program>io/fencewire/app/**,io/fencewire/cli/**,io/fencewire/launcher/**</program>
     <test.forks>3</test.forks>
     <test.sources>${project.basedir}/src/test/java</test.sources>
     <!-- Tests with these tags have profiles of their own. -->

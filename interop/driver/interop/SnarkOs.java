@@ -1,7 +1,7 @@
 package interop;
 
-import io.fencewire.identity.aleo.AleoAddress;
-import io.fencewire.identity.aleo.EncodingException;
+import io.fencewire.protocol.identity.aleo.AleoAddress;
+import io.fencewire.protocol.identity.aleo.EncodingException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;

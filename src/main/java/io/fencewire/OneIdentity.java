@@ -1,9 +1,9 @@
 package io.fencewire;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.RoleAnswer.Identified;
-import io.fencewire.message.RoleQuestion.AskIdentity;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer.Identified;
+import io.fencewire.bus.message.RoleQuestion.AskIdentity;
 import io.fencewire.options.StartRefused;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;

@@ -4,11 +4,11 @@ import static io.fencewire.Ear.await;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.identity.Identity;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
+import io.fencewire.protocol.identity.Identity;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 

@@ -4,11 +4,11 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fencewire.identity.aleo.AleoNetwork;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.identity.aleo.AleoNetwork;
+import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

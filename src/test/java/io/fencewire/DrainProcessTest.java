@@ -4,7 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.work.RollingRestart;
+import io.fencewire.service.work.RollingRestart;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -2,11 +2,11 @@ package io.fencewire;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.Presence;
-import io.fencewire.message.Announcement;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.RoleAnswer;
-import io.fencewire.message.RoleMessage;
-import io.fencewire.message.RoleQuestion;
+import io.fencewire.bus.message.Announcement;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleMessage;
+import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.peer.Role;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

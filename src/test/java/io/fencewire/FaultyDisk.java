@@ -1,6 +1,6 @@
 package io.fencewire;
 
-import io.fencewire.journal.Disk;
+import io.fencewire.storage.journal.Disk;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

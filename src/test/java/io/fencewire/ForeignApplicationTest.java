@@ -2,8 +2,8 @@ package io.fencewire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.KeyFile;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.KeyFile;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.fencewire;
 
 import static io.fencewire.Ear.await;
 
-import io.fencewire.admin.AdminVerticle;
+import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Future;

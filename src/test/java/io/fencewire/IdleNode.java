@@ -2,12 +2,12 @@ package io.fencewire;
 
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.heartbeat.HeartbeatOptions;
-import io.fencewire.journal.JournalOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Role;
-import io.fencewire.reach.ReachOptions;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.server.ServerOptions;
+import io.fencewire.service.reach.ReachOptions;
+import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.fencewire;
 
-import io.fencewire.identity.Certificates;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.TrustsAnyone;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.identity.Certificates;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.TrustsAnyone;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

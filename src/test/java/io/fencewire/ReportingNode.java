@@ -2,8 +2,8 @@ package io.fencewire;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.RoleAnswer;
-import io.fencewire.message.RoleQuestion;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.Role;
 import io.vertx.core.DeploymentOptions;

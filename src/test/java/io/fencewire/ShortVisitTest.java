@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.Ping;
-import io.fencewire.wire.Pong;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.Pong;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;

@@ -2,16 +2,16 @@ package io.fencewire;
 
 import static io.fencewire.Ear.await;
 
-import io.fencewire.admin.AdminVerticle;
+import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.heartbeat.HeartbeatOptions;
-import io.fencewire.identity.Ed25519Identity;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.server.ServerOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fencewire.api.Message;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.KeyFile;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.KeyFile;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

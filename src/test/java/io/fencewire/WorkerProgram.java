@@ -1,6 +1,6 @@
 package io.fencewire;
 
-import io.fencewire.work.RollingRestart;
+import io.fencewire.service.work.RollingRestart;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;

@@ -3,20 +3,20 @@ package io.fencewire.bench;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
-import io.fencewire.journal.BatchStore;
-import io.fencewire.journal.BatchStore.LogSummary;
-import io.fencewire.journal.BatchStore.StoredBatch;
-import io.fencewire.journal.DiskJournal;
-import io.fencewire.journal.JournalContext;
-import io.fencewire.journal.JournalOptions;
-import io.fencewire.journal.NetworkFilter;
-import io.fencewire.journal.Row;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.BatchStore.LogSummary;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalContext;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.Row;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -66,7 +66,7 @@ public final class JournalIndex {
     NetworkFilter network =
         new NetworkFilter(NodeOptions.fromJson(new JsonObject()).gossip().network(), batch -> true);
     return DiskJournal.open(
-        io.fencewire.journal.Disk.folder(folder),
+        io.fencewire.storage.journal.Disk.folder(folder),
         JournalOptions.NONE.in(folder).keeping(2 * GIB),
         new JournalContext(
             network, null, 1 << 28, System::currentTimeMillis, System::nanoTime, new Random()));

@@ -4,7 +4,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.MessageStream;
-import io.fencewire.message.DirectMessage;
+import io.fencewire.bus.message.DirectMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

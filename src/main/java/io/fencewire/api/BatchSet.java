@@ -1,9 +1,9 @@
 package io.fencewire.api;
 
-import io.fencewire.basics.Ranges;
+import io.fencewire.common.Ranges;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,20 +3,20 @@ package io.fencewire.api;
 import static io.fencewire.api.PeerNetwork.given;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.ApplicationQuestion.PeerAsks;
-import io.fencewire.message.RoleAnswer;
-import io.fencewire.message.ServerAnswer.Answer;
-import io.fencewire.message.ServerAnswer.BlocksTold;
+import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.ServerAnswer.Answer;
+import io.fencewire.bus.message.ServerAnswer.BlocksTold;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
-import io.fencewire.wire.BlockLocators;
-import io.fencewire.wire.BlockRequest;
-import io.fencewire.wire.BlockResponse;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.NoBlocks;
-import io.fencewire.wire.NoBlocks.Why;
-import io.fencewire.wire.PuzzleRequest;
-import io.fencewire.wire.PuzzleResponse;
+import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.BlockRequest;
+import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.NoBlocks;
+import io.fencewire.protocol.wire.NoBlocks.Why;
+import io.fencewire.protocol.wire.PuzzleRequest;
+import io.fencewire.protocol.wire.PuzzleResponse;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
@@ -142,10 +142,10 @@ public final class Blocks {
   }
 
   private Future<Outcome> answer(
-      PeerQuestion question, Supplier<? extends io.fencewire.wire.Message> answer) {
+      PeerQuestion question, Supplier<? extends io.fencewire.protocol.wire.Message> answer) {
     return bus.call(() -> {
       given(question, "question");
-      io.fencewire.wire.Message message = answer.get();
+      io.fencewire.protocol.wire.Message message = answer.get();
       if (nanoTime.getAsLong() - question.deadline() >= 0) {
         return Future.succeededFuture(Outcome.EXPIRED);
       }

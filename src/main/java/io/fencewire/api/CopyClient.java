@@ -1,12 +1,12 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.RoleAnswer.Published;
-import io.fencewire.message.SyncMessage.AwaitCopies;
-import io.fencewire.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.message.Letter;
+import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;

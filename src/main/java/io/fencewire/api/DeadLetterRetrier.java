@@ -1,11 +1,11 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.Bookmarks.Bookmark;
-import io.fencewire.message.Letter;
-import io.fencewire.message.ReaderCommand.EndRetry;
-import io.fencewire.message.ReaderCommand.NextRetry;
-import io.fencewire.message.ReaderMessage.Done;
-import io.fencewire.message.ReaderMessage.LetterList;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderCommand.EndRetry;
+import io.fencewire.bus.message.ReaderCommand.NextRetry;
+import io.fencewire.bus.message.ReaderMessage.Done;
+import io.fencewire.bus.message.ReaderMessage.LetterList;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.message.RoleMessage.Snapshot;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.RoleMessage.Snapshot;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;

@@ -1,16 +1,16 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.Delivery;
-import io.fencewire.message.GossipCommand.Subscribe;
-import io.fencewire.message.GossipCommand.Took;
-import io.fencewire.message.GossipCommand.Unsubscribe;
-import io.fencewire.message.RoleAnswer.Here;
-import io.fencewire.message.RoleAnswer.Taken;
-import io.fencewire.message.RoleQuestion.AskInstance;
-import io.fencewire.message.ServerCommand.Bye;
-import io.fencewire.message.ServerCommand.Hello;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.bus.message.GossipCommand.Unsubscribe;
+import io.fencewire.bus.message.RoleAnswer.Here;
+import io.fencewire.bus.message.RoleAnswer.Taken;
+import io.fencewire.bus.message.RoleQuestion.AskInstance;
+import io.fencewire.bus.message.ServerCommand.Bye;
+import io.fencewire.bus.message.ServerCommand.Hello;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.SyncStatus;

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.basics.Word;
 import io.fencewire.bus.JsonForm;
+import io.fencewire.common.Word;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Gap;
@@ -9,7 +9,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

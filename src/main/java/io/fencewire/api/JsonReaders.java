@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.basics.QuantityParser;
-import io.fencewire.basics.Word;
+import io.fencewire.common.QuantityParser;
+import io.fencewire.common.Word;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.basics.QuantityParser;
 import io.fencewire.bus.JsonForm;
+import io.fencewire.common.QuantityParser;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

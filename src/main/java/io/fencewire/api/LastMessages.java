@@ -2,7 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Run;
+import io.fencewire.protocol.wire.Run;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.peer.PeerId;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.fencewire.api;
 
-import io.fencewire.message.ReaderCommand;
-import io.fencewire.message.ReaderMessage;
-import io.fencewire.message.ReaderMessage.Done;
-import io.fencewire.message.ReaderMessage.LetterList;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.Done;
+import io.fencewire.bus.message.ReaderMessage.LetterList;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import java.time.Instant;

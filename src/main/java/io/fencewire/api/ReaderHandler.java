@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.Bookmarks.Bookmark;
-import io.fencewire.message.Letter;
+import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;

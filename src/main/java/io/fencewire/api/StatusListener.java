@@ -2,11 +2,11 @@ package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.ServerCommand.Bye;
-import io.fencewire.message.ServerCommand.Hello;
-import io.fencewire.message.SyncMessage.AskStatus;
-import io.fencewire.message.SyncMessage.NodeStatus;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.ServerCommand.Bye;
+import io.fencewire.bus.message.ServerCommand.Hello;
+import io.fencewire.bus.message.SyncMessage.AskStatus;
+import io.fencewire.bus.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;

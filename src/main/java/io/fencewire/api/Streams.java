@@ -2,11 +2,11 @@ package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.direct.Window;
-import io.fencewire.message.DirectMessage.Accepted;
-import io.fencewire.message.DirectMessage.Offered;
+import io.fencewire.bus.message.DirectMessage.Accepted;
+import io.fencewire.bus.message.DirectMessage.Offered;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.Window;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

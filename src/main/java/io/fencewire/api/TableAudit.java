@@ -1,15 +1,15 @@
 package io.fencewire.api;
 
 import io.fencewire.api.Table.Version;
-import io.fencewire.message.CursorEvent.FromSnapshot;
-import io.fencewire.message.CursorEvent.RangeRefused;
-import io.fencewire.message.CursorEvent.RangesCovered;
-import io.fencewire.message.CursorOptions.TableState;
-import io.fencewire.message.Delivery;
-import io.fencewire.message.SyncMessage.Compaction;
+import io.fencewire.bus.message.CursorEvent.FromSnapshot;
+import io.fencewire.bus.message.CursorEvent.RangeRefused;
+import io.fencewire.bus.message.CursorEvent.RangesCovered;
+import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;

@@ -2,10 +2,10 @@ package io.fencewire.api;
 
 import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.CursorOptions;
-import io.fencewire.message.CursorOptions.TableState;
-import io.fencewire.message.Delivery;
-import io.fencewire.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.fencewire.api;
 
-import io.fencewire.message.SyncMessage;
-import io.fencewire.message.SyncMessage.AgedBatch;
-import io.fencewire.message.SyncMessage.Compaction;
-import io.fencewire.message.SyncMessage.PullReply;
-import io.fencewire.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.Compaction;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.List;
 

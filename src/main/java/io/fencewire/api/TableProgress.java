@@ -1,9 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.Tables.Coverage;
-import io.fencewire.message.CursorOptions.TableState;
+import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.fencewire.api;
 
 import io.fencewire.api.Table.Version;
-import io.fencewire.message.SyncMessage.Compaction;
+import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

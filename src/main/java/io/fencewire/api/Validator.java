@@ -2,12 +2,12 @@ package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.ApplicationQuestion.Judge;
-import io.fencewire.message.GossipCommand.Judged;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.GossipCommand.Judged;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

@@ -3,7 +3,7 @@ package io.fencewire.bus;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 
 /**
  * The addresses of one logical node on the event bus. All begin with {@code fencewire.<node>.}, so

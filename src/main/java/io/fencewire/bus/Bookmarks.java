@@ -1,12 +1,12 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.Delivery.Position;
-import io.fencewire.message.ReaderCommand;
-import io.fencewire.message.ReaderMessage;
-import io.fencewire.message.ReaderMessage.ReaderCall;
-import io.fencewire.message.ReaderMessage.ReaderPosition;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;

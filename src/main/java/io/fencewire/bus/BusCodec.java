@@ -1,8 +1,8 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.Undecodable;
-import io.fencewire.wire.WireException;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Undecodable;
+import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;

@@ -1,7 +1,7 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.Undecodable;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Undecodable;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;

@@ -1,6 +1,6 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.BusRecord;
+import io.fencewire.bus.message.BusRecord;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.json.JsonObject;

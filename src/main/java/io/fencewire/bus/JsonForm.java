@@ -1,11 +1,11 @@
 package io.fencewire.bus;
 
-import io.fencewire.basics.Word;
-import io.fencewire.message.Announcement;
-import io.fencewire.message.ApplicationQuestion.Judge;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.DirectMessage.Asked;
-import io.fencewire.message.DirectMessage.Handled;
+import io.fencewire.bus.message.Announcement;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.common.Word;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;

@@ -1,9 +1,9 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.RoleAnswer;
-import io.fencewire.message.RoleQuestion.AskInstance;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleQuestion.AskInstance;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.vertx.core.Future;

@@ -1,15 +1,15 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.BusRecord;
+import io.fencewire.bus.message.BusRecord;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.ByteReader;
-import io.fencewire.wire.ByteWriter;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.WireException;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

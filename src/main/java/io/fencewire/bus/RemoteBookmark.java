@@ -1,15 +1,15 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.CursorOptions;
-import io.fencewire.message.Delivery.Position;
-import io.fencewire.message.ReaderCommand;
-import io.fencewire.message.ReaderCommand.Commit;
-import io.fencewire.message.ReaderMessage;
-import io.fencewire.message.ReaderMessage.Committed;
-import io.fencewire.message.ReaderMessage.ReaderPosition;
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderCommand.Commit;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.Committed;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -1,12 +1,12 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.ReaderCommand;
-import io.fencewire.message.ReaderMessage;
-import io.fencewire.message.ReaderMessage.KnownReader;
-import io.fencewire.message.ReaderMessage.KnownReaders;
-import io.fencewire.message.ReaderMessage.ReaderCall;
-import io.fencewire.message.ReaderMessage.ReaderPosition;
-import io.fencewire.message.ReaderMessage.Refusal;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.KnownReader;
+import io.fencewire.bus.message.ReaderMessage.KnownReaders;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
+import io.fencewire.bus.message.ReaderMessage.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Iterator;

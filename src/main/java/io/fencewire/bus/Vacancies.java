@@ -1,6 +1,6 @@
 package io.fencewire.bus;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.common.BoundedMap;
 import java.util.List;
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-/** The subcommands of the command line. */
+/** The released main class. The commands are in {@code io.fencewire.app.cli}. */
 @NullMarked
 package io.fencewire.cli;
 

@@ -1,12 +1,12 @@
 package io.fencewire.gossip;
 
-import io.fencewire.message.GossipCommand.Publish;
-import io.fencewire.message.RoleAnswer.Published;
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.Run;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Run;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
-import io.fencewire.replica.GossipView.Validity;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.replica.GossipView.Validity;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

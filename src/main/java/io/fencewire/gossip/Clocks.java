@@ -1,6 +1,6 @@
 package io.fencewire.gossip;
 
-import io.fencewire.wire.Batch;
+import io.fencewire.protocol.wire.Batch;
 import org.jspecify.annotations.Nullable;
 
 /**

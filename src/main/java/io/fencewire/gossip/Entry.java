@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.journal.BatchStore.StoredBatch;
-import io.fencewire.journal.Row;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Message;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.Row;
 import java.util.ArrayList;
 import java.util.List;
 

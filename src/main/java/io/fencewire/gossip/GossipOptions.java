@@ -1,6 +1,6 @@
 package io.fencewire.gossip;
 
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.wire.Bytes;
 import java.time.Duration;
 
 /**

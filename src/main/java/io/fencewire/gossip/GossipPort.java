@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.message.ApplicationQuestion.Judge;
-import io.fencewire.message.Delivery;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Message;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Message;
 
 /** What {@link Gossip} does to the world. No method calls back in the same turn. */
 interface GossipPort {

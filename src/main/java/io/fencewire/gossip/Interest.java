@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.journal.Row;
-import io.fencewire.journal.StorageRules;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.StorageRules;
 import java.util.Map;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.fencewire.gossip;
 
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.Message;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Message;
 
 /**
  * A transaction or a solution, as peers without extensions send it.

@@ -1,15 +1,15 @@
 package io.fencewire.gossip;
 
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.ByteReader;
-import io.fencewire.wire.ByteWriter;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.Limits;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.TopicMessage;
-import io.fencewire.wire.UnconfirmedSolution;
-import io.fencewire.wire.UnconfirmedTransaction;
-import io.fencewire.wire.WireException;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.UnconfirmedSolution;
+import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

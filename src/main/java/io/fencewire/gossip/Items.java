@@ -1,8 +1,8 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

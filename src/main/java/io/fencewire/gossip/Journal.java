@@ -1,10 +1,10 @@
 package io.fencewire.gossip;
 
-import io.fencewire.journal.JournalOptions;
-import io.fencewire.journal.Row;
-import io.fencewire.journal.Stored;
-import io.fencewire.replica.LocalStore;
-import io.fencewire.wire.Batch;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.Stored;
+import io.fencewire.storage.replica.LocalStore;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

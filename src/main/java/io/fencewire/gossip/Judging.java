@@ -2,7 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
+import io.fencewire.protocol.wire.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.StopWaits;
-import io.fencewire.replica.CopyTracker;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.replica.CopyTracker;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

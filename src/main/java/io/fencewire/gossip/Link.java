@@ -1,18 +1,18 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.message.Holding.Traffic;
-import io.fencewire.message.ServerCommand.Target;
-import io.fencewire.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.Holding.Traffic;
+import io.fencewire.bus.message.ServerCommand.Target;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.Message;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

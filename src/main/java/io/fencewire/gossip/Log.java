@@ -1,11 +1,11 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.Ranges;
-import io.fencewire.journal.Contents;
+import io.fencewire.common.Ranges;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.Contents;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,11 +1,11 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.journal.Contents;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Run;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Run;
+import io.fencewire.storage.journal.Contents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Message;
+import io.fencewire.protocol.wire.Message;
 import java.util.List;
 
 /**

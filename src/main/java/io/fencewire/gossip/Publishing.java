@@ -1,14 +1,14 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.gossip.Author.Draft;
-import io.fencewire.message.ApplicationQuestion.Judge;
-import io.fencewire.message.GossipCommand.Publish;
-import io.fencewire.message.RoleAnswer.Published;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.Ranges;
+import io.fencewire.common.Ranges;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.Want;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Want;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

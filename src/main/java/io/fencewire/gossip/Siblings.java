@@ -1,12 +1,12 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.GossipCommand.Frames;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.GossipCommand.Frames;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.wire.Message;
+import io.fencewire.protocol.wire.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

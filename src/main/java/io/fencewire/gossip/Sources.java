@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.Stop;
-import io.fencewire.wire.Want;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Stop;
+import io.fencewire.protocol.wire.Want;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.message.GossipCommand.Subscribe;
-import io.fencewire.message.GossipCommand.Took;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.peer.LogId;
-import io.fencewire.replica.ReplicationEngine;
+import io.fencewire.storage.replica.ReplicationEngine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.Word;
-import io.fencewire.wire.Batch;
+import io.fencewire.common.Word;
+import io.fencewire.protocol.wire.Batch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

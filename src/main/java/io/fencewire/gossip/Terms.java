@@ -2,7 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.LogRange;
+import io.fencewire.protocol.wire.LogRange;
 import org.jspecify.annotations.Nullable;
 
 /** What the other end of a link has of one log, wants of it and gets. */

@@ -1,6 +1,6 @@
 package io.fencewire.gossip;
 
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.wire.Have;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.Message;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.Have;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,14 +1,14 @@
 package io.fencewire.heartbeat;
 
-import io.fencewire.basics.Counts;
+import io.fencewire.common.Counts;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.Rtt;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.NoncePong;
-import io.fencewire.wire.Pong;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.Pong;
 import org.jspecify.annotations.Nullable;
 
 /**

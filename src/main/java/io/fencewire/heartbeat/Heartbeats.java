@@ -1,15 +1,15 @@
 package io.fencewire.heartbeat;
 
-import io.fencewire.basics.Counts;
-import io.fencewire.message.Holding;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.common.Counts;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.ServerId;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.Ping;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Ping;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.fencewire.options;
 import static io.fencewire.options.OptionKind.fileOrNone;
 import static io.fencewire.options.OptionKind.integer;
 
-import io.fencewire.flight.FlightOptions;
+import io.fencewire.server.flight.FlightOptions;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.fencewire.options;
 
-import io.fencewire.basics.Word;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.KeyForm;
-import io.fencewire.identity.aleo.AleoKeyForm;
-import io.fencewire.identity.aleo.AleoNetwork;
+import io.fencewire.common.Word;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.KeyForm;
+import io.fencewire.protocol.identity.aleo.AleoKeyForm;
+import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import org.jspecify.annotations.Nullable;
 
 /** Which kind of network a node is in, and for three of snarkOS's, which one. */

@@ -1,11 +1,11 @@
 package io.fencewire.options;
 
-import io.fencewire.basics.QuantityParser;
-import io.fencewire.basics.Word;
+import io.fencewire.common.Letters;
+import io.fencewire.common.QuantityParser;
+import io.fencewire.common.Word;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.text.Letters;
 import io.vertx.core.json.JsonArray;
 import java.math.BigDecimal;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.fencewire.options;
 
-import io.fencewire.basics.QuantityParser;
+import io.fencewire.common.QuantityParser;
 import java.time.Duration;
 import java.util.Map;
 

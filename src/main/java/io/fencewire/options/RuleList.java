@@ -1,7 +1,7 @@
 package io.fencewire.options;
 
-import io.fencewire.basics.QuantityParser;
-import io.fencewire.text.Letters;
+import io.fencewire.common.Letters;
+import io.fencewire.common.QuantityParser;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;

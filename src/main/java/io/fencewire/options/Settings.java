@@ -1,8 +1,8 @@
 package io.fencewire.options;
 
-import io.fencewire.basics.QuantityParser;
+import io.fencewire.common.Letters;
+import io.fencewire.common.QuantityParser;
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.text.Letters;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.fencewire.options;
 
-import io.fencewire.basics.QuantityParser;
-import io.fencewire.journal.JournalOptions;
-import io.fencewire.journal.RetentionRule;
-import io.fencewire.journal.StorageRules;
-import io.fencewire.journal.TableRule;
-import io.fencewire.text.Letters;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.common.Letters;
+import io.fencewire.common.QuantityParser;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.journal.TableRule;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.fencewire.peer;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.common.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.fencewire.peer;
 
-import io.fencewire.basics.Word;
+import io.fencewire.common.Word;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.fencewire.refresh;
 
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.peer.ListenAddress;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.fencewire.refresh;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;

@@ -1,6 +1,6 @@
 package io.fencewire.refresh;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.DialTarget;
 import java.util.random.RandomGenerator;
 

@@ -1,9 +1,9 @@
 package io.fencewire.refresh;
 
-import io.fencewire.basics.AtomicFiles;
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.SavedText;
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.text.SavedText;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,6 @@
 package io.fencewire.refresh;
 
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.KnownAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.fencewire.refresh;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.message.Holding;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;

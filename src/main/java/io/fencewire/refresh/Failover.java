@@ -1,10 +1,10 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.KnownAddress;
-import io.fencewire.message.RefreshMessage.Beat;
-import io.fencewire.message.RefreshMessage.BookPage;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.bus.message.RefreshMessage.Beat;
+import io.fencewire.bus.message.RefreshMessage.BookPage;
 import io.fencewire.peer.RoleInstance;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-import io.fencewire.basics.BoundedMap;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Attempts;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;

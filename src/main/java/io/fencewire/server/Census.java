@@ -1,9 +1,9 @@
 package io.fencewire.server;
 
-import io.fencewire.aleo.Chains;
-import io.fencewire.basics.Word;
+import io.fencewire.common.Word;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerTraits;
+import io.fencewire.protocol.aleo.Chains;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

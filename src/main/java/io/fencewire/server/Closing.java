@@ -1,15 +1,15 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
-import io.fencewire.wire.Disconnect;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.Verdict;
+import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.server.flight.Note;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

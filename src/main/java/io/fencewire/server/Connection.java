@@ -1,10 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.direct.ConnectionRequests;
-import io.fencewire.direct.ConnectionStreams;
-import io.fencewire.flight.Note;
-import io.fencewire.handshake.Handshake;
-import io.fencewire.handshake.PeerProtocol;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
@@ -13,7 +8,12 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
-import io.fencewire.wire.FrameDecoder;
+import io.fencewire.protocol.handshake.Handshake;
+import io.fencewire.protocol.handshake.PeerProtocol;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.server.exchange.ConnectionRequests;
+import io.fencewire.server.exchange.ConnectionStreams;
+import io.fencewire.server.flight.Note;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Objects;

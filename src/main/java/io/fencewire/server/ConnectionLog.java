@@ -1,12 +1,12 @@
 package io.fencewire.server;
 
-import io.fencewire.basics.Word;
-import io.fencewire.handshake.Proven;
+import io.fencewire.common.Word;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.handshake.Proven;
 import io.fencewire.server.ServerPort.Ending;
 import java.util.EnumSet;
 import java.util.HexFormat;

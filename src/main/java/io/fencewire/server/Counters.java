@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-import io.fencewire.basics.Counts;
+import io.fencewire.common.Counts;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Histogram;

@@ -1,8 +1,8 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note;
-import io.fencewire.flight.Note.Timed;
-import io.fencewire.flight.Note.Timing;
+import io.fencewire.server.flight.Note;
+import io.fencewire.server.flight.Note.Timed;
+import io.fencewire.server.flight.Note.Timing;
 import java.util.Arrays;
 import java.util.function.Consumer;
 

@@ -1,12 +1,12 @@
 package io.fencewire.server;
 
-import io.fencewire.handshake.NetworkProtocol;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.handshake.NetworkProtocol;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of an address before it is dialled. */

@@ -1,7 +1,6 @@
 package io.fencewire.server;
 
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.net.Names;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
@@ -10,6 +9,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.server.net.Names;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import java.net.UnknownHostException;

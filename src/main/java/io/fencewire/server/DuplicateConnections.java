@@ -1,7 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note.Order;
-import io.fencewire.handshake.HandshakeTerms;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
@@ -11,8 +9,10 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.Ping;
+import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Ping;
+import io.fencewire.server.flight.Note.Order;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

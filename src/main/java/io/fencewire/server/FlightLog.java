@@ -1,18 +1,18 @@
 package io.fencewire.server;
 
-import io.fencewire.basics.Word;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.flight.FlightFolder;
-import io.fencewire.flight.FlightLines;
-import io.fencewire.flight.FlightOptions;
-import io.fencewire.flight.FlightRecord;
-import io.fencewire.flight.FlightRecorder;
-import io.fencewire.flight.Note;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.ServerAnswer.FlightAnswer;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.ServerAnswer.FlightAnswer;
+import io.fencewire.common.Word;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
+import io.fencewire.server.flight.FlightFolder;
+import io.fencewire.server.flight.FlightLines;
+import io.fencewire.server.flight.FlightOptions;
+import io.fencewire.server.flight.FlightRecord;
+import io.fencewire.server.flight.FlightRecorder;
+import io.fencewire.server.flight.Note;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.Message;
 import java.nio.file.Path;

@@ -1,16 +1,16 @@
 package io.fencewire.server;
 
-import io.fencewire.handshake.Handshake;
-import io.fencewire.handshake.HandshakeException;
-import io.fencewire.handshake.HandshakeTerms;
-import io.fencewire.handshake.Proof;
-import io.fencewire.handshake.Proven;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.FrameDecoder;
-import io.fencewire.wire.WireException;
+import io.fencewire.protocol.handshake.Handshake;
+import io.fencewire.protocol.handshake.HandshakeException;
+import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.Proof;
+import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

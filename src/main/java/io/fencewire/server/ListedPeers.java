@@ -1,8 +1,8 @@
 package io.fencewire.server;
 
+import io.fencewire.common.Letters;
+import io.fencewire.common.SavedText;
 import io.fencewire.peer.PeerId;
-import io.fencewire.text.Letters;
-import io.fencewire.text.SavedText;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;

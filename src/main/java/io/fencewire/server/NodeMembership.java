@@ -1,16 +1,16 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.RoleAnswer.Here;
-import io.fencewire.message.RoleAnswer.ServersAnswer;
-import io.fencewire.message.RoleQuestion.AskInstance;
-import io.fencewire.message.RoleQuestion.AskServers;
-import io.fencewire.message.ServerCommand;
-import io.fencewire.message.SiblingMessage;
-import io.fencewire.message.SiblingMessage.HandsOver;
-import io.fencewire.message.SiblingMessage.Holds;
-import io.fencewire.message.SiblingMessage.Home;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer.Here;
+import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
+import io.fencewire.bus.message.RoleQuestion.AskInstance;
+import io.fencewire.bus.message.RoleQuestion.AskServers;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.bus.message.SiblingMessage;
+import io.fencewire.bus.message.SiblingMessage.HandsOver;
+import io.fencewire.bus.message.SiblingMessage.Holds;
+import io.fencewire.bus.message.SiblingMessage.Home;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;

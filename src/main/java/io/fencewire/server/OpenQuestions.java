@@ -1,9 +1,9 @@
 package io.fencewire.server;
 
-import io.fencewire.wire.Message;
-import io.fencewire.wire.MessageType;
-import io.fencewire.wire.NoncePing;
-import io.fencewire.wire.NoncePong;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePong;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

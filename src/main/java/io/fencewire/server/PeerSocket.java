@@ -1,10 +1,10 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
-import io.fencewire.net.Listener;
-import io.fencewire.net.TlsLayer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
+import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.TlsLayer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.AsyncResult;

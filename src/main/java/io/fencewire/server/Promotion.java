@@ -1,8 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note;
-import io.fencewire.handshake.NetworkProtocol;
-import io.fencewire.handshake.Proven;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
@@ -11,6 +8,9 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.handshake.NetworkProtocol;
+import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.server.flight.Note;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

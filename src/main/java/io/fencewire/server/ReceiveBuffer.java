@@ -1,8 +1,8 @@
 package io.fencewire.server;
 
-import io.fencewire.wire.FrameDecoder;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.WireException;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

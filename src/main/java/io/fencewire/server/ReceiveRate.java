@@ -2,7 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
+import io.fencewire.protocol.wire.Batch;
 
 /**
  * What one peer may have us handle. Over the budget reading pauses, so that the peer gets its

@@ -3,7 +3,7 @@ package io.fencewire.server;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.wire.Verdict;
+import io.fencewire.protocol.wire.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

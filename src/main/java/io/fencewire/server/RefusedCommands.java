@@ -1,11 +1,11 @@
 package io.fencewire.server;
 
-import io.fencewire.basics.BoundedMap;
-import io.fencewire.flight.Note.Commanded;
-import io.fencewire.flight.Note.Order;
-import io.fencewire.message.ServerAnswer.Refusal;
+import io.fencewire.bus.message.ServerAnswer.Refusal;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Outcome;
+import io.fencewire.server.flight.Note.Commanded;
+import io.fencewire.server.flight.Note.Order;
 import java.util.List;
 import java.util.Locale;
 

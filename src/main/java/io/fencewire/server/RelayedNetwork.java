@@ -1,11 +1,11 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
-import io.fencewire.identity.Identity;
-import io.fencewire.net.TlsLayer;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.server.net.TlsLayer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.HashMap;

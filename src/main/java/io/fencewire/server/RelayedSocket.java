@@ -1,10 +1,10 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
-import io.fencewire.net.HandshakeWorkers;
-import io.fencewire.net.TlsPipe;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
+import io.fencewire.server.net.HandshakeWorkers;
+import io.fencewire.server.net.TlsPipe;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

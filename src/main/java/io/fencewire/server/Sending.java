@@ -1,16 +1,16 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note.Commanded;
-import io.fencewire.flight.Note.Order;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.MessageType;
-import io.fencewire.wire.NoncePing;
-import io.fencewire.wire.NoncePong;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.server.flight.Note.Commanded;
+import io.fencewire.server.flight.Note.Order;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.FlightOptions;
-import io.fencewire.handshake.HandshakeTerms;
-import io.fencewire.handshake.Profile;
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
+import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.Profile;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.server.flight.FlightOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;

@@ -1,8 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note;
-import io.fencewire.handshake.Proof;
-import io.fencewire.handshake.Proven;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
@@ -12,9 +9,12 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.Request;
-import io.fencewire.wire.StreamOpen;
+import io.fencewire.protocol.handshake.Proof;
+import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Request;
+import io.fencewire.protocol.wire.StreamOpen;
+import io.fencewire.server.flight.Note;
 import org.jspecify.annotations.Nullable;
 
 /** What a peer server may do beyond its sockets. Never calls back in the same turn. */

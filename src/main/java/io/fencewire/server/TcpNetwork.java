@@ -1,11 +1,11 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
-import io.fencewire.identity.Identity;
-import io.fencewire.net.Dialer;
-import io.fencewire.net.Listener;
-import io.fencewire.net.TlsLayer;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.server.net.Dialer;
+import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.TlsLayer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,9 +1,9 @@
 package io.fencewire.server;
 
-import io.fencewire.handshake.Proven;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.handshake.Proven;
 import java.util.Comparator;
 
 /**

@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-import io.fencewire.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePing;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TwoNodes;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.ApplicationQuestion.PeerAsks;
+import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.peer.ConnectionToken;
+import io.fencewire.protocol.wire.PuzzleRequest;
 import io.fencewire.storm.Patience;
-import io.fencewire.wire.PuzzleRequest;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

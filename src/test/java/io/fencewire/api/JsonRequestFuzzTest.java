@@ -6,7 +6,7 @@ import io.fencewire.fuzz.Script;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Run;
+import io.fencewire.protocol.wire.Run;
 import org.junit.jupiter.api.Test;
 
 /** Which messages and gaps a replay of the last ones delivers. */

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.GossipCommand.Publish;
-import io.fencewire.message.RoleAnswer.Published;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Role;
-import io.fencewire.wire.Batches;
+import io.fencewire.protocol.wire.Batches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -10,7 +10,7 @@ import io.fencewire.OneContext;
 import io.fencewire.TwoNodes;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.ServerId;

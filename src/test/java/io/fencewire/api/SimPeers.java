@@ -1,12 +1,12 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.DirectMessage.Asked;
-import io.fencewire.message.DirectMessage.Handled;
-import io.fencewire.message.DirectMessage.Offered;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.bus.message.DirectMessage.Offered;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.sim.Actor;
-import io.fencewire.wire.Bytes;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.IdleNode;
 import io.fencewire.NodeVerticle;
 import io.fencewire.RawPeer;
-import io.fencewire.admin.AdminVerticle;
+import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ListenAddress;

@@ -1,18 +1,18 @@
 package io.fencewire.bus;
 
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.BlockLocators;
-import io.fencewire.wire.BlockLocators.Locator;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.MessageType;
-import io.fencewire.wire.RandomMessages;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.RandomMessages;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -52,7 +52,7 @@ final class ArbitraryRecords {
           Locator.class,
           random -> new RandomMessages(random).locators().recents().get(0)),
       entry(Batch.class, random -> new RandomMessages(random).next(MessageType.BATCH)),
-      entry(io.fencewire.wire.Message.class, ArbitraryRecords::message));
+      entry(io.fencewire.protocol.wire.Message.class, ArbitraryRecords::message));
 
   private final RandomGenerator random;
 

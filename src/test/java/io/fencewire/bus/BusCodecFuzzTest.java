@@ -1,10 +1,10 @@
 package io.fencewire.bus;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.bus.message.BusRecord;
 import io.fencewire.fuzz.Allocation;
 import io.fencewire.fuzz.Script;
-import io.fencewire.message.BusRecord;
-import io.fencewire.wire.WireException;
+import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.fencewire.bus;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.fencewire.basics.Word;
+import io.fencewire.common.Word;
 import io.fencewire.peer.Judgement;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;

@@ -3,9 +3,9 @@ package io.fencewire.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.NodeVerticle;
-import io.fencewire.cli.Commands;
-import io.fencewire.launcher.LaunchCheck.Launch;
-import io.fencewire.launcher.LaunchCheck.Surroundings;
+import io.fencewire.app.cli.Commands;
+import io.fencewire.app.launcher.LaunchCheck.Launch;
+import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static io.fencewire.deploy.Yaml.list;
 import static io.fencewire.deploy.Yaml.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.basics.QuantityParser;
+import io.fencewire.common.QuantityParser;
 import io.fencewire.options.NodeOptions;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Batches;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Batches;
 import org.junit.jupiter.api.Test;
 
 class ClocksTest {

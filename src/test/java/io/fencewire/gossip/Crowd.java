@@ -1,7 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.wire.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

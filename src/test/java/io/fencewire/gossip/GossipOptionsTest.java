@@ -2,7 +2,7 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.wire.Bytes;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.message.Delivery.Part;
+import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
-import io.fencewire.message.Delivery.Part;
-import io.fencewire.message.RoleAnswer.Published;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.wire.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

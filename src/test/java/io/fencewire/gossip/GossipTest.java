@@ -10,14 +10,14 @@ import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.Have;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.Stop;
-import io.fencewire.wire.TopicMessage;
-import io.fencewire.wire.UnconfirmedTransaction;
-import io.fencewire.wire.Want;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Have;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Stop;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.Want;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -665,7 +665,8 @@ class GossipTest {
     line();
     Reader reader = carol.subscribe(TOPIC);
 
-    alice.publish(TOPIC, List.of(Bytes.wrap(new byte[io.fencewire.wire.Limits.PRIVATE_BODY_MAX])));
+    alice.publish(
+        TOPIC, List.of(Bytes.wrap(new byte[io.fencewire.protocol.wire.Limits.PRIVATE_BODY_MAX])));
     world.run(5_000);
 
     assertThat(reader.texts).hasSize(1);

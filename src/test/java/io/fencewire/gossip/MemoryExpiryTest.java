@@ -2,9 +2,9 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.journal.JournalOptions;
-import io.fencewire.journal.RetentionRule;
-import io.fencewire.journal.StorageRules;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

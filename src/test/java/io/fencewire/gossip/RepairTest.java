@@ -3,12 +3,12 @@ package io.fencewire.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.RawPeer;
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.LogId;
-import io.fencewire.wire.Batch;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.LogRange;
-import io.fencewire.wire.Run;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Run;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.Environment;
-import io.fencewire.identity.Identity;
-import io.fencewire.journal.DiskJournal;
+import io.fencewire.protocol.identity.Identity;
 import io.fencewire.sim.Actor;
+import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Deployable;
 import org.jspecify.annotations.Nullable;
 

@@ -10,9 +10,9 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.Rtt;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.NoncePong;
-import io.fencewire.wire.Pong;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.Pong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

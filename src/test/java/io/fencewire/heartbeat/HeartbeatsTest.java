@@ -5,13 +5,13 @@ import static io.fencewire.heartbeat.Connections.SERVER;
 import static io.fencewire.heartbeat.Connections.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.Holding;
+import io.fencewire.bus.message.Holding;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.wire.NoncePong;
+import io.fencewire.protocol.wire.NoncePong;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

@@ -107,26 +107,26 @@ class ArchitectureTest {
 
   private static Stream<Breach> foreignImports() {
     return Stream.of(
-        imports("text", "peer.PeerId"),
-        imports("peer", "wire.Bytes"),
-        imports("wire", "bus.NodeBus"),
-        imports("identity", "bus.NodeBus"),
-        imports("identity.aleo", "server.ServerOptions"),
-        imports("identity.ed25519", "wire.Bytes"),
-        imports("handshake", "server.ServerOptions"),
+        imports("common", "peer.PeerId"),
+        imports("peer", "protocol.wire.Bytes"),
+        imports("protocol.wire", "bus.NodeBus"),
+        imports("protocol.identity", "bus.NodeBus"),
+        imports("protocol.identity.aleo", "server.ServerOptions"),
+        imports("protocol.identity.ed25519", "protocol.wire.Bytes"),
+        imports("protocol.handshake", "server.ServerOptions"),
         imports("bus", "api.PeerNetwork"),
         imports("api", "server.ServerOptions"),
         imports("server", "gossip.GossipOptions"),
-        imports("flight", "bus.NodeBus"),
+        imports("server.flight", "bus.NodeBus"),
         imports("heartbeat", "server.ServerOptions"),
         imports("gossip", "options.NodeOptions"),
         imports("refresh", "heartbeat.HeartbeatOptions"),
-        imports("crawl", "server.ServerOptions"),
-        imports("admin", "server.ServerOptions"),
+        imports("app.crawl", "server.ServerOptions"),
+        imports("app.admin", "server.ServerOptions"),
         imports("options", "bus.NodeBus"),
-        imports("message", "bus.NodeBus"),
-        imports("aleo", "server.ServerOptions"),
-        imports("net", "server.ServerOptions"));
+        imports("bus.message", "bus.NodeBus"),
+        imports("protocol.aleo", "server.ServerOptions"),
+        imports("server.net", "server.ServerOptions"));
   }
 
   private static Stream<Breach> otherBreaches() {
@@ -134,17 +134,18 @@ class ArchitectureTest {
         new Breach(
             HouseRules.NO_CYCLES,
             List.of(
-                "package io.fencewire.cli; public class Up { io.fencewire.devnet.Down x; }",
-                "package io.fencewire.devnet; public class Down { io.fencewire.cli.Up x; }")),
+                "package io.fencewire.app.cli; public class Up { io.fencewire.app.devnet.Down x; }",
+                "package io.fencewire.app.devnet; public class Down { io.fencewire.app.cli.Up x; }")),
         new Breach(
             HouseRules.NO_CYCLES,
             List.of(
-                "package io.fencewire; public class Above { io.fencewire.cli.Below x; }",
-                "package io.fencewire.cli; public class Below { io.fencewire.Above x; }")),
+                "package io.fencewire; public class Above { io.fencewire.app.cli.Below x; }",
+                "package io.fencewire.app.cli; public class Below { io.fencewire.Above x; }")),
         breach(HouseRules.DECISIONS_ARE_PURE, "unlisted", "io.vertx.core.Vertx x;"),
-        breach(HouseRules.DECISIONS_ARE_PURE, "history", "io.vertx.core.Vertx x;"),
+        breach(HouseRules.DECISIONS_ARE_PURE, "service.history", "io.vertx.core.Vertx x;"),
         breach(HouseRules.ADAPTERS_USE_THE_ENVIRONMENT, "api", "long x = System.nanoTime();"),
-        breach(HouseRules.BUS_STAYS_WITH_SHELLS, "devnet", "io.vertx.core.eventbus.EventBus x;"),
+        breach(
+            HouseRules.BUS_STAYS_WITH_SHELLS, "app.devnet", "io.vertx.core.eventbus.EventBus x;"),
         breach(
             HouseRules.ALL_LISTEN_IN_ONE_PLACE,
             "api",
@@ -161,12 +162,13 @@ class ArchitectureTest {
         new Breach(
             HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET,
             List.of("package io.fencewire.api; public class Told { public"
-                + " java.util.List<io.fencewire.message.BusRecord> all() { return null; } }")),
+                + " java.util.List<io.fencewire.bus.message.BusRecord> all() { return null; } }")),
         breach(HouseRules.ATTACKERS_ARE_STRANGERS, "attack", "io.fencewire.peer.PeerId x;"),
-        breach(HouseRules.NOBODY_SLEEPS, "cli", "void f() throws Exception { Thread.sleep(1); }"),
+        breach(
+            HouseRules.NOBODY_SLEEPS, "app.cli", "void f() throws Exception { Thread.sleep(1); }"),
         breach(
             HouseRules.NOBODY_SLEEPS,
-            "cli",
+            "app.cli",
             "void f() throws Exception { java.util.concurrent.TimeUnit.DAYS.sleep(1); }"));
   }
 
@@ -219,8 +221,8 @@ class ArchitectureTest {
         type("heartbeat", "Object f(Object a) { assert a != null; return \"x\" + a.hashCode(); }"),
         type(
             "peer", "Object f() throws Exception { return java.net.InetAddress.getByName(\"\"); }"),
-        type("devnet", "java.nio.channels.FileChannel file;"),
-        type("devnet", "long now = System.nanoTime(); io.fencewire.NodeVerticle node;"),
+        type("app.devnet", "java.nio.channels.FileChannel file;"),
+        type("app.devnet", "long now = System.nanoTime(); io.fencewire.NodeVerticle node;"),
         "package io.fencewire.server; record AnyOptions(java.nio.file.Path file) {}",
         "package io.fencewire.gossip; class AVerticle extends io.vertx.core.VerticleBase {"
             + " long now = System.nanoTime(); io.vertx.core.eventbus.EventBus bus;"

@@ -85,7 +85,7 @@ final class DependOnlyOnWhatIsPure extends ArchCondition<JavaClass> {
   }
 
   private static boolean isCryptography(JavaClass origin, String target) {
-    return HouseRules.room(origin).startsWith("identity")
+    return HouseRules.room(origin).startsWith("protocol.identity")
         && (target.startsWith("org.bouncycastle.")
             || target.startsWith("java.security.cert.")
             || target.equals("java.io.ByteArrayInputStream"));

@@ -49,82 +49,87 @@ final class HouseRules {
       "io.fencewire.server.ListedPeers",
       "io.fencewire.server.JfrEvents",
       "io.fencewire.server.FlightLog",
-      "io.fencewire.basics.AtomicFiles",
-      "io.fencewire.journal.Disk",
-      "io.fencewire.journal.DiskJournal",
-      "io.fencewire.journal.Folder",
-      "io.fencewire.journal.FolderRepair",
-      "io.fencewire.journal.FailureLog",
-      "io.fencewire.journal.OpenFiles",
-      "io.fencewire.journal.Segment",
-      "io.fencewire.journal.SegmentReader",
-      "io.fencewire.journal.BatchReader",
-      "io.fencewire.journal.IndexFile",
-      "io.fencewire.journal.JournalContext",
-      "io.fencewire.journal.JournalWriter",
-      "io.fencewire.journal.SegmentSplitter",
-      "io.fencewire.journal.SegmentStore",
-      "io.fencewire.journal.StartupReader",
-      "io.fencewire.journal.StateFile",
-      "io.fencewire.journal.TopicPurger",
+      "io.fencewire.common.AtomicFiles",
+      "io.fencewire.storage.journal.Disk",
+      "io.fencewire.storage.journal.DiskJournal",
+      "io.fencewire.storage.journal.Folder",
+      "io.fencewire.storage.journal.FolderRepair",
+      "io.fencewire.storage.journal.FailureLog",
+      "io.fencewire.storage.journal.OpenFiles",
+      "io.fencewire.storage.journal.Segment",
+      "io.fencewire.storage.journal.SegmentReader",
+      "io.fencewire.storage.journal.BatchReader",
+      "io.fencewire.storage.journal.IndexFile",
+      "io.fencewire.storage.journal.JournalContext",
+      "io.fencewire.storage.journal.JournalWriter",
+      "io.fencewire.storage.journal.SegmentSplitter",
+      "io.fencewire.storage.journal.SegmentStore",
+      "io.fencewire.storage.journal.StartupReader",
+      "io.fencewire.storage.journal.StateFile",
+      "io.fencewire.storage.journal.TopicPurger",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.LingerTimer",
-      "io.fencewire.history.Readers",
-      "io.fencewire.history.DeadLetterFile",
+      "io.fencewire.service.history.Readers",
+      "io.fencewire.service.history.DeadLetterFile",
       "io.fencewire.bus.RemoteBookmark",
-      "io.fencewire.journal.BookmarkFile",
-      "io.fencewire.history.TableFile",
+      "io.fencewire.storage.journal.BookmarkFile",
+      "io.fencewire.service.history.TableFile",
       "io.fencewire.gossip.Siblings",
       "io.fencewire.refresh.Failover",
       "io.fencewire.refresh.BookFile",
       "io.fencewire.refresh.BookSaver",
       "io.fencewire.OneIdentity",
-      "io.fencewire.flight.FlightLines",
-      "io.fencewire.flight.FlightParser",
-      "io.fencewire.flight.FlightFile",
-      "io.fencewire.flight.FlightFolder",
-      "io.fencewire.identity.KeyFile",
-      "io.fencewire.identity.Starts",
-      "io.fencewire.identity.TlsIdentity");
+      "io.fencewire.server.flight.FlightLines",
+      "io.fencewire.server.flight.FlightParser",
+      "io.fencewire.server.flight.FlightFile",
+      "io.fencewire.server.flight.FlightFolder",
+      "io.fencewire.protocol.identity.KeyFile",
+      "io.fencewire.protocol.identity.Starts",
+      "io.fencewire.protocol.identity.TlsIdentity");
 
   /** Every room may know it. */
-  private static final String BASICS = "basics";
+  private static final String BASICS = "common";
 
   /** Who may know whom. A room that is not named here may know all others. */
   private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
       room(BASICS, ""),
-      room("text", ""),
-      room("peer", "text"),
-      room("wire", "peer"),
-      room("message", "peer wire"),
-      room("flight", "peer text"),
-      room("identity", "identity.ed25519 peer text wire"),
-      room("identity.ed25519", "peer"),
-      room("identity.aleo", "identity peer wire"),
-      room("handshake", "identity identity.aleo peer wire"),
-      room("aleo", "handshake peer wire"),
-      room("net", "identity peer"),
-      room("direct", "message peer wire"),
-      room("bus", "message peer wire"),
-      room("api", "bus direct message peer wire"),
+      room("peer", ""),
+      room("protocol.wire", "peer"),
+      room("bus.message", "peer protocol.wire"),
+      room("server.flight", "peer"),
+      room("protocol.identity", "protocol.identity.ed25519 peer protocol.wire"),
+      room("protocol.identity.ed25519", "peer"),
+      room("protocol.identity.aleo", "protocol.identity peer protocol.wire"),
+      room("protocol.handshake", "protocol.identity protocol.identity.aleo peer protocol.wire"),
+      room("protocol.aleo", "protocol.handshake peer protocol.wire"),
+      room("server.net", "protocol.identity peer"),
+      room("server.exchange", "bus.message peer protocol.wire"),
+      room("bus", "bus.message peer protocol.wire"),
+      room("api", "bus bus.message peer protocol.wire"),
       // Roles meet on the bus and nowhere else.
-      room("server", "aleo bus direct flight handshake identity message net peer text wire"),
-      room("heartbeat", "bus message peer wire"),
-      room("gossip", "bus identity journal message peer replica wire"),
-      room("replica", "journal message peer wire"),
-      room("refresh", "bus message peer text wire"),
-      room("journal", "peer wire"),
-      room("history", "api bus identity journal message peer wire"),
-      room("reach", "api bus message peer wire"),
-      room("work", "bus message peer"),
+      room(
+          "server",
+          "protocol.aleo bus server.exchange server.flight protocol.handshake protocol.identity bus.message server.net peer protocol.wire"),
+      room("heartbeat", "bus bus.message peer protocol.wire"),
+      room(
+          "gossip",
+          "bus protocol.identity storage.journal bus.message peer storage.replica protocol.wire"),
+      room("storage.replica", "storage.journal bus.message peer protocol.wire"),
+      room("refresh", "bus bus.message peer protocol.wire"),
+      room("storage.journal", "peer protocol.wire"),
+      room(
+          "service.history",
+          "api bus protocol.identity storage.journal bus.message peer protocol.wire"),
+      room("service.reach", "api bus bus.message peer protocol.wire"),
+      room("service.work", "bus bus.message peer"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
-      room("crawl", "bus message peer wire"),
-      room("admin", "api bus message options peer wire"),
+      room("app.crawl", "bus bus.message peer protocol.wire"),
+      room("app.admin", "api bus bus.message options peer protocol.wire"),
       // What a node can be told is known before anything of it is there.
       room(
           "options",
-          "flight gossip handshake heartbeat identity identity.aleo journal net peer reach refresh"
-              + " server text wire"));
+          "server.flight gossip protocol.handshake heartbeat protocol.identity protocol.identity.aleo storage.journal server.net peer service.reach refresh"
+              + " server protocol.wire"));
 
   private static Map.Entry<String, Set<String>> room(String name, String others) {
     return Map.entry(name, Set.of(others.split(" ")));
@@ -150,17 +155,25 @@ final class HouseRules {
   }
 
   /** Holds sends of the roles back on their way to the bus, as a task that is late would. */
-  private static final String LATE_SENDS = "io.fencewire.devnet.LateSends";
+  private static final String LATE_SENDS = "io.fencewire.app.devnet.LateSends";
 
   /** Implements interfaces of the JDK that name sockets, and never has one. */
-  private static final String TLS_IDENTITY = "io.fencewire.identity.TlsIdentity";
+  private static final String TLS_IDENTITY = "io.fencewire.protocol.identity.TlsIdentity";
 
   /** Looks whether another JVM's Hazelcast listens, and has nothing to do with peers. */
-  private static final String REACHABLE_MEMBERS = "io.fencewire.launcher.ReachableMembers";
+  private static final String REACHABLE_MEMBERS = "io.fencewire.app.launcher.ReachableMembers";
 
   /** Packages that exist for I/O: the root, the program around a node, sockets and configuration. */
-  private static final Set<String> IMPURE_ROOMS =
-      Set.of("", "admin", "cli", "devnet", "launcher", "net", "options");
+  private static final Set<String> IMPURE_ROOMS = Set.of(
+      "",
+      "app.admin",
+      "app.cli",
+      "app.devnet",
+      "app.launcher",
+      "server.net",
+      "cli",
+      "launcher",
+      "options");
 
   /** Classes that use Vert.x types, threads or files. Unlike shells, they get no other rights. */
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
@@ -182,13 +195,13 @@ final class HouseRules {
               + " ServerClient Tables TimerSet"
               + " JobRegistry StopWaits"),
       room(
-          "history",
+          "service.history",
           "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream ReaderState"
               + " ReaderCommands ReaderSync"
               + " ReaderStore StateCodec StoreClient SyncClient SyncException SyncServer"
               + " TableDesk TableStore"),
-      room("reach", "Handlers Neighbours Questions Relay Searches"),
-      room("work", "Desk Desks"));
+      room("service.reach", "Handlers Neighbours Questions Relay Searches"),
+      room("service.work", "Desk Desks"));
 
   private static final Set<String> SOCKETS = Set.of(
       "io.vertx.core.net.NetClient",
@@ -225,7 +238,7 @@ final class HouseRules {
       .because("the time and the random generator are arguments");
 
   static final ArchRule ADAPTERS_USE_THE_ENVIRONMENT = noClasses()
-      .that(inRooms("api", "history", "reach", "work"))
+      .that(inRooms("api", "service.history", "service.reach", "service.work"))
       .should()
       .accessTargetWhere(describe(
           "reads the system's clock or randomness",
@@ -248,8 +261,8 @@ final class HouseRules {
 
   static final ArchRule SOCKETS_STAY_WITH_THE_SERVER = noClasses()
       .that(not(SHELLS)
-          .and(not(inRooms("net")))
-          .or(not(inRooms("server", "net")))
+          .and(not(inRooms("server.net")))
+          .or(not(inRooms("server", "server.net")))
           .and(describe("only name them", type -> !isNamed(type, TLS_IDENTITY)))
           .and(describe("have none to peers", type -> !isNamed(type, REACHABLE_MEMBERS))))
       .should()

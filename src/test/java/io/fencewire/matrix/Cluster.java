@@ -1,9 +1,9 @@
 package io.fencewire.matrix;
 
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.Identity;
-import io.fencewire.identity.KeyFile;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.KeyFile;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

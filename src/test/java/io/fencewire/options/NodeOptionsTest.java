@@ -3,13 +3,13 @@ package io.fencewire.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fencewire.flight.FlightOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.reach.ReachOptions;
 import io.fencewire.server.Access;
+import io.fencewire.server.flight.FlightOptions;
+import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;

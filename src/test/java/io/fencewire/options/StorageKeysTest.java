@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.FencewireOptions;
-import io.fencewire.journal.JournalOptions;
-import io.fencewire.journal.RetentionRule;
-import io.fencewire.journal.StorageRules;
-import io.fencewire.journal.TableRule;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.journal.TableRule;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.fencewire.refresh;
 import static io.fencewire.refresh.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.peer.ListenAddress;
 import java.util.HashSet;
 import java.util.List;

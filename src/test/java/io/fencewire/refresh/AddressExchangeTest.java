@@ -3,7 +3,7 @@ package io.fencewire.refresh;
 import static io.fencewire.refresh.Stage.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.Holding;
+import io.fencewire.bus.message.Holding;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;

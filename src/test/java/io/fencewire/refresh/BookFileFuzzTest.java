@@ -1,8 +1,8 @@
 package io.fencewire.refresh;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.fuzz.Allocation;
-import io.fencewire.message.KnownAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.refresh.BookFile.Loaded;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.house.OddDrive;
-import io.fencewire.message.KnownAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.refresh.BookFile.Loaded;
 import java.io.IOException;

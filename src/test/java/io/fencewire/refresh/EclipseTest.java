@@ -2,7 +2,7 @@ package io.fencewire.refresh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Rtt;
-import io.fencewire.wire.Ping;
+import io.fencewire.protocol.wire.Ping;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;

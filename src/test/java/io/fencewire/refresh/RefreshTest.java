@@ -5,8 +5,8 @@ import static io.fencewire.refresh.Stage.address;
 import static io.fencewire.refresh.Stage.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.KnownAddress;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;

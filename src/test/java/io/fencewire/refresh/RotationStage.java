@@ -1,6 +1,6 @@
 package io.fencewire.refresh;
 
-import io.fencewire.message.Holding;
+import io.fencewire.bus.message.Holding;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;

@@ -1,8 +1,8 @@
 package io.fencewire.refresh;
 
-import io.fencewire.message.Holding;
-import io.fencewire.message.RoleMessage.Snapshot;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.RoleMessage.Snapshot;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;

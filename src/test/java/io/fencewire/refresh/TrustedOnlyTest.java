@@ -4,7 +4,7 @@ import static io.fencewire.refresh.Stage.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fencewire.message.KnownAddress;
+import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;

@@ -2,17 +2,17 @@ package io.fencewire.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.flight.FlightFile;
-import io.fencewire.flight.FlightLines;
-import io.fencewire.flight.Invariant;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.Identity;
-import io.fencewire.identity.KeyFile;
-import io.fencewire.identity.KeyForm;
-import io.fencewire.identity.Starts;
-import io.fencewire.identity.aleo.AleoKeyForm;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.KeyFile;
+import io.fencewire.protocol.identity.KeyForm;
+import io.fencewire.protocol.identity.Starts;
+import io.fencewire.protocol.identity.aleo.AleoKeyForm;
 import io.fencewire.server.ListedPeers;
+import io.fencewire.server.flight.FlightFile;
+import io.fencewire.server.flight.FlightLines;
+import io.fencewire.server.flight.Invariant;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;

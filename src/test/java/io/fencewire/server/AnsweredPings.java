@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-import io.fencewire.wire.MessageType;
+import io.fencewire.protocol.wire.MessageType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

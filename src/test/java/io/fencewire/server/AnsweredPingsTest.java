@@ -2,10 +2,10 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.NoncePing;
-import io.fencewire.wire.NoncePong;
-import io.fencewire.wire.Pong;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.Pong;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package io.fencewire.server;
 
-import io.fencewire.basics.Sha256;
-import io.fencewire.identity.Identity;
+import io.fencewire.common.Sha256;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.wire.Bytes;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Random;

@@ -4,8 +4,8 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fencewire.net.Dialer;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.server.net.Dialer;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;

@@ -2,14 +2,14 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.flight.FlightFile;
-import io.fencewire.flight.FlightOptions;
-import io.fencewire.flight.Invariant;
-import io.fencewire.flight.Note;
-import io.fencewire.flight.Note.Ended;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ServerId;
+import io.fencewire.server.flight.FlightFile;
+import io.fencewire.server.flight.FlightOptions;
+import io.fencewire.server.flight.Invariant;
+import io.fencewire.server.flight.Note;
+import io.fencewire.server.flight.Note.Ended;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;

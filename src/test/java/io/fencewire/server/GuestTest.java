@@ -2,13 +2,13 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.ServerCommand.Ask;
+import io.fencewire.bus.message.ServerCommand.Ask;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.ServerOptions.Purpose;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.TopicMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

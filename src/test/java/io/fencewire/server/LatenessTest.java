@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Role;
-import io.fencewire.wire.Batches;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.NoncePong;
+import io.fencewire.protocol.wire.Batches;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.NoncePong;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -4,11 +4,11 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.identity.Ed25519Identity;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;

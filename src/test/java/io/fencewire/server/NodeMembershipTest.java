@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Ear;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.ServerCommand;
-import io.fencewire.message.SiblingMessage;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.bus.message.SiblingMessage;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;

@@ -3,10 +3,10 @@ package io.fencewire.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.NodeType;
-import io.fencewire.wire.NoncePing;
-import io.fencewire.wire.NoncePong;
-import io.fencewire.wire.Ping;
-import io.fencewire.wire.Pong;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.Pong;
 import org.junit.jupiter.api.Test;
 
 /** Which pongs show that a peer that is probed is there now. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Outcome;
-import io.fencewire.wire.AddressRequest;
-import io.fencewire.wire.AddressResponse;
+import io.fencewire.protocol.wire.AddressRequest;
+import io.fencewire.protocol.wire.AddressResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,14 +3,14 @@ package io.fencewire.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.TimerSet;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.net.HandshakeWorkers;
-import io.fencewire.net.Listener;
-import io.fencewire.net.TlsLayer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.server.net.HandshakeWorkers;
+import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.TlsLayer;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.Context;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.wire.AddressResponse;
+import io.fencewire.protocol.wire.AddressResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.handshake.Proof;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
-import io.fencewire.wire.Disconnect;
-import io.fencewire.wire.Frame;
+import io.fencewire.protocol.handshake.Proof;
+import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.Frame;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.wire.Verdict;
+import io.fencewire.protocol.wire.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

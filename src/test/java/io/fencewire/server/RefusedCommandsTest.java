@@ -2,7 +2,7 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.ServerAnswer.Refusal;
+import io.fencewire.bus.message.ServerAnswer.Refusal;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.ServerId;

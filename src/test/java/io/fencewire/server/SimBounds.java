@@ -1,13 +1,13 @@
 package io.fencewire.server;
 
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.Mark;
-import io.fencewire.wire.Limits;
-import io.fencewire.wire.MessageType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

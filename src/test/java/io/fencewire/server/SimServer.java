@@ -1,16 +1,16 @@
 package io.fencewire.server;
 
-import io.fencewire.flight.Note;
-import io.fencewire.handshake.Profile;
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.Profile;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.server.flight.Note;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.SimNet;
-import io.fencewire.wire.Bytes;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;

@@ -1,17 +1,17 @@
 package io.fencewire.server;
 
 import io.fencewire.api.PeerStream;
-import io.fencewire.basics.Word;
-import io.fencewire.flight.Note;
-import io.fencewire.identity.Identity;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.common.Word;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
-import io.fencewire.reach.ReachVerticle;
+import io.fencewire.protocol.identity.Identity;
 import io.fencewire.server.ServerOptions.Purpose;
+import io.fencewire.server.flight.Note;
+import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.SimNet;
 import io.vertx.core.Deployable;

@@ -2,11 +2,11 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
+import io.fencewire.protocol.identity.Identity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

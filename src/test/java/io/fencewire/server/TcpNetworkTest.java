@@ -4,12 +4,12 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.OneContext;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.net.Listener;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.server.net.Listener;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;

@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-import io.fencewire.message.SiblingMessage;
+import io.fencewire.bus.message.SiblingMessage;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerConnection;

@@ -1,10 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.handshake.HandshakeTerms;
-import io.fencewire.handshake.Proof;
-import io.fencewire.handshake.Proven;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
@@ -16,9 +11,14 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.wire.Batches;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.Message;
+import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.Proof;
+import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.wire.Batches;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

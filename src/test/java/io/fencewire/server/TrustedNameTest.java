@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;

@@ -2,7 +2,7 @@ package io.fencewire.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePing;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;
 

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.RawPeer;
-import io.fencewire.identity.Ed25519Identity;
-import io.fencewire.identity.Identity;
-import io.fencewire.identity.TlsIdentity;
-import io.fencewire.net.WarmUp;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.TlsIdentity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.server.net.WarmUp;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.time.InstantSource;

@@ -1,15 +1,15 @@
 package io.fencewire.server;
 
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Request;
+import io.fencewire.protocol.wire.StreamCredit;
+import io.fencewire.protocol.wire.StreamOpen;
+import io.fencewire.protocol.wire.WireException;
 import io.fencewire.sim.LongSet;
-import io.fencewire.wire.ByteReader;
-import io.fencewire.wire.Frame;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.Request;
-import io.fencewire.wire.StreamCredit;
-import io.fencewire.wire.StreamOpen;
-import io.fencewire.wire.WireException;
 import java.util.Arrays;
 
 /** What commands have asked for: which frames may be written on which generation. */

@@ -4,11 +4,11 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.Message;
-import io.fencewire.journal.SimFolder.BatchRecord;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.wire.Batch;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.SimFolder.BatchRecord;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.fencewire.api.Asking;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerRequest;
-import io.fencewire.reach.ReachOptions;
+import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

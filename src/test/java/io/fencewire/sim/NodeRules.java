@@ -1,9 +1,9 @@
 package io.fencewire.sim;
 
-import io.fencewire.message.Announcement;
-import io.fencewire.message.Holding;
-import io.fencewire.message.RoleMessage;
-import io.fencewire.message.ServerCommand.SendPing;
+import io.fencewire.bus.message.Announcement;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.RoleMessage;
+import io.fencewire.bus.message.ServerCommand.SendPing;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.PeerEvent;

@@ -1,7 +1,7 @@
 package io.fencewire.sim;
 
-import io.fencewire.message.ServerCommand.Bye;
-import io.fencewire.message.ServerCommand.Hello;
+import io.fencewire.bus.message.ServerCommand.Bye;
+import io.fencewire.bus.message.ServerCommand.Hello;
 import java.util.HashMap;
 import java.util.Map;
 

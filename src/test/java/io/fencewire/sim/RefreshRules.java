@@ -1,11 +1,11 @@
 package io.fencewire.sim;
 
-import io.fencewire.message.Holding;
-import io.fencewire.message.RoleMessage.Snapshot;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.message.ServerCommand.CloseConnection;
-import io.fencewire.message.ServerCommand.Connect;
-import io.fencewire.message.ServerCommand.Inspect;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.RoleMessage.Snapshot;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerCommand.CloseConnection;
+import io.fencewire.bus.message.ServerCommand.Connect;
+import io.fencewire.bus.message.ServerCommand.Inspect;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;

@@ -1,9 +1,9 @@
 package io.fencewire.sim;
 
-import io.fencewire.identity.Identity;
-import io.fencewire.journal.JournalOptions;
 import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.identity.Identity;
 import io.fencewire.sim.SimNet.Uplink;
+import io.fencewire.storage.journal.JournalOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

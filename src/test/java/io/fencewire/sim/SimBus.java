@@ -1,8 +1,8 @@
 package io.fencewire.sim;
 
-import io.fencewire.message.DirectMessage;
-import io.fencewire.message.ServerCommand;
-import io.fencewire.message.SiblingMessage;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.bus.message.SiblingMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

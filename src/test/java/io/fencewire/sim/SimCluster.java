@@ -3,9 +3,9 @@ package io.fencewire.sim;
 import static io.fencewire.sim.SimVertx.proxy;
 
 import io.fencewire.bus.BusCodec;
-import io.fencewire.message.BusRecord;
-import io.fencewire.message.DirectMessage.Asked;
-import io.fencewire.message.Undecodable;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.Undecodable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

@@ -2,9 +2,9 @@ package io.fencewire.sim;
 
 import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerConnection;
+import io.fencewire.protocol.identity.Identity;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.SimServer;
 import io.vertx.core.Deployable;

@@ -1,12 +1,12 @@
 package io.fencewire.sim;
 
-import io.fencewire.journal.JournalOptions;
-import io.fencewire.journal.RetentionRule;
-import io.fencewire.journal.StorageRules;
-import io.fencewire.journal.TableRule;
 import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.sim.ReplicaNetwork.Fault;
-import io.fencewire.wire.Batch;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.journal.TableRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

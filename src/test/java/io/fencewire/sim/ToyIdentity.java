@@ -1,8 +1,8 @@
 package io.fencewire.sim;
 
-import io.fencewire.identity.Identity;
 import io.fencewire.peer.PeerId;
-import io.fencewire.wire.Bytes;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.wire.Bytes;
 import java.util.Arrays;
 
 /** A key pair that convinces only honest nodes: its signatures are hashes, and cheap. */

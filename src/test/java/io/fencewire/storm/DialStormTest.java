@@ -3,9 +3,9 @@ package io.fencewire.storm;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.message.Holding;
-import io.fencewire.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Outcome;

@@ -2,11 +2,11 @@ package io.fencewire.storm;
 
 import static io.fencewire.storm.EndingsNode.expect;
 
-import io.fencewire.handshake.HandshakeTerms;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Outcome;
+import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.storm.EndingsNode.Known;
-import io.fencewire.wire.Disconnect;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

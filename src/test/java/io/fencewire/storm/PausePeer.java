@@ -1,12 +1,12 @@
 package io.fencewire.storm;
 
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.storm.Visitor.Caller;
-import io.fencewire.wire.Disconnect;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.NoncePing;
-import io.fencewire.wire.NoncePong;
-import io.fencewire.wire.UnconfirmedSolution;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;

@@ -2,14 +2,14 @@ package io.fencewire.storm;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.message.ServerAnswer.Answer;
-import io.fencewire.message.ServerCommand;
+import io.fencewire.bus.message.ServerAnswer.Answer;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerEvent;
-import io.fencewire.wire.Bytes;
-import io.fencewire.wire.UnconfirmedSolution;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

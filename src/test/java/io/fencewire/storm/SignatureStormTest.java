@@ -2,8 +2,8 @@ package io.fencewire.storm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.identity.ed25519.FrequentSigners;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.identity.ed25519.FrequentSigners;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HexFormat;

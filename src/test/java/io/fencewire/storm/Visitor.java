@@ -2,12 +2,12 @@ package io.fencewire.storm;
 
 import io.fencewire.RawPeer;
 import io.fencewire.RawTls;
-import io.fencewire.handshake.HandshakeTerms;
-import io.fencewire.identity.Certificates;
-import io.fencewire.identity.Ed25519Identity;
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.wire.Message;
-import io.fencewire.wire.Verdict;
+import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.identity.Certificates;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Verdict;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

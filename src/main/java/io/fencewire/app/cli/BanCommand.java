@@ -1,0 +1,45 @@
+package io.fencewire.app.cli;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code fencewire ban}: has a running node refuse a peer for a while. */
+@Command(
+    name = "ban",
+    description = "Has a running node close what a peer holds, and refuse it for a while. The last"
+        + " ban counts: one of 1s ends an earlier one.",
+    mixinStandardHelpOptions = true)
+public final class BanCommand implements Callable<Integer> {
+  private static final int IDENTITY_LENGTH = 64;
+
+  @Mixin
+  private final AdminAccess admin;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "PEER",
+      description = "Its identity, whole or short as in the list of 'fencewire peers'.")
+  private String peer = "";
+
+  @Parameters(index = "1", paramLabel = "TIME", description = "For how long, from 1s to 8760h.")
+  private Duration time = Duration.ZERO;
+
+  BanCommand(AdminAccess admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    // The node also knows peers that are gone.
+    String whole =
+        peer.length() == IDENTITY_LENGTH ? peer : admin.client().explain(peer).getString("peer");
+    JsonObject ban = new JsonObject().put("peer", whole).put("seconds", time.toSeconds());
+    admin.print(admin.client().post("/peers/ban", ban), done -> "banned " + whole);
+    return 0;
+  }
+}

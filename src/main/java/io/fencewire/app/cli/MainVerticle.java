@@ -1,0 +1,33 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.NodeVerticle;
+import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.options.AdminOptions;
+import io.fencewire.options.NodeOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.List;
+
+/**
+ * What the program runs: a node, and then its admin port. So there is a node behind each admin port
+ * that is open.
+ */
+final class MainVerticle extends VerticleBase {
+  private final NodeOptions node;
+  private final AdminOptions admin;
+
+  MainVerticle(NodeOptions node, AdminOptions admin) {
+    this.node = node;
+    this.admin = admin;
+  }
+
+  @Override
+  public Future<?> start() {
+    Future<?> started = vertx.deployVerticle(new NodeVerticle(node, null));
+    return admin.enabled() ? started.compose(up -> deployAdmin()) : started;
+  }
+
+  private Future<?> deployAdmin() {
+    return vertx.deployVerticle(new AdminVerticle(admin, List.of(node.node()), config()));
+  }
+}

@@ -1,0 +1,104 @@
+package io.fencewire.app.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.HostAddress;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.Identity;
+import io.fencewire.server.Access;
+import io.fencewire.server.ServerOptions;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+
+/**
+ * A word that a person carries from one machine to the other, so that the two find each other and
+ * nobody else. The keys of both ends come from it: each knows whom to expect, and TLS has both
+ * prove it. The word itself is never sent. Who sees a key can only try all words, and each takes so
+ * long that this is hopeless.
+ */
+final class PairingCode {
+  /** None that could be taken for another one. */
+  private static final String LETTERS = "0123456789abcdefghjkmnpqrstvwxyz";
+
+  private static final int LENGTH = 10;
+  private static final Pattern FORM = Pattern.compile("[" + LETTERS + "]{" + LENGTH + "}");
+  private static final int ROUNDS = 210_000;
+  private static final String NETWORK = "fencewire files";
+
+  private final String text;
+  private final Identity receiver;
+  private final Identity sender;
+
+  private PairingCode(String text) {
+    this.text = text;
+    byte[] seeds = seeds(text);
+    int half = Ed25519Identity.SEED_SIZE;
+    this.receiver = Ed25519Identity.fromSeed(Arrays.copyOfRange(seeds, 0, half));
+    this.sender = Ed25519Identity.fromSeed(Arrays.copyOfRange(seeds, half, 2 * half));
+  }
+
+  /** A new one. */
+  static PairingCode draw(SecureRandom random) {
+    StringBuilder text = new StringBuilder();
+    random.ints(LENGTH, 0, LETTERS.length()).forEach(i -> text.append(LETTERS.charAt(i)));
+    return new PairingCode(text.toString());
+  }
+
+  /** The one that a person has typed; an {@link IllegalArgumentException} if it can be none. */
+  static PairingCode parse(String typed) {
+    String text =
+        typed.toLowerCase(Locale.ROOT).replace('o', '0').replace('i', '1').replace('l', '1');
+    if (!FORM.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "'" + typed + "' is no code; one has " + LENGTH + " letters and digits");
+    }
+    return new PairingCode(text);
+  }
+
+  private static byte[] seeds(String text) {
+    try {
+      int bits = 2 * Ed25519Identity.SEED_SIZE * Byte.SIZE;
+      PBEKeySpec word = new PBEKeySpec(text.toCharArray(), NETWORK.getBytes(UTF_8), ROUNDS, bits);
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
+          .generateSecret(word)
+          .getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has it", e);
+    }
+  }
+
+  /** The node that receives, and lets in only the sender. */
+  OwnNode receiver(ListenAddress listen) throws IOException {
+    DialTarget nowhere = new HostAddress("sender", 1); // it is never dialled
+    return new OwnNode(options(listen, nowhere, sender), receiver);
+  }
+
+  /** The node that sends, and accepts only the receiver at this address. */
+  OwnNode sender(DialTarget target) throws IOException {
+    ListenAddress unused = new ListenAddress("127.0.0.1", 0);
+    return new OwnNode(options(unused, target, receiver).withInbound(0), sender);
+  }
+
+  private static ServerOptions options(ListenAddress listen, DialTarget target, Identity other) {
+    return ServerOptions.at(listen)
+        .withNetwork(NETWORK)
+        .withTransport(Transport.TLS)
+        .withAccess(new Access(false, true, Map.of(target, other.peerId())), null);
+  }
+
+  /** As it is typed. */
+  @Override
+  public String toString() {
+    return text;
+  }
+}

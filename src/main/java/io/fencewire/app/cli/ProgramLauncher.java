@@ -1,0 +1,191 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.NodeVerticle;
+import io.fencewire.app.launcher.Backlog;
+import io.fencewire.app.launcher.BusGuard;
+import io.fencewire.app.launcher.Clustering;
+import io.fencewire.app.launcher.LaunchCheck.Launch;
+import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.app.launcher.PlatformFiles;
+import io.fencewire.app.launcher.PlatformMetrics;
+import io.fencewire.app.launcher.Signals;
+import io.fencewire.bus.BusCodec;
+import io.fencewire.bus.StopWaits;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.options.StartRefused;
+import io.fencewire.peer.ListenAddress;
+import io.vertx.core.Deployable;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.json.JsonObject;
+import io.vertx.launcher.application.HookContext;
+import io.vertx.launcher.application.VertxApplication;
+import io.vertx.launcher.application.VertxApplicationHooks;
+import io.vertx.launcher.application.impl.Utils;
+import java.net.BindException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.ExitCode;
+
+/**
+ * The program: a subcommand if the first word is one, else the Vert.x launcher with all its options
+ * and a node as the main verticle, after a check of everything it was given.
+ */
+public final class ProgramLauncher extends VertxApplication implements VertxApplicationHooks {
+  private static final Logger LOG = LoggerFactory.getLogger(ProgramLauncher.class);
+
+  /** No exit code: the node runs, and the process ends by a signal. */
+  private static final int RUNS = -1;
+
+  private final Launch launch;
+  private final Backlog log;
+  private int failure = ExitCode.SOFTWARE;
+  private volatile @Nullable Vertx vertx;
+
+  private ProgramLauncher(Launch launch, Backlog log) {
+    super(launch.rest().toArray(String[]::new), null, false, false);
+    this.launch = launch;
+    this.log = log;
+  }
+
+  /** Starts it. Exit codes: 0 done, 1 it failed, 2 it was asked for wrongly. */
+  public static void main(String[] args) {
+    Backlog log = Backlog.ofErrors();
+    Backlog output = Backlog.ofOutput();
+    Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle());
+    int code = Commands.run(args, around, launch -> new ProgramLauncher(launch, log).start());
+    if (code != RUNS) {
+      output.drain();
+      System.exit(code);
+    }
+  }
+
+  @Override
+  public @Nullable JsonObject afterVertxOptionsParsed(@Nullable JsonObject vertxOptions) {
+    return launch.options();
+  }
+
+  @Override
+  public @Nullable JsonObject afterDeploymentOptionsParsed(@Nullable JsonObject options) {
+    return launch.deploymentOptions();
+  }
+
+  @Override
+  public JsonObject afterConfigParsed(@Nullable JsonObject config) {
+    return launch.conf();
+  }
+
+  @Override
+  public VertxBuilder createVertxBuilder(VertxOptions options) {
+    if (launch.admin().enabled()) {
+      PlatformMetrics.in(options);
+    }
+    if (launch.node() != null) {
+      PlatformFiles.alone(options);
+    }
+    VertxBuilder builder = Vertx.builder().with(options);
+    return launch.guard() != null ? Clustering.with(builder) : builder;
+  }
+
+  /**
+   * Here at last the options of the event bus are what the launcher has made of all it was given.
+   */
+  @Override
+  public void beforeStartingVertx(HookContext context) {
+    BusGuard guard = launch.guard();
+    try {
+      if (guard != null) {
+        guard.check(context.vertxOptions().getEventBusOptions());
+      }
+      if (launch.node() != null) {
+        launch.node().mustSuit(guard != null);
+      }
+    } catch (IllegalArgumentException wrong) {
+      failure = ExitCode.USAGE;
+      say(reason(wrong));
+      throw wrong;
+    }
+  }
+
+  @Override
+  public void afterVertxStarted(HookContext context) {
+    vertx = context.vertx();
+    if (launch.admin().enabled()) {
+      PlatformMetrics.count(log);
+    }
+    if (launch.guard() != null) {
+      BusCodec.refuseSerialized(context.vertx());
+    }
+  }
+
+  @Override
+  public @Nullable Supplier<? extends Deployable> verticleSupplier() {
+    NodeOptions node = launch.node();
+    return node == null ? null : () -> new MainVerticle(node, launch.admin());
+  }
+
+  @Override
+  public void afterVerticleDeployed(HookContext context) {
+    if (launch.node() != null) {
+      LOG.info("{} is up", launch.node().node());
+    }
+  }
+
+  @Override
+  public void afterFailureToStartVertx(HookContext context, @Nullable Throwable problem) {
+    say("Vert.x can't start: " + reason(problem));
+  }
+
+  @Override
+  public void afterFailureToDeployVerticle(HookContext context, @Nullable Throwable problem) {
+    failure = problem instanceof StartRefused ? ExitCode.USAGE : ExitCode.SOFTWARE;
+    say(
+        problem instanceof BindException && launch.node() != null
+            ? listening(launch.node().server().listen(), problem)
+            : reason(problem));
+    context.vertx().close();
+  }
+
+  private int start() {
+    Signals.install(() -> {
+      Vertx started = vertx;
+      return started != null && StopWaits.isAnyRunning(started);
+    });
+    return launch() == 0 ? RUNS : failure;
+  }
+
+  private static String listening(ListenAddress address, Throwable problem) {
+    return "can't listen at " + address + " (listen.host, listen.port): " + reason(problem);
+  }
+
+  private static String reason(@Nullable Throwable problem) {
+    if (problem == null) {
+      return "it took too long";
+    }
+    return Objects.requireNonNullElse(problem.getMessage(), problem.toString());
+  }
+
+  private static void say(String line) {
+    Terminal.writer(System.err, properties()).println("fencewire: " + line.replaceAll("\\R", " "));
+  }
+
+  /** The manifest's, so that an application may put its own verticle into a jar of its own. */
+  private static String mainVerticle() {
+    String named = Utils.computeVerticleName(ProgramLauncher.class, null);
+    return Objects.requireNonNullElse(named, NodeVerticle.class.getName());
+  }
+
+  private static Map<String, String> properties() {
+    Map<String, String> properties = new HashMap<>();
+    System.getProperties()
+        .stringPropertyNames()
+        .forEach(name -> properties.put(name, System.getProperty(name, "")));
+    return properties;
+  }
+}

@@ -1,0 +1,73 @@
+package io.fencewire.app.cli;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+
+/** How far a file has come: on a terminal a line that changes, elsewhere nothing until the end. */
+final class ProgressBar {
+  private static final int WIDTH = 24;
+  private static final long PAUSE_NANOS = 200_000_000;
+
+  private final PrintWriter out;
+  private final boolean onTerminal;
+  private final long size;
+  private final LongSupplier nanoTime;
+  private final long start;
+  private long next;
+
+  /** One for a file of this size, which begins now. */
+  ProgressBar(PrintWriter out, boolean onTerminal, long size, LongSupplier nanoTime) {
+    this.out = out;
+    this.onTerminal = onTerminal;
+    this.size = size;
+    this.nanoTime = nanoTime;
+    this.start = nanoTime.getAsLong();
+    this.next = start;
+  }
+
+  /** So many bytes have passed. */
+  void show(long bytes) {
+    long now = nanoTime.getAsLong();
+    if (!onTerminal || now - next < 0) {
+      return;
+    }
+    next = now + PAUSE_NANOS;
+    if (size == 0) { // not known, as that of a pipe
+      out.print("\r" + Shown.bytes(bytes) + "  " + rate(bytes, now) + "\u001b[K");
+      out.flush();
+      return;
+    }
+    double share = Math.min(1, (double) bytes / size);
+    int full = (int) (share * WIDTH);
+    long left = bytes == 0 ? 0 : (long) ((now - start) * (size - bytes) / (double) bytes);
+    out.printf(
+        Locale.ROOT,
+        "\r[%s%s] %3d%%  %s of %s  %s  %s left\u001b[K",
+        "#".repeat(full),
+        "-".repeat(WIDTH - full),
+        (int) (share * 100),
+        Shown.bytes(bytes),
+        Shown.bytes(size),
+        rate(bytes, now),
+        Shown.duration(Duration.ofNanos(Math.max(0, left))));
+    out.flush();
+  }
+
+  /** All have passed, or no more will; answers how many there were and how fast. */
+  String end(long bytes) {
+    if (onTerminal) {
+      out.print("\r\u001b[K");
+      out.flush();
+    }
+    long now = nanoTime.getAsLong();
+    return Shown.bytes(bytes) + " in " + Shown.duration(Duration.ofNanos(now - start)) + ", "
+        + rate(bytes, now);
+  }
+
+  private String rate(long bytes, long now) {
+    double seconds = Math.max(1, now - start) / 1e9;
+    return Shown.bytes((long) (bytes / seconds)) + "/s";
+  }
+}

@@ -1,0 +1,116 @@
+package io.fencewire.app.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fencewire.protocol.wire.Limits;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code fencewire publish}: gives an item to the network, by way of a running node. */
+@Command(
+    name = "publish",
+    description = "Gives an item to the network and prints its id. Its body is TEXT, a file, or"
+        + " what comes on standard input, byte for byte, and has 128 KiB at most.",
+    mixinStandardHelpOptions = true)
+public final class PublishCommand implements Callable<Integer> {
+  /** The node reports the timeout itself, with the number of copies. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  @Mixin
+  private final AdminAccess admin;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "TOPIC",
+      parameterConsumer = TextConsumer.class,
+      description = "The topic, 1 to 255 bytes long.")
+  private String topic = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TEXT",
+      parameterConsumer = TextConsumer.class,
+      description = "The body, sent as UTF-8; standard input if it is not given.")
+  private @Nullable String text;
+
+  @Option(names = "--file", paramLabel = "FILE", description = "A file that has the body.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description = "Wait until N other nodes have fsynced it, for --timeout at most.")
+  private @Nullable Integer copies;
+
+  @Option(
+      names = "--replica",
+      paramLabel = "IDENTITY",
+      split = ",",
+      description = "A node whose copy counts; may be repeated. Implies --copies 1.")
+  private @Nullable List<String> replicas;
+
+  PublishCommand(AdminAccess admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    byte[] bytes = bytes();
+    if (bytes.length > Limits.PRIVATE_BODY_MAX) {
+      throw new IllegalArgumentException(
+          "the body is longer than " + Limits.PRIVATE_BODY_MAX + " bytes, the most an item has");
+    }
+    JsonObject item =
+        new JsonObject().put("topic", topic).put("body", Base64.getEncoder().encodeToString(bytes));
+    if (copies != null) {
+      item.put("copies", copies);
+    }
+    if (replicas != null) {
+      item.put("replicas", new JsonArray(replicas));
+    }
+    boolean waits = copies != null || replicas != null;
+    if (waits) {
+      item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
+    }
+    AdminClient client = admin.client(waits ? GRACE : Duration.ZERO);
+    admin.print(client.post("/publish", item), answer -> answer.getString("id"));
+    return 0;
+  }
+
+  private byte[] bytes() throws IOException {
+    if (text != null && file != null) {
+      throw new IllegalArgumentException("TEXT and --file " + file + " are two bodies; give one");
+    }
+    if (text != null) {
+      return text.getBytes(UTF_8);
+    }
+    if (file == null) {
+      return start(System.in);
+    }
+    if (!Files.exists(file) || Files.isDirectory(file)) {
+      throw new IllegalArgumentException("--file " + file + ": must be a file that exists");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return start(in);
+    }
+  }
+
+  /** Reads one byte more than an item may have: that is enough to refuse it. */
+  private static byte[] start(InputStream in) throws IOException {
+    return in.readNBytes(Limits.PRIVATE_BODY_MAX + 1);
+  }
+}

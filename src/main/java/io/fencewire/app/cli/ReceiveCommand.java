@@ -1,0 +1,116 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.peer.AddressKind;
+import io.fencewire.peer.ListenAddress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code fencewire receive}: waits for one file from another machine. */
+@Command(
+    name = "receive",
+    description = "Waits for one file from another machine, and prints what to type there. Nobody"
+        + " gets in without the code in that line. A file that is there already is never"
+        + " overwritten.",
+    mixinStandardHelpOptions = true)
+public final class ReceiveCommand implements Callable<Integer> {
+  @Spec
+  private @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--to",
+      paramLabel = "DIR",
+      description = "Where to put it; the current directory if not given.")
+  private Path folder = Path.of("");
+
+  @Option(
+      names = "--listen",
+      paramLabel = "IP:PORT",
+      description = "Where to listen; any free port of every address if not given, as 0.0.0.0:0.")
+  private String listen = "0.0.0.0:0";
+
+  @Override
+  public Integer call() throws IOException {
+    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    if (!Files.isDirectory(folder.toAbsolutePath())) {
+      throw new IllegalArgumentException("--to must be a directory that exists, not " + folder);
+    }
+    try {
+      Files.delete(Files.createTempFile(folder.toAbsolutePath(), ".fencewire-", ".part"));
+    } catch (IOException problem) {
+      throw new IllegalArgumentException(
+          "--to must be a directory that can be written to: " + problem);
+    }
+    ListenAddress address;
+    try {
+      address = ListenAddress.parse(listen);
+    } catch (IllegalArgumentException wrong) {
+      throw new IllegalArgumentException("--listen: " + wrong.getMessage());
+    }
+    PairingCode code = PairingCode.draw(new SecureRandom());
+    try (OwnNode node = code.receiver(address)) {
+      Incoming incoming = new Incoming(node.vertx(), folder.toAbsolutePath(), out);
+      node.await(incoming::listen);
+      invite(out, code, node.listening());
+      String line = node.await(network -> incoming.received());
+      out.println(line);
+    }
+    return 0;
+  }
+
+  private static void invite(PrintWriter out, PairingCode code, ListenAddress listening)
+      throws IOException {
+    List<ListenAddress> all = reachable(listening);
+    out.println(
+        all.size() == 1
+            ? "Type on the other machine:"
+            : "Type on the other machine, with the address that it can reach:");
+    all.forEach(one -> out.println("  fencewire send-file " + code + "@" + one + " FILE"));
+    out.flush();
+  }
+
+  /** Where others find a node that listens there. */
+  private static List<ListenAddress> reachable(ListenAddress listening) throws IOException {
+    return listening.inetAddress().isAnyLocalAddress()
+        ? reachable(
+            NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .map(ip -> ListenAddress.of(ip.getAddress(), listening.port()))
+                .toList(),
+            listening.port())
+        : List.of(listening);
+  }
+
+  /**
+   * Which of a machine's addresses others may reach. IPv4 is easier to type. Two laptops on one cable
+   * have link-local addresses alone. Loopback is there if nothing else is.
+   */
+  static List<ListenAddress> reachable(List<ListenAddress> own, int port) {
+    List<ListenAddress> ordered = own.stream()
+        .filter(one -> AddressKind.of(one) != AddressKind.LOOPBACK)
+        .sorted(Comparator.comparing(one -> AddressKind.of(one) == AddressKind.LINK_LOCAL))
+        .toList();
+    List<ListenAddress> ipv4 =
+        ordered.stream().filter(one -> one.ipBytes().length == 4).toList();
+    if (!ipv4.isEmpty()) {
+      return ipv4;
+    }
+    List<ListenAddress> anywhere = ordered.stream()
+        .filter(one -> AddressKind.of(one) != AddressKind.LINK_LOCAL)
+        .toList();
+    List<ListenAddress> best = anywhere.isEmpty() ? ordered : anywhere;
+    return best.isEmpty() ? List.of(new ListenAddress("127.0.0.1", port)) : best;
+  }
+}

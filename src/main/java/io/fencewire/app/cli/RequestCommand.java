@@ -1,0 +1,249 @@
+package io.fencewire.app.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fencewire.api.Asking;
+import io.fencewire.api.DialException;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.JsonForm;
+import io.fencewire.common.Letters;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.server.ServerOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code fencewire request}: asks a node of a private network, and prints its answer. */
+@Command(
+    name = "request",
+    description = "Asks a node of a private network and prints what its application answers. The"
+        + " request is TEXT, or what comes on standard input, and has 128 KiB at most. With an"
+        + " ADDRESS it needs no node of your own. With --peer a running node finds the way, or with"
+        + " --bootstrap one that is there for this request alone. With --topic any node answers that"
+        + " handles the topic.",
+    customSynopsis = {
+      "fencewire request [OPTIONS] ADDRESS TOPIC [TEXT]",
+      "       fencewire request [OPTIONS] --peer IDENTITY TOPIC [TEXT]",
+      "       fencewire request --peer IDENTITY --bootstrap ADDRESS TOPIC [TEXT]",
+      "       fencewire request [OPTIONS] --topic TOPIC [--bootstrap ADDRESS] [TEXT]"
+    },
+    mixinStandardHelpOptions = true)
+public final class RequestCommand implements Callable<Integer> {
+  /** What a running node needs beyond the time that the peer has. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  @Mixin
+  private final AdminAccess admin;
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "ADDRESS",
+      parameterConsumer = TextConsumer.class,
+      description = "Where the node listens: ip:port, [ipv6]:port or name:port; not with --peer"
+          + " or --topic.")
+  private @Nullable String first;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TOPIC",
+      parameterConsumer = TextConsumer.class,
+      description = "The topic, 1 to 255 bytes long.")
+  private @Nullable String second;
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "TEXT",
+      parameterConsumer = TextConsumer.class,
+      description = "The request, sent as UTF-8; standard input if it is not given.")
+  private @Nullable String third;
+
+  @Option(
+      names = "--peer",
+      paramLabel = "IDENTITY",
+      description = "The identity of the node, wherever it is in the network. A running node also"
+          + " takes its first 8 digits, if it is or was connected to it.")
+  private @Nullable String peer;
+
+  @Option(
+      names = "--topic",
+      paramLabel = "TOPIC",
+      description = "The topic, if any node may answer that handles it.")
+  private @Nullable String topic;
+
+  @Option(
+      names = "--bootstrap",
+      paramLabel = "ADDRESS",
+      description = "Where any node of the network listens; then no running node is needed.")
+  private @Nullable DialTarget bootstrap;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "The key to ask with; one that is forgotten afterwards if not given.")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--network-name",
+      paramLabel = "NAME",
+      description = "The network.name of the node; fencewire if not given.")
+  private String name = "fencewire";
+
+  @Option(
+      names = "--transport",
+      paramLabel = "tls|plain",
+      description = "What the node speaks over; tls if not given.")
+  private @Nullable Transport transport;
+
+  RequestCommand(AdminAccess admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (topic != null) {
+      print(askAny(topic));
+      return 0;
+    }
+    if (first == null) {
+      throw new IllegalArgumentException(
+          "Missing required parameter: '" + (peer == null ? "ADDRESS" : "TOPIC") + "'");
+    }
+    if (peer == null) {
+      if (second == null) {
+        throw new IllegalArgumentException("Missing required parameter: 'TOPIC'");
+      }
+      mustBeLeftOut("an ADDRESS", "--bootstrap", "--admin", "--node");
+      DialTarget address = DialTarget.parse(first);
+      print(askFromHere(address, null, second, request(third)));
+      return 0;
+    }
+    if (third != null) {
+      throw new IllegalArgumentException(
+          "--peer takes the place of the ADDRESS: behind it are TOPIC and TEXT alone");
+    }
+    if (bootstrap == null) {
+      mustBeLeftOut("--peer without --bootstrap", "--key", "--network-name", "--transport");
+      print(askByRunningNode(peer, first, request(second)));
+    } else {
+      mustBeLeftOut("--bootstrap", "--admin", "--node");
+      print(askFromHere(bootstrap, PeerId.parse(peer), first, request(second)));
+    }
+    return 0;
+  }
+
+  private Buffer askAny(String wanted) throws IOException {
+    if (second != null) {
+      throw new IllegalArgumentException("--topic names the topic: behind it is TEXT alone");
+    }
+    mustBeLeftOut("--topic", "--peer");
+    Buffer request = request(first);
+    if (bootstrap == null) {
+      mustBeLeftOut("--topic without --bootstrap", "--key", "--network-name", "--transport");
+      return askByRunningNode(null, wanted, request);
+    }
+    mustBeLeftOut("--bootstrap", "--admin", "--node");
+    Asking asking = new Asking().setPatience(admin.timeout());
+    return fromHere(bootstrap, (own, there) -> own.request(wanted, request, asking));
+  }
+
+  private void mustBeLeftOut(String beside, String... options) {
+    List<String> inVain = admin.given(options);
+    if (!inVain.isEmpty()) {
+      throw new IllegalArgumentException(String.join(", ", inVain)
+          + (inVain.size() == 1 ? " has" : " have") + " no effect beside " + beside
+          + "; leave it out");
+    }
+  }
+
+  private Buffer askByRunningNode(@Nullable String who, String about, Buffer request)
+      throws IOException {
+    AdminClient client = admin.client(GRACE);
+    JsonObject question = new JsonObject()
+        .put("topic", about)
+        .put("body", Base64.getEncoder().encodeToString(request.getBytes()))
+        .put("seconds", admin.timeout().plusMillis(999).toSeconds());
+    if (who != null) {
+      question.put("peer", client.explain(who).getString("peer"));
+    }
+    return Buffer.buffer(JsonForm.bytes(client.post("/request", question).getString("body")));
+  }
+
+  /** Asks this peer, or if none is named the node at the address. */
+  private Buffer askFromHere(
+      DialTarget target, @Nullable PeerId wanted, String about, Buffer request) throws IOException {
+    return fromHere(
+        target,
+        (own, there) -> own.request(
+            Objects.requireNonNullElse(wanted, there), about, request, admin.timeout()));
+  }
+
+  private Buffer fromHere(
+      DialTarget target, BiFunction<PeerNetwork, PeerId, Future<Buffer>> question)
+      throws IOException {
+    JsonObject network = new JsonObject().put("profile", "private").put("name", name);
+    ServerOptions options = Crawler.options(network, transport).server();
+    try (OwnNode node = new OwnNode(options, OwnNode.identity(key, Ed25519Identity.KEY_FORM))) {
+      PeerId there = connect(node, target);
+      return node.await(own -> question.apply(own, there));
+    }
+  }
+
+  private PeerId connect(OwnNode node, DialTarget target) throws IOException {
+    try {
+      return node.connect(target);
+    } catch (IOException problem) {
+      throw problem.getCause() instanceof DialException dial
+              && dial.reason() == CloseReason.OTHER_NETWORK
+          ? new IOException(
+              problem.getMessage() + "; --network-name is " + Letters.quoted(name), problem)
+          : problem;
+    }
+  }
+
+  private static Buffer request(@Nullable String text) throws IOException {
+    return Buffer.buffer(
+        text == null ? System.in.readNBytes(Limits.PRIVATE_BODY_MAX + 1) : text.getBytes(UTF_8));
+  }
+
+  /** Prints a text with a line end, and other bytes as they are. */
+  private void print(Buffer answer) {
+    if (admin.json()) {
+      admin.print(JsonForm.withBody(new JsonObject(), answer.getBytes()), JsonObject::encode);
+      return;
+    }
+    PrintWriter out = admin.line().getOut();
+    String read = answer.toString(UTF_8);
+    if (!Buffer.buffer(read.getBytes(UTF_8)).equals(answer)) {
+      System.out.writeBytes(answer.getBytes());
+      System.out.flush();
+      return;
+    }
+    out.print(Terminal.isThere() ? Shown.lines(read) : read);
+    if (!read.endsWith("\n")) {
+      out.println();
+    }
+    out.flush();
+  }
+}

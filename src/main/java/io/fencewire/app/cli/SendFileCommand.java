@@ -1,0 +1,146 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.api.DialException;
+import io.fencewire.common.Letters;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code fencewire send-file}: brings a file to the machine where {@code receive} waits. */
+@Command(
+    name = "send-file",
+    description = "Sends a file to a machine where 'fencewire receive' waits for it, and ends when"
+        + " it is there, whole.",
+    mixinStandardHelpOptions = true)
+public final class SendFileCommand implements Callable<Integer> {
+  private static final int PIECE = 256 * 1024;
+
+  /** A pipe or a device has no size at first. It is offered again when its size is known. */
+  private static final long UNKNOWN = 0;
+
+  /** The other end may have much to write before it can answer. */
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  @Spec
+  private @Nullable CommandSpec spec;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "CODE@ADDRESS",
+      description = "To whom, as 'fencewire receive' has printed it.")
+  private String where = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "What to send: a file, or a pipe such as <(tar -c DIR).")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "What it is called there; as FILE if not given.")
+  private @Nullable String name;
+
+  @Override
+  public Integer call() throws IOException {
+    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    int at = where.indexOf('@');
+    if (at < 0) {
+      throw new IllegalArgumentException(
+          "'" + where + "' has no code; CODE@ADDRESS would be right, as"
+              + " 'fencewire receive' prints it on the other machine");
+    }
+    if (Files.isDirectory(file)) {
+      throw new IllegalArgumentException(
+          "FILE must be a file that exists, not " + file + ", a directory; a pipe would be"
+              + " right, as in --name all.tar <(tar -c " + file + ")");
+    }
+    if (!Files.exists(file)) {
+      throw new IllegalArgumentException(
+          "FILE must be a file that exists, not " + Letters.shown(file.toString()));
+    }
+    DialTarget target = DialTarget.parse(where.substring(at + 1));
+    PairingCode code = PairingCode.parse(where.substring(0, at));
+    try (InputStream in = open();
+        OwnNode node = code.sender(target)) {
+      out.println(send(node, connect(node, target), in, out));
+    }
+    return 0;
+  }
+
+  private InputStream open() throws IOException {
+    try {
+      return Files.newInputStream(file);
+    } catch (FileSystemException problem) { // its message is no more than the path
+      throw new IOException(file + " can't be read: " + problem, problem);
+    }
+  }
+
+  private static PeerId connect(OwnNode node, DialTarget target) throws IOException {
+    try {
+      return node.connect(target);
+    } catch (IOException problem) {
+      throw problem.getCause() instanceof DialException dial
+              && dial.reason() == CloseReason.NOT_ADMITTED
+          ? new IOException(
+              "at " + target + " waits somebody with another code; type the line that"
+                  + " 'fencewire receive' has printed last",
+              problem)
+          : problem;
+    }
+  }
+
+  /** The steps of {@link Incoming}; answers a line for people. */
+  private String send(OwnNode node, PeerId receiver, InputStream in, PrintWriter out)
+      throws IOException {
+    long size = Files.isRegularFile(file) ? Files.size(file) : UNKNOWN;
+    ProgressBar bar = new ProgressBar(out, Terminal.isThere(), size, System::nanoTime);
+    try {
+      node.await(network -> network.request(receiver, Incoming.OFFER, offer(size)));
+      Measured sent =
+          new Measured(node.await(network -> network.openStream(receiver, Incoming.BYTES)), bar);
+      for (byte[] next = in.readNBytes(PIECE); next.length > 0; next = in.readNBytes(PIECE)) {
+        Buffer piece = Buffer.buffer(next);
+        node.await(network -> sent.write(piece));
+      }
+      node.await(network -> sent.end());
+      if (size == UNKNOWN) {
+        node.await(network -> network.request(receiver, Incoming.OFFER, offer(sent.bytes())));
+      }
+      String there = node.await(
+              network -> network.request(receiver, Incoming.SUM, sent.sum(), PATIENCE))
+          .toString();
+      return "sent " + file + ": " + sent.told()
+          + (there.equals(name()) ? "" : "; it is '" + Shown.line(there) + "' there");
+    } catch (IOException problem) {
+      bar.end(0);
+      throw problem;
+    }
+  }
+
+  private Buffer offer(long size) {
+    return new JsonObject().put("name", name()).put("bytes", size).toBuffer();
+  }
+
+  private String name() {
+    return name == null ? file.toAbsolutePath().getFileName().toString() : name;
+  }
+}

@@ -1,0 +1,121 @@
+package io.fencewire.app.launcher;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.fencewire.common.Letters;
+import io.fencewire.common.SavedText;
+import io.fencewire.options.PathParser;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An option that is a JSON file or a JSON object; the launcher itself only warns of a broken one.
+ */
+public final class JsonArgument {
+  private static final Logger LOG = LoggerFactory.getLogger(JsonArgument.class);
+  private static final String RIGHT = "give a JSON file or a JSON object such as {\"a\": 1}";
+  private static final String MARK = "\ufeff";
+  private static final int BYTES_MAX = 16 << 20;
+  private static final JsonFactory EACH_KEY_ONCE = JsonFactory.builder()
+      .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+      .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+      .build();
+  private static final Pattern PLACE = Pattern.compile("line: (\\d+), column: (\\d+)");
+
+  private JsonArgument() {}
+
+  /**
+   * Reads it.
+   *
+   * @param option the option's name, for errors
+   * @throws BadStart if there is no such file, or what is there is no JSON object
+   */
+  public static JsonObject read(String option, String text) {
+    String typed = text.startsWith(MARK) ? text.substring(MARK.length()) : text;
+    String content = typed.stripLeading().startsWith("{") ? typed : content(option, text);
+    if (content.isBlank()) {
+      throw new BadStart(option, text, "there is nothing in it; " + RIGHT);
+    }
+    try {
+      if (Json.decodeValue(content) instanceof JsonObject object) {
+        warnOfKeysThatStandTwice(option, content);
+        return object;
+      }
+    } catch (DecodeException e) {
+      throw new BadStart(option, text, "this is no JSON" + place(e, content) + "; " + RIGHT);
+    }
+    throw new BadStart(option, text, "this is no JSON object; " + RIGHT);
+  }
+
+  /** The last one counts, and all that was said before it is lost. */
+  private static void warnOfKeysThatStandTwice(String option, String content) {
+    try (JsonParser parser = EACH_KEY_ONCE.createParser(content)) {
+      while (parser.nextToken() != null) {
+        // the parser itself finds a key that is there twice
+      }
+    } catch (JsonParseException twice) {
+      LOG.warn(
+          "{}: {} in line {}: the last one counts, and what stands in the others does not",
+          option,
+          twice.getOriginalMessage(),
+          twice.getLocation().getLineNr());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // a text in memory can be read
+    }
+  }
+
+  /** Of a file, or of a pipe such as that of {@code -conf <(envsubst <node.json)}. */
+  private static String content(String option, String text) {
+    try {
+      Path file = PathParser.local().parse(text);
+      if (Files.isDirectory(file)) {
+        throw new BadStart(option, text, "there is no such file, but a directory; " + RIGHT);
+      }
+      try (InputStream in = Files.newInputStream(file)) {
+        return SavedText.of(in.readNBytes(BYTES_MAX));
+      }
+    } catch (InvalidPathException e) {
+      throw new BadStart(option, text, RIGHT);
+    } catch (NoSuchFileException e) {
+      throw new BadStart(option, text, "there is no such file; " + RIGHT);
+    } catch (IOException e) {
+      throw new BadStart(option, text, "it can't be read (" + e + ")");
+    } catch (BadStart e) {
+      throw e;
+    } catch (IllegalArgumentException e) {
+      throw new BadStart(option, text, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static String place(DecodeException problem, String content) {
+    Matcher matcher = PLACE.matcher(String.valueOf(problem.getMessage()));
+    if (!matcher.find()) {
+      return "";
+    }
+    int line = Integer.parseInt(matcher.group(1));
+    int column = Integer.parseInt(matcher.group(2));
+    String there = content.lines().skip(line - 1L).findFirst().orElse("");
+    String letter = there
+        .substring(Math.min(there.length(), column - 1))
+        .codePoints()
+        .limit(1)
+        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+        .toString();
+    return " (line " + line + ", column " + column + Letters.hint(letter) + ")";
+  }
+}

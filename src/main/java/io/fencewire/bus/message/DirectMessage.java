@@ -1,0 +1,155 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.Message;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What a server and the applications of its node say to each other about requests and streams. */
+public sealed interface DirectMessage extends BusRecord {
+  /**
+   * A peer asks the handler of a topic; answered with {@link Handled}, or with a failure.
+   *
+   * @param call the same when the peer tries again
+   */
+  record Asked(PeerId peer, String topic, long call, Bytes body) implements DirectMessage {}
+
+  /** The handler's answer. */
+  record Handled(Bytes body) implements DirectMessage {
+    /** Fails with an {@link IllegalArgumentException} if it is longer than an answer may be. */
+    public static Handled of(byte[] body) {
+      if (body.length > Limits.PRIVATE_BODY_MAX) {
+        throw new IllegalArgumentException("an answer has at most " + Limits.PRIVATE_BODY_MAX
+            + " bytes, not " + body.length + "; a stream takes any number");
+      }
+      return new Handled(Bytes.wrap(body));
+    }
+  }
+
+  /** A peer opens a stream; answered with {@link Accepted} by an application of this JVM. */
+  record Offered(PeerId peer, String topic, ConnectionToken token, long stream)
+      implements DirectMessage {}
+
+  /**
+   * The stream is taken.
+   *
+   * @param end the number of the address at which the application's end listens
+   * @param room how many bytes it has room for
+   */
+  record Accepted(long end, long room) implements DirectMessage {}
+
+  /** The peer's end says this to ours. */
+  record Said(Message message) implements DirectMessage {}
+
+  /** The connection has ended, and the stream with it. */
+  record Ended(String why) implements DirectMessage {}
+
+  /**
+   * An application asks for a peer to which there is no connection: is there a way to it? Answered
+   * with {@link Reached}.
+   *
+   * @param millis how long the application waits
+   * @param isForSync whether replication asks, and no application
+   */
+  record Reach(PeerId peer, long millis, boolean isForSync) implements DirectMessage {}
+
+  /** If this peer is reached through a relay, a direct connection is worth a try. Not answered. */
+  record BypassRelay(PeerId peer) implements DirectMessage {}
+
+  /** There is a connection now, or the reason why there is none. */
+  record Reached(boolean connected, String why) implements DirectMessage {}
+
+  /**
+   * Looks for nodes that provide a service. Each that is found is told with {@link Provides}; the
+   * answer comes when all have had their time.
+   *
+   * @param jvm where each is told, and at which address
+   * @param network whether the network is asked if no peer provides it
+   * @param everywhere whether it is asked also if one does
+   * @param odds of the nodes that do, one of 2^odds is to answer; or {@link #FEW}, or {@link #OTHERS}
+   */
+  record FindProviders(
+      Service service, String jvm, String address, boolean network, boolean everywhere, int odds)
+      implements DirectMessage {
+    /** The asker knows none, and a few are enough. */
+    public static final int FEW = -2;
+
+    /** A few more are enough: those that have answered lately are silent. */
+    public static final int OTHERS = -1;
+
+    /** Only released nodes answer. They read it as {@link #FEW}. */
+    public static final int RELEASED = -3;
+
+    /** "A few" in a search for replicas. With fewer offers, every replica has answered. */
+    public static final int REPLICA_OFFERS = 16;
+  }
+
+  /** Tells the network unasked that this node provides a service. Not answered. */
+  record AnnounceService(Service service) implements DirectMessage {}
+
+  /** To the history verticle: some node searches for one of its services. Not answered. */
+  record SearchOverheard(Service service) implements DirectMessage {}
+
+  /** To the history verticle: fails unless it provides this service. */
+  record AskService(Service service) implements DirectMessage {}
+
+  /**
+   * The search is over.
+   *
+   * @param isSure whether there were peers to ask, and no new one came meanwhile
+   */
+  record Searched(boolean isSure) implements DirectMessage {}
+
+  /**
+   * A node provides a service.
+   *
+   * @param isSure false if it can't be asked for that, and only a request will show it
+   */
+  record Provides(PeerId peer, Service service, boolean isSure) implements DirectMessage {}
+
+  /**
+   * A request wants a node that provides the service; answered with {@link Chosen}.
+   *
+   * @param without those that have it already
+   * @param tries how many nodes have had it
+   * @param age how long ago the application has made it, in nanoseconds
+   * @param timeoutNanos how long the application still waits for its answer, in nanoseconds
+   */
+  record Choose(Service service, List<PeerId> without, int tries, long age, long timeoutNanos)
+      implements DirectMessage {}
+
+  /**
+   * The node for a request, or the reason why there is none.
+   *
+   * @param jvm where it was made, and where {@link Done} goes
+   * @param number what the choice is called there
+   * @param isHere whether it is this node itself
+   * @param slowMillis after so long another one may be asked as well
+   */
+  record Chosen(
+      String jvm,
+      long number,
+      @Nullable PeerId peer,
+      boolean isHere,
+      long slowMillis,
+      @Nullable Failure failure,
+      String why,
+      boolean isRestarting)
+      implements DirectMessage {}
+
+  /**
+   * What became of it.
+   *
+   * @param failure null if it was answered
+   * @param way how long its bytes were under way, in nanoseconds
+   * @param isHandedBack whether the node refused it because it drains
+   */
+  record Done(
+      Service service, long number, @Nullable Failure failure, long way, boolean isHandedBack)
+      implements DirectMessage {}
+}

@@ -1,0 +1,49 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.protocol.wire.BlockLocators.Locator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection in a snapshot.
+ *
+ * @param lease the addressed role's lease, or {@link Lease#NONE} if it is given none
+ * @param busy whether bytes are queued or unacknowledged on it
+ * @param height the newest block that its peer's last Ping named; null if none has named any
+ * @param traffic what gossip has had of it so far
+ * @param landmarks the blocks that tell its peer's chain from others; empty if it has named none
+ */
+public record Holding(
+    PeerConnection connection,
+    ConnectionState state,
+    Lease lease,
+    boolean busy,
+    @Nullable Long height,
+    Traffic traffic,
+    List<Locator> landmarks) {
+  /**
+   * What was exchanged with gossip, in bytes and in all: who has lost a word about that makes it
+   * right.
+   *
+   * @param brought given to gossip
+   * @param queued batches that gossip gave to write
+   * @param written those of them that have left
+   */
+  public record Traffic(long brought, long queued, long written) {
+    /** None. */
+    public static final Traffic NONE = new Traffic(0, 0, 0);
+  }
+
+  /** A connection whose peer has named no blocks. */
+  public Holding(PeerConnection connection, ConnectionState state, Lease lease, boolean busy) {
+    this(connection, state, lease, busy, null, Traffic.NONE, List.of());
+  }
+
+  /** Whether it may be written to; else it is still being prepared. */
+  public boolean isLive() {
+    return state == ConnectionState.LIVE;
+  }
+}

@@ -1,0 +1,69 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.List;
+
+/**
+ * A dead letter of a named reader, as the node stores it.
+ *
+ * @param revision grows with each change. Of two copies, the higher one counts
+ * @param time the author's time of the message, in milliseconds
+ */
+public record Letter(Key key, long revision, MessageId id, long time, Bytes body, Status status) {
+  /** How many dead letters one reader may have. */
+  public static final int COUNT_MAX = 10_000;
+
+  /** How large their bodies may be together. */
+  public static final int BYTES_MAX = 16 * 1024 * 1024;
+
+  /** The longest cause, in characters. */
+  public static final int CAUSE_MAX = 500;
+
+  /**
+   * Names a dead letter in all JVMs. It is never used again, so a removal is final.
+   *
+   * @param origin random for each reader and each start of a node
+   * @param serial counts from 1, so that the keys of removed letters form few ranges
+   */
+  public record Key(long origin, long serial) {}
+
+  /** Consecutive keys. */
+  public record KeyRange(long origin, long from, long to) {}
+
+  /** Why it is a dead letter. The order is that of the codes in the file. */
+  public enum Reason {
+    /** The handler has used up its attempts. */
+    FAILED,
+    /** The codec can't read it. */
+    UNDECODABLE,
+    /** It has arrived after its gap. */
+    LATE
+  }
+
+  /** What has happened to a message, and whether it waits for a retry. */
+  public record Status(Reason reason, String cause, int attempts, boolean isRetrying) {
+    /** Shortens the cause. */
+    public Status {
+      if (cause.length() > CAUSE_MAX) {
+        cause = cause.substring(0, CAUSE_MAX - 1) + "…";
+      }
+    }
+  }
+
+  /** New or changed letters, and the keys of removed ones. */
+  public record Changes(List<Letter> letters, List<KeyRange> removed) {
+    /** No change. */
+    public static final Changes NONE = new Changes(List.of(), List.of());
+
+    /** Whether nothing has changed. */
+    public boolean isEmpty() {
+      return letters.isEmpty() && removed.isEmpty();
+    }
+  }
+
+  /** The next revision. */
+  public Letter with(Status next) {
+    return new Letter(key, revision + 1, id, time, body, next);
+  }
+}

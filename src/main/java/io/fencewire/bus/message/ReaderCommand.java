@@ -1,0 +1,105 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an application asks of the JVM that stores a named reader. The reply is a {@link
+ * ReaderMessage}: {@code Done}, unless another one is named.
+ */
+public sealed interface ReaderCommand {
+  /** It begins with what all JVMs know of the reader, and ends when all have its result. */
+  sealed interface Operation extends ReaderCommand {}
+
+  // From any caller.
+
+  /** Lists all readers, whatever the call names. The reply is {@code KnownReaders}. */
+  record ListReaders() implements ReaderCommand {}
+
+  /** The reply is {@code GapList}. */
+  record ListGaps() implements ReaderCommand {}
+
+  /** The reply is {@code LetterList}. */
+  record ListLetters() implements Operation {}
+
+  /** Marks one dead letter, or with null all, for a retry. Counts them. */
+  record Retry(@Nullable MessageId id) implements Operation {}
+
+  /** Removes one dead letter, or with null all. Counts them. */
+  record Discard(@Nullable MessageId id) implements Operation {}
+
+  /** Moves the reader to the oldest message. */
+  record SeekToStart() implements Operation {}
+
+  /** Moves the reader behind all that is published. */
+  record SeekToEnd() implements Operation {}
+
+  /** Moves the reader to a wall time, in milliseconds. */
+  record SeekToTime(long time) implements Operation {}
+
+  /** Moves the reader to a stored message. */
+  record SeekToMessage(MessageId id) implements Operation {}
+
+  /** Deletes the reader in all JVMs. */
+  record Delete() implements ReaderCommand {}
+
+  // From the reader that runs.
+
+  /**
+   * Adds a dead letter. Counts 0 if there is no space for it.
+   *
+   * @param time the author's time of the message
+   */
+  record AddLetter(MessageId id, long time, Bytes body, Letter.Status status)
+      implements ReaderCommand {}
+
+  /**
+   * Adds the messages of a late batch as dead letters, from an index on. The count is the index of
+   * the first one that has no space, or the size of the batch.
+   */
+  record AddLate(long generation, Batch batch, int from, boolean isRetrying)
+      implements ReaderCommand {}
+
+  /**
+   * Asks for the next dead letter whose retry is due. The reply is a {@code LetterList} of one or none,
+   * or {@code Done} if all marked letters are in their backoff.
+   */
+  record NextRetry() implements ReaderCommand {}
+
+  /**
+   * Ends one attempt of a retry.
+   *
+   * @param failure null if the handler has succeeded
+   * @param delayMillis the backoff, if it is retried again
+   */
+  record EndRetry(MessageId id, Letter.Key key, Letter.@Nullable Status failure, long delayMillis)
+      implements ReaderCommand {}
+
+  // From a reader that runs in a JVM without the node. It holds the cluster's lock on its name.
+
+  /** Opens or creates the reader. The reply is {@code ReaderPosition}. */
+  record Open(boolean isFromNow) implements ReaderCommand {}
+
+  /**
+   * Saves progress, and says that the reader runs. The reply is {@code Committed}.
+   *
+   * @param missed the batches of the gaps
+   * @param skips lines for the log
+   * @param isLast whether the reader has stopped
+   */
+  record Commit(
+      long generation,
+      List<Position> starts,
+      List<Gap> gaps,
+      List<LogRange> missed,
+      List<Position> offsets,
+      List<String> skips,
+      boolean isLast)
+      implements ReaderCommand {}
+}

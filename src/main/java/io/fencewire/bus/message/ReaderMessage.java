@@ -1,0 +1,110 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.peer.Gap;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the JVMs of a node tell each other about named readers, and the replies to a {@link ReaderCommand}. */
+public sealed interface ReaderMessage extends BusRecord {
+  /**
+   * When a reader began that skips older messages.
+   *
+   * @param id the wall time in the JVM in which it began
+   * @param age how many milliseconds ago that was; negative if unknown
+   */
+  record ReaderStart(long id, long age) {}
+
+  /**
+   * A reader's state in some logs. It has all gaps of the logs whose offsets it has.
+   *
+   * @param generation grows with each seek. A higher one replaces all but the dead letters
+   * @param start null if the reader began with the oldest message
+   * @param missed the batches of the gaps
+   * @param recovered those of them that have arrived late, and have become dead letters
+   */
+  record ReaderProgress(
+      String topic,
+      String name,
+      long generation,
+      @Nullable ReaderStart start,
+      List<Position> starts,
+      List<Position> offsets,
+      List<Gap> skipped,
+      List<LogRange> missed,
+      List<LogRange> recovered,
+      Letter.Changes letters) {
+    /** A reader that has only a start. */
+    public static ReaderProgress startingAt(
+        String topic,
+        String name,
+        long generation,
+        @Nullable ReaderStart start,
+        List<Position> starts) {
+      return new ReaderProgress(
+          topic,
+          name,
+          generation,
+          start,
+          starts,
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          Letter.Changes.NONE);
+    }
+  }
+
+  /**
+   * What has changed in one JVM. Answered with {@link Done}, if it was sent as a request.
+   *
+   * @param digest of all dead letters there. A receiver with another one has missed a change
+   */
+  record ReaderChanges(String jvm, ReaderProgress changes, long digest) implements ReaderMessage {}
+
+  /** Asks for one reader, or with an empty name for all. Answered with {@link ReaderList}. */
+  record AskReaders(String topic, String name) implements ReaderMessage {}
+
+  /** The whole state of some readers. */
+  record ReaderList(List<ReaderProgress> readers) implements ReaderMessage {}
+
+  /** Deletes a reader in one JVM. Answered with {@link Done}. */
+  record DeleteReader(String topic, String name) implements ReaderMessage {}
+
+  /** An application's command for one reader. It may be answered with {@link Refusal}. */
+  record ReaderCall(String topic, String name, ReaderCommand command) implements ReaderMessage {}
+
+  /**
+   * A command has failed in another JVM.
+   *
+   * @param isArgument whether the command was wrong
+   */
+  record Refusal(boolean isArgument, String reason) implements ReaderMessage {}
+
+  /** A command has succeeded; it says what the count means. */
+  record Done(int count) implements ReaderMessage {}
+
+  /** Where a reader continues. */
+  record ReaderPosition(long generation, CursorOptions start, List<Position> offsets)
+      implements ReaderMessage {}
+
+  /** The present generation of a reader, and whether a dead letter waits for a retry. */
+  record Committed(long generation, boolean hasRetries) implements ReaderMessage {}
+
+  /** Some dead letters. */
+  record LetterList(List<Letter> letters) implements ReaderMessage {}
+
+  /** The gaps that a reader has passed, and their batches that have not arrived since. */
+  record GapList(List<Gap> gaps, List<LogRange> missing) implements ReaderMessage {}
+
+  /**
+   * A named reader.
+   *
+   * @param lag how many known messages it has not handled
+   */
+  record KnownReader(String topic, String name, long lag, boolean isReading) {}
+
+  /** All named readers that one JVM knows. */
+  record KnownReaders(List<KnownReader> readers) implements ReaderMessage {}
+}

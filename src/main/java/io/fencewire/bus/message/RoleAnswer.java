@@ -1,0 +1,91 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.Rtt;
+import io.fencewire.peer.ServerId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What a role answers. */
+public sealed interface RoleAnswer extends BusRecord {
+  /**
+   * Which instance of the role there is in this JVM.
+   *
+   * @param reading the monotonic clock of the JVM
+   */
+  record Here(RoleInstance instance, long reading) implements RoleAnswer {}
+
+  /** What this JVM of the node proves itself with. */
+  record Identified(PeerId identity) implements RoleAnswer {}
+
+  /** The state for this connection is set up. */
+  record Prepared(ConnectionToken token, Lease lease) implements RoleAnswer {}
+
+  /** A question was taken on. */
+  record Taken() implements RoleAnswer {}
+
+  /** The addresses that the node knows. */
+  record BookAnswer(List<KnownAddress> addresses) implements RoleAnswer {}
+
+  /**
+   * The topics of delivered items.
+   *
+   * @param delivered how many items, by topic
+   * @param others how many items of topics that are not counted one by one
+   */
+  record TopicsAnswer(Map<String, Long> delivered, long others) implements RoleAnswer {}
+
+  /** What a role counts, by name; {@code timers} is the number of armed per-connection timers. */
+  record RoleStats(Map<String, Long> gauges, Map<String, Long> counters) implements RoleAnswer {
+    /** What both count together, in the order of the names. */
+    public RoleStats plus(RoleStats other) {
+      return new RoleStats(sum(gauges, other.gauges), sum(counters, other.counters));
+    }
+
+    private static Map<String, Long> sum(Map<String, Long> one, Map<String, Long> other) {
+      Map<String, Long> sum = new TreeMap<>(one);
+      other.forEach((name, count) -> sum.merge(name, count, Long::sum));
+      return sum;
+    }
+  }
+
+  /** The round-trip times of every connection that has any. */
+  record RttsAnswer(Map<ConnectionToken, Rtt> rtts) implements RoleAnswer {}
+
+  /** The servers that were heard of; some of them may be gone. */
+  record ServersAnswer(List<ServerId> servers) implements RoleAnswer {}
+
+  /**
+   * What became of messages that were to be published together.
+   *
+   * @param log where they are
+   * @param numbers their numbers there, in their order; 0 for one that was not published
+   * @param problem why one was not; empty if all were
+   * @param keeper what tells when they are on disk, by {@link HistoryMessage.AskKept}; null if they
+   *     are kept in memory alone
+   * @param writer what counts their copies; null from a JVM of a release
+   */
+  record Published(
+      LogId log,
+      List<Long> numbers,
+      String problem,
+      @Nullable RoleInstance keeper,
+      @Nullable RoleInstance writer)
+      implements RoleAnswer {
+    /** One that names no writer. */
+    public Published(LogId log, List<Long> numbers, String problem, @Nullable RoleInstance keeper) {
+      this(log, numbers, problem, keeper, null);
+    }
+
+    /** The same from this instance, which may be writing them to disk. */
+    public Published writtenBy(RoleInstance instance, boolean isStored) {
+      return new Published(log, numbers, problem, isStored ? instance : null, instance);
+    }
+  }
+}

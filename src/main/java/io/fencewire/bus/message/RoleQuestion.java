@@ -1,0 +1,36 @@
+package io.fencewire.bus.message;
+
+/** What a role is asked; it changes nothing. */
+public sealed interface RoleQuestion extends BusRecord {
+  /** Which instance of the role is in this JVM? Answered with {@link RoleAnswer.Here}. */
+  record AskInstance() implements RoleQuestion {}
+
+  /** With which key does this JVM prove who it is? Answered with {@link RoleAnswer.Identified}. */
+  record AskIdentity() implements RoleQuestion {}
+
+  /** What has the role counted? Answered with {@link RoleAnswer.RoleStats}. */
+  record AskStats() implements RoleQuestion {}
+
+  /** To the heartbeat: what has it measured? Answered with {@link RoleAnswer.RttsAnswer}. */
+  record AskRtts() implements RoleQuestion {}
+
+  /**
+   * To gossip, or to any server: of which servers has it heard? Answered with {@link
+   * RoleAnswer.ServersAnswer}.
+   */
+  record AskServers() implements RoleQuestion {}
+
+  /**
+   * To gossip: have peers got all that was published here? Answered with {@link RoleAnswer.Taken}
+   * when it is so or {@code gossip.linger} is over. {@link RoleAnswer.Here} means "ask again".
+   */
+  record AskHeard() implements RoleQuestion {}
+
+  /** To gossip: which topics are there? Answered with {@link RoleAnswer.TopicsAnswer}. */
+  record AskTopics() implements RoleQuestion {}
+
+  /**
+   * To the refresher: which addresses does it know? Answered with {@link RoleAnswer.BookAnswer}.
+   */
+  record AskBook() implements RoleQuestion {}
+}

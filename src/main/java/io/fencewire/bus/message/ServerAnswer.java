@@ -1,0 +1,143 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a server answers; each carries a reading of its monotonic clock, in nanoseconds. */
+public sealed interface ServerAnswer extends BusRecord {
+  /** The server's clock when it answered. */
+  long reading();
+
+  /** How a command about one connection ended. */
+  record Answer(Outcome outcome, long reading) implements ServerAnswer {}
+
+  /**
+   * How a dial ended: the LIVE connection, or why there is none.
+   *
+   * @param outcome WRITTEN if the server has carried the command out, whatever came of it; else why
+   *     it has not
+   * @param peer the proven identity that was met there; null if there was none
+   * @param refusal null if there is a connection, or if nothing was carried out
+   * @param detail a sentence for people; empty when connected
+   * @param others where to try next: what a full node has named, and what else a name leads to
+   */
+  record ConnectAnswer(
+      Outcome outcome,
+      @Nullable PeerConnection connection,
+      @Nullable PeerId peer,
+      @Nullable CloseReason refusal,
+      String detail,
+      List<ListenAddress> others,
+      long reading)
+      implements ServerAnswer {
+    /** There is a LIVE connection. */
+    public static ConnectAnswer live(PeerConnection connection, long reading) {
+      return new ConnectAnswer(
+          Outcome.WRITTEN, connection, connection.peer(), null, "", List.of(), reading);
+    }
+
+    /** The token of the connection, if there is one. */
+    public @Nullable ConnectionToken token() {
+      return connection == null ? null : connection.token();
+    }
+
+    /** The dial came to nothing, or was refused. */
+    public static ConnectAnswer refused(
+        @Nullable PeerId peer, CloseReason refusal, String detail, long reading) {
+      return new ConnectAnswer(Outcome.WRITTEN, null, peer, refusal, detail, List.of(), reading);
+    }
+
+    /** Nothing was dialled. */
+    public static ConnectAnswer undone(Outcome outcome, long reading) {
+      return new ConnectAnswer(
+          outcome, null, null, null, "the command was not executed", List.of(), reading);
+    }
+
+    /** The same, with these addresses to try next. */
+    public ConnectAnswer naming(List<ListenAddress> addresses) {
+      return new ConnectAnswer(outcome, connection, peer, refusal, detail, addresses, reading);
+    }
+  }
+
+  /**
+   * What came of telling which blocks there are.
+   *
+   * @param outcome WRITTEN if the server has carried the command out, also if it refuses the blocks
+   * @param problem empty if Pings say so from now on, else what is wrong and what would be right
+   */
+  record BlocksTold(Outcome outcome, String problem, long reading) implements ServerAnswer {
+    /** The command was not carried out. */
+    public static BlocksTold undone(Outcome outcome, long reading) {
+      return new BlocksTold(outcome, "", reading);
+    }
+  }
+
+  /**
+   * How a request to a peer has ended.
+   *
+   * @param failure null if it was answered
+   * @param body the answer, or a sentence on what went wrong
+   */
+  record Replied(@Nullable Failure failure, Bytes body, long reading) implements ServerAnswer {}
+
+  /**
+   * Whether a stream was opened; the peer may still refuse it.
+   *
+   * @param failure null if it was; then there are a token and the stream's number
+   */
+  record Opened(
+      @Nullable Failure failure, @Nullable ConnectionToken token, long stream, long reading)
+      implements ServerAnswer {}
+
+  /**
+   * What a server counts.
+   *
+   * @param gauges what is there now, by name: {@code connections}, {@code sockets}, {@code
+   *     timers}, {@code queued_bytes}, …
+   * @param counters what has happened since the start, by name: {@code sends.stale}, {@code
+   *     closes.rotation}, …
+   */
+  record ServerStats(Map<String, Long> gauges, Map<String, Long> counters, long reading)
+      implements ServerAnswer {}
+
+  /** What every connection that is PREPARING or LIVE carries. */
+  record LoadsAnswer(List<Load> loads, long reading) implements ServerAnswer {}
+
+  /**
+   * What one connection has carried.
+   *
+   * @param ageNanos for how long it has had its token
+   * @param bytesIn what its peer has sent, frames and all
+   * @param bytesOut what was handed to the kernel for its peer
+   * @param queuedBytes what waits for its peer
+   */
+  record Load(
+      ConnectionToken token, long ageNanos, long bytesIn, long bytesOut, long queuedBytes) {}
+
+  /** The refused commands that are remembered, the one of the longest ago first. */
+  record RefusalsAnswer(List<Refusal> refusals, long reading) implements ServerAnswer {}
+
+  /**
+   * A command about a connection that was refused.
+   *
+   * @param token the generation it was meant for
+   * @param command {@code close}, or the type of the message that was to be sent
+   * @param outcome what it was answered
+   * @param times how often the same was refused
+   * @param ageNanos how long ago the last time was
+   */
+  record Refusal(
+      ConnectionToken token, String command, Outcome outcome, long times, long ageNanos) {}
+
+  /** A flight record, line by line. */
+  record FlightAnswer(List<String> lines, long reading) implements ServerAnswer {}
+}

@@ -1,0 +1,333 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Anti-entropy. The gossip verticle decides what to compare and fetch. The history verticle of the
+ * same JVM finds replicas and carries requests to them. docs/PROTOCOL.md has the wire format.
+ */
+public sealed interface SyncMessage extends BusRecord {
+  /** The most entries in one {@link CatalogPage}. */
+  int PAGE_ENTRIES = 1_024;
+
+  /** The most ranges in one {@link CatalogPage}. */
+  int PAGE_RANGES_MAX = 1_048_576;
+
+  /** The most ranges in one {@link PullRequest}. */
+  int RANGES_MAX = 1_024;
+
+  /** The most bytes that a {@link PullRequest} asks for. One more batch may be sent. */
+  int PULL_BYTES = 1024 * 1024;
+
+  /**
+   * Where a store is reached.
+   *
+   * @param jvm another JVM of this node; empty for another node
+   */
+  record ReplicaAddress(PeerId peer, String jvm) {}
+
+  /** A batch that was published so many milliseconds ago. */
+  record AgedBatch(Batch batch, long age) {}
+
+  /** What one store asks another. */
+  sealed interface SyncRequest extends SyncMessage {}
+
+  /** What it gets back. */
+  sealed interface SyncReply extends SyncMessage {}
+
+  /**
+   * Asks for the entries that changed after a sequence number. With another epoch than the store's,
+   * it gets the first page of all entries.
+   *
+   * @param after the {@code next} of the previous page; 0 for the first
+   */
+  record CatalogRequest(long epoch, long sequence, long after) implements SyncRequest {}
+
+  /**
+   * A part of what a store has. It is an unsigned hint.
+   *
+   * @param store names the folder; without one, it equals the epoch. Never 0
+   * @param epoch changes with each start. Never 0
+   * @param sequence the number of the store's latest change
+   * @param next where the next page starts; 0 if this is the last
+   * @param siblings the stores of the node's other JVMs
+   */
+  record CatalogPage(
+      long store,
+      long epoch,
+      long sequence,
+      long next,
+      StoreKind kind,
+      List<CatalogEntry> entries,
+      List<Long> siblings)
+      implements SyncReply {
+    /** The most siblings in a page. */
+    public static final int SIBLINGS_MAX = 7;
+
+    /** A page of a node with one store. */
+    public CatalogPage(
+        long store,
+        long epoch,
+        long sequence,
+        long next,
+        StoreKind kind,
+        List<CatalogEntry> entries) {
+      this(store, epoch, sequence, next, kind, entries, List.of());
+    }
+
+    /** The same page, which names these siblings. */
+    public CatalogPage withSiblings(List<Long> stores) {
+      return new CatalogPage(store, epoch, sequence, next, kind, entries, stores);
+    }
+  }
+
+  /** What answers. */
+  enum StoreKind {
+    /** A node without a folder. */
+    MEMORY,
+    /** A node with a folder. */
+    FOLDER,
+    /** A released node. It is polled by topic, and does not list its memory. */
+    RELEASED
+  }
+
+  /**
+   * What a store has of one log. It replaces the previous entry for that log and table.
+   *
+   * @param time the author's time of the log's first known batch
+   * @param table null for the log itself; else the name of a table that covers these ranges
+   * @param revision changes when that table gains a batch within ranges that it covered before;
+   *     or {@link #NOT_SERVED}
+   * @param ranges ascending and disjoint; empty if nothing is left
+   */
+  record CatalogEntry(
+      String topic,
+      LogId log,
+      long time,
+      @Nullable String table,
+      long revision,
+      List<LogRange> ranges) {
+    /** The revision of a table that has stale keys, and can't be pulled. */
+    public static final long NOT_SERVED = -1;
+  }
+
+  /** The sender's catalog has changed since the receiver asked for it. */
+  record ChangeNotice() implements SyncRequest {}
+
+  /** The reply to a {@link ChangeNotice}. */
+  record NoticeReceipt() implements SyncReply {}
+
+  /** A table's identity across nodes. */
+  record TableName(String topic, String name) {}
+
+  /**
+   * Asks for batches. The reply accounts for a prefix of each range, at least of the first.
+   *
+   * @param ageMax older batches are not wanted, in milliseconds
+   * @param table null to read the logs; else the table whose batches are wanted
+   */
+  record PullRequest(
+      List<LogRange> ranges,
+      int bytesMax,
+      long ageMax,
+      @Nullable TableName table) implements SyncRequest {}
+
+  /**
+   * Batches, ascending in each log.
+   *
+   * @param absent ranges that the store lacks, or that the table does not cover
+   * @param omitted ranges that are too old; or that the table covers, and of which it holds no
+   *     other batches than these
+   * @param compaction null unless the table has dropped tombstones
+   */
+  record PullReply(
+      List<AgedBatch> batches,
+      List<LogRange> absent,
+      List<LogRange> omitted,
+      @Nullable Compaction compaction)
+      implements SyncReply {}
+
+  /**
+   * What a table that has dropped tombstones adds to a reply.
+   *
+   * @param horizon the latest author's time of what it has dropped
+   * @param masks for each batch, a bit for each message that the table still holds
+   */
+  record Compaction(long horizon, List<Bytes> masks) {
+    /** The horizon of a table that has dropped nothing. */
+    public static final long NO_HORIZON = Long.MIN_VALUE;
+  }
+
+  /**
+   * An author asks which of its messages a store has. The reply comes as soon as there is one of
+   * them, or none can come, and after 2 s at the latest.
+   */
+  record AckRequest(AckMode mode, List<AckQuery> logs) implements SyncRequest {
+    /** The most logs in one request. */
+    public static final int LOGS_MAX = 128;
+
+    /** The most ranges of one log, in a request and in each list of a reply. */
+    public static final int RANGES_MAX = 16;
+  }
+
+  /** What the reply to an {@link AckRequest} waits for. The order gives the codes on the wire. */
+  enum AckMode {
+    /** Nothing. */
+    NOW,
+    /** A message has arrived. */
+    RECEIVED,
+    /** A message is fsynced, if the store retains its topic. */
+    FSYNCED,
+    /** A message is fsynced. The author has named this node. */
+    FSYNCED_NAMED
+  }
+
+  /**
+   * The question about one log.
+   *
+   * @param lastBatch the log's last batch
+   * @param messages ranges of message numbers, ascending
+   */
+  record AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {}
+
+  /** The answers to an {@link AckRequest}, in the order of its logs. */
+  record AckReply(long store, StoreKind kind, List<LogAck> logs) implements SyncReply {}
+
+  /**
+   * What a store has of one log, in message numbers, from the first one that was asked for on.
+   *
+   * @param isRetained whether the node uses the topic, or has retention configured for it
+   * @param isFinal whether it will take nothing more up to the last batch: the rest was refused, or
+   *     is beyond its retention
+   */
+  record LogAck(
+      boolean isRetained, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {}
+
+  /** A request has failed. That says nothing about what the store has. */
+  record SyncFailure(FailureKind kind, String cause) implements SyncReply {}
+
+  /** Why a request has failed. */
+  enum FailureKind {
+    /** The node serves no history in any way. */
+    UNSUPPORTED,
+    /** There is no connection, and none could be made. */
+    UNREACHABLE,
+    /** The store could not read its disk. */
+    READ_ERROR,
+    /** A timeout, a limit or a malformed reply. */
+    TEMPORARY,
+    /** The table has stale keys. */
+    NOT_SERVED
+  }
+
+  // From the gossip verticle to the history verticle.
+
+  /**
+   * Sends a request. It is always answered, with a {@link SyncReply}.
+   *
+   * @param store the store that answered last at this address; 0 for any
+   * @param topics for a released node: the topics to list, or the one to pull from
+   * @param tableTopics for a released node: the topics whose snapshots to merge while listing
+   */
+  record SendRequest(
+      ReplicaAddress to,
+      long store,
+      SyncRequest request,
+      List<String> topics,
+      List<String> tableTopics)
+      implements SyncMessage {}
+
+  /**
+   * Starts a search for replicas. Answered with {@link SearchResult} or {@link SyncFailure}.
+   *
+   * @param topics also searches for released nodes that have these topics, or tables of them
+   */
+  record FindReplicas(List<String> topics) implements SyncMessage {}
+
+  /**
+   * A search that began after the request has finished, and nothing in it was refused.
+   *
+   * @param hasPeers false if there was no peer to ask
+   * @param isDialing whether a node without peers knows an address to dial
+   */
+  record SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing)
+      implements SyncMessage {}
+
+  /** A topic has got its first cursor, or lost its last. Not answered. */
+  record TopicUse(String topic, boolean isUsed) implements SyncMessage {}
+
+  /** Reads from the open table that the request names. Answered with a {@link SyncReply}. */
+  record ReadTable(PullRequest request) implements SyncMessage {}
+
+  // To the gossip verticle.
+
+  /** Another store asks this one. Answered with a {@link SyncReply}. */
+  record ServeRequest(ReplicaAddress from, SyncRequest request) implements SyncMessage {}
+
+  /** Lists the logs of one topic. Answered with one {@link CatalogPage} of any length. */
+  record ListTopic(String topic) implements SyncMessage {}
+
+  /** A replica was found in the background. Not answered. */
+  record ReplicaFound(PeerId peer) implements SyncMessage {}
+
+  /**
+   * A part of a released node's unnamed table, not yet validated. Answered with {@link
+   * NoticeReceipt} once the tables were given it, or with {@link SyncFailure}.
+   */
+  record MergeSnapshot(PeerId from, String topic, List<Batch> batches) implements SyncMessage {}
+
+  /** Asks where the logs of a topic end, without reading a file. Answered with {@link LogEnds}. */
+  record AskEnds(String topic) implements SyncMessage {}
+
+  /**
+   * Asks for the offsets of a reader that starts at this message. Answered with {@link LogEnds},
+   * which is empty if the message is not stored, or with a {@link SyncFailure}.
+   */
+  record AskOffsets(String topic, MessageId id) implements SyncMessage {}
+
+  /** The offset after the last known batch of each log. */
+  record LogEnds(List<Position> ends) implements SyncMessage {}
+
+  /**
+   * Waits until other nodes have fsynced own messages. Answered with {@link CopyResult}.
+   *
+   * @param messages a range of message numbers; null for all that was published
+   * @param topic limits "all" to one topic; or null
+   * @param replicas the nodes that count; empty for all that retain the topic
+   */
+  record AwaitCopies(
+      @Nullable LogRange messages,
+      @Nullable String topic,
+      int copies,
+      List<PeerId> replicas,
+      long timeoutMillis)
+      implements SyncMessage {}
+
+  /**
+   * How an {@link AwaitCopies} has ended.
+   *
+   * @param problem empty if all copies exist
+   * @param copies how many copies each of the messages has at least
+   * @param missing how many messages have too few
+   * @param abandoned how many of those can't get them any more
+   * @param acknowledged for a range of messages, one range for each copy
+   */
+  record CopyResult(
+      String problem, int copies, long missing, long abandoned, List<LogRange> acknowledged)
+      implements SyncMessage {}
+
+  /** Answered with {@link NodeStatus}. */
+  record AskStatus() implements SyncMessage {}
+
+  /** The status of one JVM's store. Also published when its state or replica count changes. */
+  record NodeStatus(String jvm, SyncStatus status) implements SyncMessage {}
+}

@@ -1,0 +1,107 @@
+package io.fencewire.common;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Replaces files so that a crash leaves the old content or the new one. The methods block. */
+public final class AtomicFiles {
+  /** The suffix of a file that is not complete yet. */
+  public static final String TEMPORARY = ".tmp";
+
+  private AtomicFiles() {}
+
+  /**
+   * Writes a temporary file with mode 0600, fsyncs it, renames it and fsyncs the directory. One
+   * writer at a time for each file.
+   */
+  public static void replace(Path file, byte[] content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
+    Files.deleteIfExists(temporary);
+    replaceThrough(temporary, file, content);
+  }
+
+  /** The same for concurrent writers; the last one wins. A crash may leave a temporary file. */
+  public static void replaceShared(Path file, byte[] content) throws IOException {
+    String name = file.getFileName() + "." + UUID.randomUUID() + TEMPORARY;
+    replaceThrough(file.resolveSibling(name), file, content);
+  }
+
+  private static void replaceThrough(Path temporary, Path file, byte[] content) throws IOException {
+    try {
+      try (FileChannel channel =
+          FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), mode(file, "rw-------"))) {
+        ByteBuffer rest = ByteBuffer.wrap(content);
+        while (rest.hasRemaining()) {
+          channel.write(rest);
+        }
+        channel.force(true);
+      }
+      rename(temporary, file);
+    } catch (IOException problem) {
+      try {
+        Files.deleteIfExists(temporary);
+      } catch (IOException also) {
+        problem.addSuppressed(also);
+      }
+      throw problem;
+    }
+    Path directory = file.toAbsolutePath().getParent();
+    if (directory != null) {
+      syncDirectory(directory);
+    }
+  }
+
+  /** Renames a file over the target: in one step, unless the file system has no such operation. */
+  public static void rename(Path source, Path target) throws IOException {
+    try {
+      Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+    } catch (AtomicMoveNotSupportedException unionFileSystem) {
+      Files.move(source, target, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  /** Fsyncs a directory, unless the system can't: Windows, and some network file systems. */
+  public static void syncDirectory(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, READ)) {
+      channel.force(true);
+    } catch (AccessDeniedException | UnsupportedOperationException unsupported) {
+      // a directory can't be opened here
+    } catch (IOException problem) {
+      if (!isUnsupported(problem)) {
+        throw problem;
+      }
+    }
+  }
+
+  /** EINVAL, ENOTSUP, ENOSYS or EBADF. Java gives only the text of the error. */
+  static boolean isUnsupported(IOException problem) {
+    String text = String.valueOf(problem.getMessage()).toLowerCase(Locale.ROOT);
+    return Stream.of("invalid argument", "not supported", "not implemented", "bad file")
+        .anyMatch(text::contains);
+  }
+
+  /** The attributes of a new file with these permissions; none without POSIX permissions. */
+  public static FileAttribute<?>[] mode(Path file, String permissions) {
+    return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+}

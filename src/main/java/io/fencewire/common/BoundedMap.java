@@ -1,0 +1,39 @@
+package io.fencewire.common;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A map that forgets its eldest entry for a new one when it is full. */
+public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
+  private static final long serialVersionUID = 1;
+
+  private final int max;
+  private long forgotten;
+
+  /** The eldest entry is the one that came first. */
+  public BoundedMap(int max) {
+    this(max, false);
+  }
+
+  /**
+   * A map for so many entries.
+   *
+   * @param byUse whether the eldest entry is the one that was used longest ago: read or put
+   */
+  public BoundedMap(int max, boolean byUse) {
+    super(16, 0.75f, byUse);
+    this.max = max;
+  }
+
+  @Override
+  protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
+    boolean isOver = size() > max;
+    forgotten += isOver ? 1 : 0;
+    return isOver;
+  }
+
+  /** How many entries were forgotten for new ones. */
+  public long forgotten() {
+    return forgotten;
+  }
+}

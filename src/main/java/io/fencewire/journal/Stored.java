@@ -1,6 +1,0 @@
-package io.fencewire.journal;
-
-import io.fencewire.wire.Batch;
-
-/** A batch, when it came in milliseconds since 1970, and its order key. */
-public record Stored(Batch batch, long time, long order) {}

@@ -1,6 +1,0 @@
-package io.fencewire.message;
-
-import io.fencewire.peer.PeerEvent;
-
-/** What a server announces to everybody on the node's address for events. */
-public record Announcement(PeerEvent event) implements BusRecord {}

@@ -1,8 +1,0 @@
-/**
- * What the parts of a node say to each other, and what an application is told: records and nothing
- * else.
- */
-@NullMarked
-package io.fencewire.message;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The machine's network as a server uses it: ports, dials, names, TLS, and the threads on which
- * handshakes are proved.
- */
-@NullMarked
-package io.fencewire.net;
-
-import org.jspecify.annotations.NullMarked;

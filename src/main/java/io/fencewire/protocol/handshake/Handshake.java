@@ -1,0 +1,99 @@
+package io.fencewire.protocol.handshake;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.WireException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One side of what both ends of a connection say first, until each knows who the other is. It takes
+ * its messages out of the stream, one at a time, and gives back what is to be written.
+ *
+ * <p>It does no costly work itself, such as signatures. That is a {@link Proof}, for a thread that
+ * may take its time. Until the proof is done, no message is taken in.
+ */
+public interface Handshake {
+  /** What to write as soon as the socket is open. */
+  List<byte[]> opening();
+
+  /**
+   * Takes in the next message of the peer, and makes every check that costs nothing.
+   *
+   * @return what came of it; null if the message is not all there
+   * @throws HandshakeException if the handshake fails with it
+   * @throws WireException if the stream holds something else; then it is of no further use
+   * @throws IllegalStateException if the handshake was over before, or something is being proved
+   */
+  @Nullable
+  Taken take(FrameDecoder stream) throws HandshakeException, WireException;
+
+  /**
+   * Goes on after the costly part of a step.
+   *
+   * @return what to write now
+   * @throws HandshakeException if the handshake fails with it
+   * @throws IllegalStateException if nothing is being proved
+   */
+  List<byte[]> goOn(Proof.Result result) throws HandshakeException;
+
+  /** What tells a peer that dialled that it is taken on; empty where peers are not told. */
+  List<byte[]> welcome();
+
+  /**
+   * The last word to a peer that is not taken on; null if it could not understand any.
+   *
+   * @param others where it may try instead; left out where the peer can't be told
+   */
+  byte @Nullable [] farewell(CloseReason reason, List<ListenAddress> others);
+
+  /** Where we may try instead, as the peer said when it refused us. */
+  default List<ListenAddress> others() {
+    return List.of();
+  }
+
+  /** Whether it goes on with {@link #goOn} alone. */
+  boolean isProving();
+
+  /** Whether the identity of the peer is proven; it remains so if the peer then refuses us. */
+  boolean isProven();
+
+  /** Whether nothing is owed any more: the identities are proven. */
+  boolean isComplete();
+
+  /** Whether a peer that dialled hears that it is taken on before its side is complete. */
+  boolean hasWelcome();
+
+  /**
+   * What was established about the peer.
+   *
+   * @throws IllegalStateException if its identity is not proven (yet)
+   */
+  Proven proven();
+
+  /**
+   * The identity that the peer claims before any key is agreed, so that an unwanted peer costs
+   * nothing; null if it claims none so early.
+   */
+  default @Nullable PeerId claimed() {
+    return null;
+  }
+
+  /** Whether the peer has enough other peers, and takes a free place or none. */
+  default boolean isModest() {
+    return false;
+  }
+
+  /** Whether the peer may ping with this message version. */
+  boolean accepts(long version);
+
+  /**
+   * What came of a message.
+   *
+   * @param proof the costly part of this step, after which {@link #goOn} goes on; null if there is
+   *     none
+   */
+  record Taken(@Nullable Proof proof) {}
+}

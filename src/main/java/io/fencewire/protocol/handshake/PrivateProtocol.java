@@ -1,0 +1,44 @@
+package io.fencewire.protocol.handshake;
+
+import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerTraits;
+import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.PuzzleResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Anyone's own network: a peer may be sent all it understands.
+ *
+ * @param ping for peers without extensions
+ */
+public record PrivateProtocol(Ping ping) implements NetworkProtocol {
+  @Override
+  public PeerProtocol with(PeerTraits traits) {
+    return new PeerProtocol() {
+      @Override
+      public Message ping(long nonce, long now) {
+        return traits.hasExtensions() ? new NoncePing(nonce) : ping;
+      }
+
+      @Override
+      public @Nullable Outcome refusal(Message message, int size, boolean vouched, long now) {
+        int max = Limits.PRIVATE.max(message.type());
+        if (max == 0 || message instanceof PuzzleResponse) { // nobody is asked for a puzzle here
+          return Outcome.UNSUPPORTED;
+        }
+        return size > max ? Outcome.TOO_LARGE : null;
+      }
+    };
+  }
+
+  @Override
+  public String tellBlocks(@Nullable BlockLocators blocks, long now) {
+    return blocks == null
+        ? ""
+        : "Pings of this node name no blocks; those of a client of an Aleo network do";
+  }
+}

@@ -1,0 +1,395 @@
+package io.fencewire.protocol.identity;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.Letters;
+import io.fencewire.common.SavedText;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.ReadOnlyFileSystemException;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file a node's private key lives in: one line in the {@link KeyForm} of the network, among
+ * empty lines and comments that begin with {@code #}.
+ */
+public final class KeyFile {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
+
+  /** Which key it is, by what its line begins with. */
+  private static final Map<String, String> KINDS =
+      Map.of("fencewire-ed25519", "a private network", "APrivateKey1", "an Aleo account");
+
+  private static final long SIZE_MAX = 4096;
+
+  /** Beyond what is written, for some systems keep others from reading what is locked. */
+  private static final long LOCKED_BYTE = 1 << 20;
+
+  /**
+   * What the names of system properties begin with that say which nodes of this process use which
+   * keys. (A process loses its lock on a file when it closes that file anywhere, so it must not even
+   * look at one that it has locked. Two applications in one web server have this class twice, and
+   * nothing but the JDK in common.)
+   */
+  private static final String IN_USE = "fencewire.key.used:";
+
+  private static final Set<PosixFilePermission> OWNER_MAY = EnumSet.of(
+      PosixFilePermission.OWNER_READ,
+      PosixFilePermission.OWNER_WRITE,
+      PosixFilePermission.OWNER_EXECUTE);
+
+  private final Path path;
+  private final Path directory;
+  private final KeyForm form;
+  private final SecureRandom random;
+
+  private KeyFile(Path path, KeyForm form, SecureRandom random) {
+    this.path = path;
+    this.form = form;
+    this.random = random;
+    Path parent = path.toAbsolutePath().getParent();
+    this.directory = parent == null ? path : parent;
+  }
+
+  /**
+   * Reads the key; on the first start, when there is no such file, makes it with a key drawn from
+   * {@code random}. What exists is never written to, whatever is wrong with it.
+   *
+   * @throws IOException if it can't be read or made, is not a key file, or others than its owner
+   *     have any right to it (checked where the file system knows POSIX permissions). The message
+   *     says what is wrong and what would be right, and never quotes the file
+   */
+  public static Identity loadOrCreate(Path path, KeyForm form, SecureRandom random)
+      throws IOException {
+    KeyFile file = new KeyFile(path, form, random);
+    try {
+      if (!Files.exists(path, NOFOLLOW_LINKS)) {
+        file.create();
+      }
+      return file.load();
+    } catch (AccessDeniedException e) {
+      IOException refused = file.refused("can't be read, and belongs to '" + Files.getOwner(path)
+          + "': give it to the user as whom the node runs, with chown, or name another with 'key'");
+      refused.initCause(e);
+      throw refused;
+    } catch (FileSystemException | UnsupportedOperationException e) {
+      // Its own message is often no more than the path; the name of its class is what went wrong.
+      throw new IOException("key file " + path + " can't be read or made: " + e, e);
+    }
+  }
+
+  /**
+   * Makes a new key, drawn from {@code random}, and reads it back.
+   *
+   * @throws IOException if the file exists, whatever it is, or can't be made
+   */
+  public static Identity make(Path path, KeyForm form, SecureRandom random) throws IOException {
+    if (Files.exists(path, NOFOLLOW_LINKS)) {
+      throw new KeyFile(path, form, random)
+          .refused("exists and is left as it is: name another file");
+    }
+    return loadOrCreate(path, form, random);
+  }
+
+  /**
+   * Keeps other nodes of this machine from using the key, until the answer is closed or the process
+   * ends. The lock is on a file beside the key, which says who has it. Where none can be made, as
+   * in a folder that can only be read, only the nodes of this process are kept from it.
+   *
+   * @throws IOException if another node uses the key; the message says which one
+   */
+  public static Closeable lock(Path path, String node) throws IOException {
+    Path key = path.toRealPath();
+    String user = "node '" + node + "' of process " + ProcessHandle.current().pid();
+    Object other = System.getProperties().putIfAbsent(IN_USE + key, user);
+    if (other != null) {
+      throw usedBy(other.toString(), path);
+    }
+    FileChannel lock = null;
+    try {
+      lock = lockBeside(key, user);
+    } catch (UsedElsewhere elsewhere) {
+      System.clearProperty(IN_USE + key);
+      throw usedBy(String.valueOf(elsewhere.getMessage()), path);
+    } catch (IOException | UnsupportedOperationException noLocksHere) {
+      LOG.debug("no lock can be made beside {}", path, noLocksHere);
+    }
+    FileChannel held = lock;
+    return () -> {
+      try {
+        if (held != null) {
+          held.close();
+        }
+      } finally {
+        System.clearProperty(IN_USE + key);
+      }
+    };
+  }
+
+  private static FileChannel lockBeside(Path key, String user) throws IOException {
+    Path beside = key.resolveSibling(key.getFileName() + ".lock");
+    FileChannel channel = FileChannel.open(beside, CREATE, READ, WRITE);
+    try {
+      if (channel.tryLock(LOCKED_BYTE, 1, false) == null) {
+        throw new UsedElsewhere(Files.readString(beside).strip());
+      }
+      channel.truncate(0).write(ByteBuffer.wrap(user.getBytes(StandardCharsets.UTF_8)));
+      return channel;
+    } catch (IOException problem) {
+      channel.close();
+      throw problem;
+    }
+  }
+
+  private static IOException usedBy(String user, Path path) {
+    return new IOException("key file " + path + " is used by " + user + ": two nodes with one key"
+        + " can't connect to each other; give each a file of its own with 'key'");
+  }
+
+  private static final class UsedElsewhere extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private UsedElsewhere(String user) {
+      super(user);
+    }
+  }
+
+  private Identity load() throws IOException {
+    BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+    if (attributes.isDirectory()) {
+      throw refused("is a directory: name a file, such as " + path.resolve("fencewire.key"));
+    }
+    if (!attributes.isRegularFile()) {
+      throw refused("is neither a file nor a directory: name a plain file");
+    }
+    if (attributes.size() > SIZE_MAX) {
+      throw refused(
+          "has " + attributes.size() + " bytes, too many for one line '" + form.line() + "'");
+    }
+    checkOwnerOnly();
+    return keyIn(Files.readAllBytes(path));
+  }
+
+  private void checkOwnerOnly() throws IOException {
+    if (isPosix() && !isPrivate(path)) {
+      String remedy = canBeMadePrivate()
+          ? "make it private with 'chmod 600 " + path + "'"
+          : "chmod can't change that here, so copy it with 'install -m 600 " + path + " "
+              + elsewhere() + "' and name the copy with 'key'";
+      throw refused("can be used by others than its owner ("
+          + PosixFilePermissions.toString(Files.getPosixFilePermissions(path))
+          + "): " + remedy + ", and think about who may have read it");
+    }
+  }
+
+  private static boolean isPrivate(Path file) throws IOException {
+    return OWNER_MAY.containsAll(Files.getPosixFilePermissions(file));
+  }
+
+  /**
+   * False if the file belongs to another user, is read-only, or lies where every user can use every
+   * file.
+   */
+  private boolean canBeMadePrivate() {
+    try {
+      Files.setPosixFilePermissions(path, Files.getPosixFilePermissions(path));
+    } catch (IOException | UnsupportedOperationException refused) {
+      return false;
+    }
+    return !Boolean.FALSE.equals(keepsPermissions(directory));
+  }
+
+  /** Whether a new file can be private in this folder; null if none can be made there. */
+  private static @Nullable Boolean keepsPermissions(Path folder) {
+    try {
+      Path tried = Files.createTempFile(folder, ".fencewire", null);
+      try {
+        return isPrivate(tried);
+      } finally {
+        Files.delete(tried);
+      }
+    } catch (IOException | UnsupportedOperationException noFiles) {
+      return null;
+    }
+  }
+
+  /** A file that can be private: in the home directory, if that is a place for it. */
+  private static String elsewhere() {
+    Path home = Path.of(System.getProperty("user.home", "")).toAbsolutePath();
+    return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : "FOLDER") + "/fencewire.key";
+  }
+
+  private Identity keyIn(byte[] content) throws IOException {
+    int number = 0;
+    Identity key = null;
+    for (String line : text(content).lines().toList()) {
+      number++;
+      if (!line.isBlank() && !line.strip().startsWith("#")) {
+        key = keyOf(line.strip(), number, key);
+      }
+    }
+    if (key == null) {
+      throw refused("holds no key: one line must be '" + form.line() + "'");
+    }
+    return key;
+  }
+
+  private String text(byte[] content) throws IOException {
+    try {
+      return SavedText.loosely(content);
+    } catch (IllegalArgumentException noText) {
+      throw refused("is broken in " + noText.getMessage());
+    }
+  }
+
+  private Identity keyOf(String line, int number, @Nullable Identity before) throws IOException {
+    Identity key = form.read(line, random);
+    if (key == null) {
+      checkOtherKind(line);
+      throw refused("is broken in line " + number + ": it should be '" + form.line()
+          + "' or a # comment" + Letters.hint(line));
+    }
+    if (before != null) {
+      throw refused("has a second key in line " + number + ": there must be one");
+    }
+    return key;
+  }
+
+  /** Most likely nothing is wrong with the file, but with the network. */
+  private void checkOtherKind(String line) throws IOException {
+    for (Map.Entry<String, String> kind : KINDS.entrySet()) {
+      if (line.startsWith(kind.getKey()) && !form.mark().equals(kind.getKey())) {
+        throw refused("holds the key of " + kind.getValue() + ", and here it must be one of "
+            + KINDS.get(form.mark()) + ": name another file with 'key', or another network with"
+            + " 'network.profile'");
+      }
+    }
+  }
+
+  /**
+   * Writes a draft beside the file, private from the moment it exists, and gives it the file's name
+   * once it is on the disk. A link, unlike a rename, fails if the name is taken: of two processes
+   * that start at once, one makes the key and both load it.
+   */
+  private void create() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw refused("can't be made: there is no directory " + directory + "; make that first");
+    }
+    Path draft = directory.resolve("." + path.getFileName() + "." + random.nextLong() + ".draft");
+    makePrivate(draft);
+    try {
+      if (isPosix() && !isPrivate(draft)) {
+        throw refused("can't be made: others can use every file in " + directory + ", and chmod"
+            + " can't change that; name a file elsewhere with 'key', such as " + elsewhere());
+      }
+      write(draft, text(form.draw(random)).getBytes(StandardCharsets.UTF_8));
+      name(draft);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+    AtomicFiles.syncDirectory(directory);
+  }
+
+  private void makePrivate(Path draft) throws IOException {
+    try {
+      Files.createFile(draft, AtomicFiles.mode(draft, "rw-------"));
+    } catch (FileSystemException | ReadOnlyFileSystemException e) {
+      String reason = e instanceof FileSystemException named ? named.getReason() : null;
+      String why = reason == null ? e.getClass().getSimpleName() : reason;
+      IOException refused = refused("can't be made in " + directory + " (" + why
+          + "): name a file elsewhere with 'key', such as " + elsewhere());
+      refused.initCause(e);
+      throw refused;
+    }
+  }
+
+  private void write(Path draft, byte[] content) throws IOException {
+    try (FileChannel channel = FileChannel.open(draft, WRITE)) {
+      ByteBuffer buffer = ByteBuffer.wrap(content);
+      while (buffer.hasRemaining()) {
+        channel.write(buffer);
+      }
+      channel.force(true);
+    } catch (FileSystemException named) {
+      throw named;
+    } catch (IOException e) { // a full disk does not say where
+      throw new IOException("key file " + path + " can't be written: " + e.getMessage(), e);
+    }
+  }
+
+  private void name(Path draft) throws IOException {
+    try {
+      Files.createLink(path, draft);
+    } catch (FileAlreadyExistsException made) {
+      LOG.debug("{} was made by another process", path, made);
+    } catch (FileSystemException | UnsupportedOperationException noLinksHere) {
+      rename(draft);
+    }
+  }
+
+  /**
+   * Gives the draft its name where there are no links, as on USB sticks and network drives. A lock
+   * takes care that only one of several processes does so, and this monitor, which all applications
+   * of a process share, that only one of its threads does.
+   */
+  private void rename(Path draft) throws IOException {
+    Path turn = directory.resolve("." + path.getFileName() + ".turn");
+    synchronized (Runtime.getRuntime()) {
+      try (FileChannel channel = FileChannel.open(turn, CREATE, WRITE)) {
+        lockIfPossible(channel);
+        if (!Files.exists(path, NOFOLLOW_LINKS)) {
+          Files.move(draft, path);
+        }
+      } finally {
+        Files.deleteIfExists(turn);
+      }
+    }
+  }
+
+  private void lockIfPossible(FileChannel channel) {
+    try {
+      channel.lock();
+    } catch (IOException | UnsupportedOperationException noLocksHere) {
+      LOG.debug("{} is made without a lock", path, noLocksHere);
+    }
+  }
+
+  private String text(String key) {
+    Identity identity = Objects.requireNonNull(form.read(key, random), "a new key is one");
+    return """
+        # The private key of a Fencewire node. Whoever has it can pose as the node: keep it secret.
+        # The identity it gives, which is no secret: %s
+        %s
+        """.formatted(form.named(identity), key);
+  }
+
+  private boolean isPosix() {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  private IOException refused(String why) {
+    return new IOException("key file " + path + " " + why);
+  }
+}

@@ -1,0 +1,8 @@
+package io.fencewire.protocol.wire;
+
+/** Asks for addresses of other peers. The protocol calls it PeerRequest. */
+public record AddressRequest() implements Message {
+  /** Appends nothing: the message has no body. */
+  @Override
+  public void encode(ByteWriter out) {}
+}

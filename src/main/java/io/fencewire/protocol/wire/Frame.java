@@ -1,0 +1,68 @@
+package io.fencewire.protocol.wire;
+
+/** A message as it goes on the wire: length (u32), id (u16), body. */
+public final class Frame {
+  private Frame() {}
+
+  /** What a frame has beside the body. */
+  static final int HEADER = Integer.BYTES + Short.BYTES;
+
+  /** How long the frame of a message is. */
+  public static int length(Message message) {
+    return message instanceof Batch batch ? HEADER + batch.size() : encode(message).length;
+  }
+
+  /** Length, id and body of the message. */
+  public static byte[] encode(Message message) {
+    // what carries much is written into an array of just its size, and not copied again
+    ByteWriter out = new ByteWriter(
+        message instanceof Batch batch
+            ? HEADER + batch.size()
+            : message instanceof StreamData data
+                ? HEADER + StreamData.HEADER + data.body().size()
+                : 64);
+    encode(message, out);
+    return out.toArray();
+  }
+
+  /** Appends length, id and body of the message. */
+  public static void encode(Message message, ByteWriter out) {
+    int start = out.size();
+    out.u32(0).u16(message.type().id());
+    message.encode(out);
+    out.u32At(start, out.size() - start - Integer.BYTES);
+  }
+
+  /** The message that {@link #encode(Message, ByteWriter)} wrote; it may have any length. */
+  public static Message decode(ByteReader in) throws WireException {
+    ByteReader frame = in.part(in.u32("length of the message"), "message");
+    int id = frame.u16("message id");
+    MessageType type = MessageType.ofId(id);
+    if (type == null) {
+      throw new WireException(
+          "the message id " + id + " was found; " + MessageType.IDS + " would be right");
+    }
+    return decode(type, frame);
+  }
+
+  /** The message of this type whose body {@code in} reads, to the last byte. */
+  static Message decode(MessageType type, ByteReader in) throws WireException {
+    return decode(type, in, false);
+  }
+
+  /**
+   * The same.
+   *
+   * @param longer whether it may have the form of 2025 and later
+   */
+  static Message decode(MessageType type, ByteReader in, boolean longer) throws WireException {
+    try {
+      Message message = type.decodeBody(in, longer);
+      in.end();
+      return message;
+    } catch (IllegalArgumentException e) {
+      // the record has checked itself: what it refuses can't have been meant
+      throw new WireException(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package io.fencewire.protocol.wire;
+
+import java.util.List;
+
+/** The sender has these batches, and will not send them unless it is asked to. */
+public record Have(List<LogRange> ranges) implements Message {
+  /** Checks their number. */
+  public Have {
+    ranges = LogRange.checked(ranges);
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    LogRange.encode(ranges, out);
+  }
+
+  static Have decode(ByteReader in) throws WireException {
+    return new Have(LogRange.decode(in));
+  }
+}

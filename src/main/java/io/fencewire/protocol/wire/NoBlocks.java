@@ -1,0 +1,47 @@
+package io.fencewire.protocol.wire;
+
+/**
+ * The answer to the {@link BlockRequest} with the same heights by a peer that does not have all of
+ * these blocks: a BlockResponse of message version 34.
+ *
+ * @param why what is wrong with the heights
+ * @param height the block that says it: the oldest that the sender gives, or the newest that it has
+ */
+public record NoBlocks(long start, long end, Why why, long height) implements Message {
+  /** Stands where a BlockResponse has a start, and says that this form follows. */
+  static final long FORM = Range.U32_MAX;
+
+  /** Why there are no blocks, in the order of their codes. */
+  public enum Why {
+    /** They begin before the oldest block that the sender still has. */
+    PRUNED,
+    /** They go beyond the newest block that the sender has. */
+    NOT_YET
+  }
+
+  /** Checks the heights as the request does, and that the block which is named rules them out. */
+  public NoBlocks {
+    BlockRequest.checkHeights(start, end);
+    switch (why) {
+      case PRUNED -> Range.check(height, start + 1, Range.U32_MAX, "the oldest block");
+      case NOT_YET -> Range.check(height, 0, end - 2, "the newest block");
+    }
+  }
+
+  /** That of the answer which it stands for: it has no id of its own. */
+  @Override
+  public MessageType type() {
+    return MessageType.BLOCK_RESPONSE;
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    out.u32(FORM).u32(start).u32(end).constant(why).u32(height);
+  }
+
+  /** Reads what follows the mark of this form. */
+  static NoBlocks decode(ByteReader in) throws WireException {
+    return new NoBlocks(
+        in.u32("start"), in.u32("end"), in.constant(Why.values(), "reason"), in.u32("height"));
+  }
+}

@@ -1,0 +1,13 @@
+package io.fencewire.protocol.wire;
+
+/** A ping whose answer carries the same nonce. */
+public record NoncePing(long nonce) implements Message {
+  @Override
+  public void encode(ByteWriter out) {
+    out.u64(nonce);
+  }
+
+  static NoncePing decode(ByteReader in) throws WireException {
+    return new NoncePing(in.u64("nonce"));
+  }
+}

@@ -1,0 +1,13 @@
+package io.fencewire.protocol.wire;
+
+/** The answer to a NoncePing. */
+public record NoncePong(long nonce) implements Message {
+  @Override
+  public void encode(ByteWriter out) {
+    out.u64(nonce);
+  }
+
+  static NoncePong decode(ByteReader in) throws WireException {
+    return new NoncePong(in.u64("nonce"));
+  }
+}

@@ -1,0 +1,68 @@
+package io.fencewire.protocol.wire;
+
+import io.fencewire.peer.NodeType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Are you there, and this is how far I am.
+ *
+ * @param version of the messages (u32)
+ * @param nodeType what the sender is
+ * @param locators which blocks it has; always null in the {@code private} profile
+ * @param oldest the oldest block that it still gives to others (u32), from message version 34 on;
+ *     null if it does not say
+ */
+public record Ping(
+    long version,
+    NodeType nodeType,
+    @Nullable BlockLocators locators,
+    @Nullable Long oldest) implements Message {
+  private static final int NO_BLOCKS = 0;
+  private static final int BLOCKS = 1;
+  private static final int BLOCKS_AND_OLDEST = 2;
+
+  /** Checks the ranges, and that nobody names an oldest block without the others. */
+  public Ping {
+    Range.u32(version, "version");
+    if (oldest != null) {
+      Range.u32(oldest, "oldest block");
+      if (locators == null) {
+        throw new IllegalArgumentException(
+            "the oldest block is " + oldest + " without block locators; none would be right");
+      }
+    }
+  }
+
+  /** One that does not say which block is the oldest. */
+  public Ping(long version, NodeType nodeType, @Nullable BlockLocators locators) {
+    this(version, nodeType, locators, null);
+  }
+
+  /** The same without a word about blocks. */
+  public Ping withoutBlocks() {
+    return new Ping(version, nodeType, null);
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    out.u32(version).constant(nodeType);
+    if (locators == null) {
+      out.u8(NO_BLOCKS);
+      return;
+    }
+    out.u8(oldest == null ? BLOCKS : BLOCKS_AND_OLDEST);
+    locators.encode(out);
+    if (oldest != null) {
+      out.u32(oldest);
+    }
+  }
+
+  static Ping decode(ByteReader in) throws WireException {
+    long version = in.u32("version");
+    NodeType nodeType = in.constant(NodeType.values(), "node type");
+    int marker = in.upTo(BLOCKS_AND_OLDEST, "block locators");
+    BlockLocators locators = marker == NO_BLOCKS ? null : BlockLocators.decode(in);
+    return new Ping(
+        version, nodeType, locators, marker == BLOCKS_AND_OLDEST ? in.u32("oldest block") : null);
+  }
+}

@@ -1,0 +1,8 @@
+package io.fencewire.protocol.wire;
+
+/** Asks for the puzzle of the epoch. */
+public record PuzzleRequest() implements Message {
+  /** Appends nothing: the message has no body. */
+  @Override
+  public void encode(ByteWriter out) {}
+}

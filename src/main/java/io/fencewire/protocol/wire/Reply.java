@@ -1,0 +1,34 @@
+package io.fencewire.protocol.wire;
+
+import io.fencewire.peer.Failure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a {@link Request}.
+ *
+ * @param id that of the request
+ * @param failure null if there is an answer
+ * @param body the answer, or a sentence on what went wrong
+ */
+public record Reply(long id, @Nullable Failure failure, Bytes body) implements Message {
+  /** Checks that it can travel. */
+  public Reply {
+    Range.u32(id, "the id of a request");
+    Range.check(body.size(), 0, Limits.PRIVATE_BODY_MAX, "the length of an answer");
+    StreamReset.checkTold(failure);
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    out.u32(id).u8(failure == null ? 0 : failure.code()).u32(body.size()).bytes(body);
+  }
+
+  static Reply decode(ByteReader in) throws WireException {
+    long id = in.u32("id");
+    int code = in.u8("failure");
+    return new Reply(
+        id,
+        code == 0 ? null : StreamReset.failure(code),
+        in.bytes(in.u32("length of the body"), "body"));
+  }
+}

@@ -1,0 +1,25 @@
+package io.fencewire.protocol.wire;
+
+/**
+ * What the sender's application has taken of a stream, and how much it has room for.
+ *
+ * @param taken so many bytes, from the beginning
+ * @param room so many bytes may follow them
+ */
+public record StreamCredit(long id, long taken, long room) implements Message {
+  /** Checks that it can travel. */
+  public StreamCredit {
+    Range.u32(id, "the id of a stream");
+    Range.check(taken, 0, Long.MAX_VALUE / 2, "the number of bytes taken");
+    Range.u32(room, "the room of a stream");
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    out.u32(id).u64(taken).u32(room);
+  }
+
+  static StreamCredit decode(ByteReader in) throws WireException {
+    return new StreamCredit(in.u32("id"), in.u64("taken"), in.u32("room"));
+  }
+}

@@ -1,0 +1,44 @@
+package io.fencewire.protocol.wire;
+
+import io.fencewire.peer.Failure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream is over at once, in both directions.
+ *
+ * @param failure REFUSED, NO_HANDLER or BUSY
+ * @param code what the sender's application means by it
+ */
+public record StreamReset(long id, Failure failure, long code) implements Message {
+  /** Checks that it can travel. */
+  public StreamReset {
+    Range.u32(id, "the id of a stream");
+    Range.u32(code, "the code of a reset");
+    checkTold(failure);
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    out.u32(id).u8(failure.code()).u32(code);
+  }
+
+  static StreamReset decode(ByteReader in) throws WireException {
+    return new StreamReset(in.u32("id"), failure(in.u8("failure")), in.u32("code"));
+  }
+
+  /** A peer reports only failures that have a code. Each end finds out the others by itself. */
+  static void checkTold(@Nullable Failure failure) {
+    if (failure != null && failure.code() == 0) {
+      throw new IllegalArgumentException(
+          "a peer is told REFUSED, NO_HANDLER or BUSY, not " + failure);
+    }
+  }
+
+  static Failure failure(int code) throws WireException {
+    Failure failure = Failure.ofCode(code);
+    if (failure == null) {
+      throw new WireException("the failure is " + code + "; 1 to 3 would be right");
+    }
+    return failure;
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Keeps this node's store equal to the replicas, and reads replays, readers and tables from it.
- * {@link io.fencewire.replica.ReplicationEngine} is the entry point. It runs in gossip's turns.
- */
-@NullMarked
-package io.fencewire.replica;
-
-import org.jspecify.annotations.NullMarked;

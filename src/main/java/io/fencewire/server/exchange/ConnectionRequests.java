@@ -1,0 +1,297 @@
+package io.fencewire.server.exchange;
+
+import io.fencewire.bus.message.ServerCommand.Ask;
+import io.fencewire.peer.Failure;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.Reply;
+import io.fencewire.protocol.wire.Request;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that are open on one connection, in both directions. Each has one end: an answer, or
+ * a failure that says whether the peer may have seen it.
+ */
+public final class ConnectionRequests {
+  /**
+   * Requests that we may have open with a peer, those included that wait until the peer has room.
+   */
+  public static final int ASKED_MAX = 1_024;
+
+  /** Requests of a peer that our applications may work on at a time. */
+  public static final int HANDLED_MAX = 64;
+
+  /** How many bytes those may have together. */
+  public static final int HANDLED_BYTES = 1024 * 1024;
+
+  // What our applications ask: it waits in line, and leaves when the peer has room for it.
+  private final ArrayDeque<Waiting> line = new ArrayDeque<>();
+  private final Map<Long, Asked> asked = new LinkedHashMap<>();
+  private int askedBytes;
+
+  private final Map<Long, Request> handled = new HashMap<>();
+  private final ArrayDeque<Reply> replies = new ArrayDeque<>();
+  private int handledBytes;
+  private long last;
+
+  private final ConnectionDrain drain = new ConnectionDrain();
+  private boolean isPeerDraining;
+
+  /**
+   * How a request has ended.
+   *
+   * @param failure null if it was answered
+   * @param body the answer, or a sentence on what went wrong
+   */
+  public record Answer(@Nullable Failure failure, Bytes body) {
+    /** There is no answer. */
+    public static Answer failed(Failure failure, String why) {
+      return new Answer(failure, Bytes.wrap(why.getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  private record Waiting(Ask ask, Consumer<Answer> asker) {
+    private int size() {
+      return ask.body().size();
+    }
+
+    private boolean isOfApplication() {
+      return !isInternal(ask.topic());
+    }
+
+    private boolean isLate(long now) {
+      return now - ask.deadline() >= 0;
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // it is known by its identity
+  private record Asked(byte[] frame, Waiting what) {}
+
+  // What we ask.
+
+  /**
+   * A request gets in line; answers whether there is room for it.
+   *
+   * @param asker is told of its end, once
+   */
+  public boolean ask(Ask ask, Consumer<Answer> asker) {
+    if (isPeerDraining && !isInternal(ask.topic())) {
+      asker.accept(handedBack());
+      return true;
+    }
+    return asked.size() + line.size() < ASKED_MAX && line.add(new Waiting(ask, asker));
+  }
+
+  /** The next request leaves; answers its frame, or null if none waits or the peer has no room. */
+  public byte @Nullable [] next(long now) {
+    Waiting next = line.peek();
+    if (next == null || asked.size() >= HANDLED_MAX || askedBytes + next.size() > HANDLED_BYTES) {
+      return null;
+    }
+    line.remove();
+    last = (last + 1) & 0xffffffffL;
+    Ask ask = next.ask;
+    long patience = Math.max(1, (ask.deadline() - now) / 1_000_000);
+    byte[] frame = Frame.encode(new Request(last, ask.call(), patience, ask.topic(), ask.body()));
+    asked.put(last, new Asked(frame, next));
+    askedBytes += next.size();
+    return frame;
+  }
+
+  /** The last request could not be written after all, and is the next one again. */
+  public void unsent() {
+    Asked one = over(last);
+    if (one != null) {
+      line.addFirst(one.what);
+    }
+  }
+
+  private @Nullable Asked over(long id) {
+    Asked one = asked.remove(id);
+    askedBytes -= one == null ? 0 : one.what.size();
+    return one;
+  }
+
+  /** Whether the peer has been asked this, and has not answered. */
+  public boolean isAsked(long id) {
+    return asked.containsKey(id);
+  }
+
+  /**
+   * The peer has answered, perhaps to a request that is already over.
+   *
+   * @return whether an application has got its answer
+   */
+  public boolean answered(Reply reply) {
+    Asked one = over(reply.id());
+    if (one != null) {
+      one.what.asker.accept(new Answer(reply.failure(), reply.body()));
+    }
+    return one != null && reply.failure() == null && one.what.isOfApplication();
+  }
+
+  /**
+   * The peer begins no request of an application after this one. Those end now, as not processed.
+   *
+   * @return whether this is news
+   */
+  public boolean peerDrains(long lastId) {
+    if (isPeerDraining) {
+      return false;
+    }
+    isPeerDraining = true;
+    List<Waiting> notBegun = new ArrayList<>();
+    Map<Long, Asked> open = new LinkedHashMap<>(asked);
+    open.forEach((id, one) -> {
+      if (one.what.isOfApplication() && DrainNotice.isAfter(id, lastId)) {
+        over(id);
+        notBegun.add(one.what);
+      }
+    });
+    line.stream().filter(Waiting::isOfApplication).forEach(notBegun::add);
+    line.removeIf(Waiting::isOfApplication);
+    notBegun.forEach(one -> one.asker.accept(handedBack()));
+    return true;
+  }
+
+  private static Answer handedBack() {
+    return Answer.failed(Failure.BUSY, DrainNotice.HANDED_BACK);
+  }
+
+  /** When the next one has waited long enough. */
+  public OptionalLong deadline() {
+    return Stream.concat(asked.values().stream().map(Asked::what), line.stream())
+        .mapToLong(one -> one.ask.deadline())
+        .reduce((one, other) -> one - other < 0 ? one : other);
+  }
+
+  /** Ends those that have waited long enough. */
+  public void wake(long now) {
+    List<Asked> unanswered =
+        asked.values().stream().filter(one -> one.what.isLate(now)).toList();
+    List<Waiting> unsent = line.stream().filter(one -> one.isLate(now)).toList();
+    asked.values().removeIf(one -> one.what.isLate(now));
+    line.removeIf(one -> one.isLate(now));
+    for (Asked one : unanswered) {
+      askedBytes -= one.what.size();
+      one.what.asker.accept(Answer.failed(Failure.TIMEOUT, "the peer did not answer in time"));
+    }
+    for (Waiting one : unsent) {
+      one.asker.accept(Answer.failed(
+          Failure.BUSY, "it waited behind other requests to this peer until its time was over"));
+    }
+  }
+
+  // What the peer asks.
+
+  /** The peer asks something; answers whether there is room for it. */
+  public boolean begin(Request request) {
+    int size = request.body().size();
+    if (handled.size() >= HANDLED_MAX
+        || handledBytes + size > HANDLED_BYTES
+        || handled.containsKey(request.id())) {
+      return false;
+    }
+    handled.put(request.id(), request);
+    handledBytes += size;
+    return true;
+  }
+
+  /** What the peer asks by this number; null when that is over. */
+  public @Nullable Request handled(long id) {
+    return handled.get(id);
+  }
+
+  /** An application has answered; the answer keeps the place of its request until it is written. */
+  public void reply(Reply reply) {
+    replies.add(reply);
+    Request request = handled.get(reply.id());
+    if (request != null && reply.failure() == null) {
+      drain.answered(request);
+    }
+  }
+
+  /** The answer to be written next, or null. */
+  public @Nullable Reply nextReply() {
+    return replies.peek();
+  }
+
+  /** The next answer is written. */
+  public void replied() {
+    Request request = handled.remove(replies.remove().id());
+    handledBytes -= request == null ? 0 : request.body().size();
+  }
+
+  // The end.
+
+  /** How this node drains towards the peer. */
+  public ConnectionDrain drain() {
+    return drain;
+  }
+
+  /** Whether one is open that our applications have asked. */
+  public boolean isOpenByUs() {
+    return asked.values().stream().anyMatch(one -> one.what.isOfApplication())
+        || line.stream().anyMatch(Waiting::isOfApplication);
+  }
+
+  /** Whether an application at either end waits for an answer. */
+  public boolean isOpenByApplication() {
+    return isOpenByUs() || handled.values().stream().anyMatch(one -> !isInternal(one.topic()));
+  }
+
+  /** Whether nodes make such requests by themselves. They retry them, so nothing waits for one. */
+  public static boolean isInternal(String topic) {
+    return topic.startsWith(TopicMessage.OF_NODES);
+  }
+
+  /** Whether this is such a request, or the answer to one. */
+  public boolean isInternal(Message message) {
+    Asked open = message instanceof Reply reply ? asked.get(reply.id()) : null;
+    return message instanceof Request request
+        ? isInternal(request.topic())
+        : open != null && !open.what.isOfApplication();
+  }
+
+  /** How many are open. */
+  public int open() {
+    return line.size() + asked.size() + handled.size();
+  }
+
+  /**
+   * The connection ends, and with it all that is open.
+   *
+   * @param withdrawn takes a frame back that has not left yet, and says whether that was so
+   */
+  public void end(String why, Predicate<byte[]> withdrawn) {
+    List<Asked> all = List.copyOf(asked.values());
+    List<Waiting> unsent = List.copyOf(line);
+    asked.clear();
+    askedBytes = 0;
+    line.clear();
+    handled.clear();
+    replies.clear();
+    handledBytes = 0;
+    for (Asked one : all) {
+      Failure failure = withdrawn.test(one.frame) ? Failure.NOT_SENT : Failure.PEER_GONE;
+      one.what.asker.accept(Answer.failed(failure, "the connection has ended: " + why));
+    }
+    for (Waiting one : unsent) {
+      one.asker.accept(Answer.failed(Failure.NOT_SENT, "the connection has ended: " + why));
+    }
+  }
+}

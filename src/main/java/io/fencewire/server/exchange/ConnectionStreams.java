@@ -1,0 +1,376 @@
+package io.fencewire.server.exchange;
+
+import io.fencewire.peer.Failure;
+import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.StreamCredit;
+import io.fencewire.protocol.wire.StreamData;
+import io.fencewire.protocol.wire.StreamOpen;
+import io.fencewire.protocol.wire.StreamReset;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.Window;
+import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams of one connection. Each has two ends, in two applications, which tell each other how
+ * much they have taken. This class carries what they say: the words at once, the bytes in turn, so
+ * that none holds up another. It holds no more than the ends have room for.
+ */
+public final class ConnectionStreams {
+  /** Streams that a peer may have opened at a time. */
+  public static final int OPENED_MAX = 8;
+
+  /** Streams of the peer that run through this node, or come through the peer. */
+  public static final int PASSING_MAX = 64;
+
+  /**
+   * Streams of ours that the peer has neither taken nor refused. The peer takes few at a time. More
+   * of them, opened while it stands still, would break its bound for answers.
+   */
+  static final int OPENING_MAX = 64;
+
+  /**
+   * Credits and refusals that may wait. Only a peer that does not read gets this far: its budget
+   * lets 4,000 messages pass at once, as after a pause of ours.
+   */
+  static final int WORDS_MAX = 8 * 1024;
+
+  /** A credit allows so many bytes more, if it is not the last. */
+  private static final int CREDIT_MIN = 4 * 1024;
+
+  private final boolean dialled;
+  private final Map<Long, Stream> streams = new LinkedHashMap<>();
+  private final ArrayDeque<Message> words = new ArrayDeque<>();
+
+  // Those with something to send; each has its turn, one piece at a time.
+  private final ArrayDeque<Stream> ready = new ArrayDeque<>();
+  private long last;
+  private long lastOfPeer;
+  private long waitingBytes;
+
+  /**
+   * Streams of a connection that we have dialled, or not: that decides which end has which numbers.
+   */
+  public ConnectionStreams(boolean dialled) {
+    this.dialled = dialled;
+    this.last = dialled ? -1 : 0;
+  }
+
+  /** One direction: bytes that have passed, and how far they may go. */
+  private static final class Half {
+    private long bytes;
+    private long room;
+    private boolean ended;
+    private boolean taken;
+    private long granted;
+
+    /** Whether a credit allows enough to be worth a message. */
+    private boolean isMore(StreamCredit credit) {
+      long allowed = credit.taken() + Math.min(credit.room(), Window.SIZE_MAX);
+      boolean more = allowed - granted >= CREDIT_MIN || (ended && !taken && credit.taken() > bytes);
+      granted = more ? Math.max(granted, allowed) : granted;
+      return more;
+    }
+
+    /**
+     * The end that gets the bytes says how many it has taken; the end of the stream counts as one.
+     */
+    private void credit(StreamCredit credit) {
+      room = Math.max(room, credit.taken() + credit.room());
+      taken |= ended && credit.taken() > bytes;
+    }
+
+    /** More bytes pass; answers what is wrong with them, or nothing. */
+    private String pass(StreamData data) {
+      boolean late = ended;
+      bytes += data.body().size();
+      ended |= data.last();
+      return late
+          ? "stream data behind the last was found; none would be right"
+          : bytes > room
+              ? String.format(
+                  Locale.ROOT,
+                  "%d bytes of a stream were found; at most %d would be right",
+                  bytes,
+                  room)
+              : "";
+    }
+  }
+
+  private static final class Stream {
+    private final boolean ours;
+    private final boolean passes;
+    private final boolean isOurSync;
+    private final ArrayDeque<StreamData> waiting = new ArrayDeque<>();
+    private final Half toPeer = new Half();
+    private final Half fromPeer = new Half();
+    private long left; // the end of the stream counts as one
+    private @Nullable Long end;
+
+    private Stream(boolean ours, String topic, @Nullable Long end) {
+      this.ours = ours;
+      this.passes = topic.startsWith(TopicMessage.OF_NODES);
+      this.isOurSync = ours && topic.startsWith(TopicMessage.OF_KEEPERS);
+      this.end = end;
+    }
+
+    /** Refuses what the peer can't say yet. Otherwise it could put a whole file into our memory. */
+    private void check(Message message) throws WireException {
+      if (end == null) {
+        throw new WireException(message.type()
+            + " was found before the stream was taken; a reset alone would be right");
+      }
+      if (message instanceof StreamCredit credit && credit.taken() > left) {
+        throw new WireException(String.format(
+            Locale.ROOT,
+            "%d bytes of a stream were taken; at most %d have left",
+            credit.taken(),
+            left));
+      }
+    }
+
+    /** The peer gives room with its first word. */
+    private boolean isOpening() {
+      return ours && toPeer.room == 0;
+    }
+
+    private boolean isOver() {
+      return toPeer.taken && fromPeer.taken && waiting.isEmpty();
+    }
+  }
+
+  // What our applications say.
+
+  /** Whether the peer can be asked to take another one. */
+  public boolean mayOpen() {
+    return streams.values().stream().filter(Stream::isOpening).count() < OPENING_MAX;
+  }
+
+  /**
+   * Opens a stream.
+   *
+   * @param end the number of the application's end
+   * @return the number of the stream
+   */
+  public long open(String topic, long end) {
+    last += 2;
+    streams.put(last, new Stream(true, topic, end));
+    words.add(new StreamOpen(last, topic));
+    return last;
+  }
+
+  /** An application takes a stream that the peer has opened; false if it is over already. */
+  public boolean accept(long id, long end, long room) {
+    Stream stream = streams.get(id);
+    if (stream != null) {
+      stream.end = end;
+      write(new StreamCredit(id, 0, room)); // now an application can take its bytes
+      if (!stream.waiting.isEmpty()) {
+        ready.add(stream);
+      }
+    }
+    return stream != null;
+  }
+
+  /** No application takes a stream that the peer has opened. */
+  public void refuse(long id, Failure failure) {
+    if (streams.remove(id) != null) {
+      words.add(new StreamReset(id, failure, 0));
+    }
+  }
+
+  /** An end of ours says something. What it says of a stream that is over is dropped. */
+  public void write(Message message) {
+    if (message instanceof StreamData data) {
+      Stream stream = streams.get(data.id());
+      if (stream != null) {
+        String problem = stream.toPeer.pass(data);
+        assert problem.isEmpty() : problem;
+        // Not before it is taken: the peer could answer before we know that.
+        if (stream.waiting.isEmpty() && stream.end != null) {
+          ready.add(stream);
+        }
+        stream.waiting.add(data);
+        waitingBytes += data.body().size();
+      }
+    } else if (message instanceof StreamCredit credit) {
+      Stream stream = streams.get(credit.id());
+      if (stream != null) {
+        stream.fromPeer.credit(credit);
+        words.add(credit);
+        forget(credit.id(), stream);
+      }
+    } else if (message instanceof StreamReset reset && remove(reset.id()) != null) {
+      words.add(reset);
+    }
+  }
+
+  // What the peer says.
+
+  /**
+   * The peer opens a stream; answers whether there is room for it.
+   *
+   * @throws WireException if it can't have this number
+   */
+  public boolean opened(StreamOpen open) throws WireException {
+    boolean isTheirs = (open.id() % 2 == 0) == dialled;
+    if (!isTheirs || open.id() <= lastOfPeer) {
+      throw new WireException("a stream with the number " + open.id()
+          + " was opened; the next one of the peer's own would be right");
+    }
+    lastOfPeer = open.id();
+    Stream next = new Stream(false, open.topic(), null);
+    long opened = streams.values().stream()
+        .filter(stream -> !stream.ours && stream.passes == next.passes)
+        .count();
+    if (opened < (next.passes ? PASSING_MAX : OPENED_MAX)) {
+      streams.put(open.id(), next);
+      return true;
+    }
+    refused(open.id());
+    return false;
+  }
+
+  private void refused(long id) throws WireException {
+    if (words.size() >= WORDS_MAX) {
+      throw new WireException(WORDS_MAX + " streams were refused and none of it was read;"
+          + " to wait for the answers would be right");
+    }
+    words.add(new StreamReset(id, Failure.BUSY, 0));
+  }
+
+  /**
+   * Whether a message is one that the credit of an open stream covers. Others cost the peer
+   * nothing.
+   */
+  public boolean isCovered(Message message) {
+    if (message instanceof StreamData data) {
+      return streams.containsKey(data.id()) && (data.last() || data.body().size() > 0);
+    }
+    if (message instanceof StreamCredit credit) {
+      Stream stream = streams.get(credit.id());
+      return stream != null && stream.toPeer.isMore(credit);
+    }
+    if (message instanceof StreamReset reset) {
+      Stream stream = streams.get(reset.id());
+      return stream != null && stream.end != null; // else it was opened to keep applications busy
+    }
+    return false;
+  }
+
+  /**
+   * The peer says something; answers the end of ours that it is for, or null if that is gone.
+   *
+   * @throws WireException if it sends more than there is room for, or says what can't be
+   */
+  public @Nullable Long received(Message message) throws WireException {
+    if (message instanceof StreamData data) {
+      Stream stream = streams.get(data.id());
+      if (stream != null) {
+        stream.check(data);
+        String problem = stream.fromPeer.pass(data);
+        if (!problem.isEmpty()) {
+          throw new WireException(problem);
+        }
+        return stream.end;
+      }
+    } else if (message instanceof StreamCredit credit) {
+      Stream stream = streams.get(credit.id());
+      if (stream != null) {
+        stream.check(credit);
+        stream.toPeer.credit(credit);
+        forget(credit.id(), stream);
+        return stream.end;
+      }
+    } else if (message instanceof StreamReset reset) {
+      Stream stream = remove(reset.id());
+      return stream == null ? null : stream.end;
+    }
+    return null;
+  }
+
+  // What leaves.
+
+  /** Whether anything waits for the peer. */
+  public boolean isWaiting() {
+    return !(words.isEmpty() && ready.isEmpty());
+  }
+
+  /** What is to be written next: all words, then so many bytes of the streams in turn. */
+  public List<Message> take(int bytes) {
+    List<Message> taken = new ArrayList<>(words);
+    words.clear();
+    int left = bytes;
+    while (left > 0 && !ready.isEmpty()) {
+      Stream stream = ready.remove();
+      StreamData next = stream.waiting.remove();
+      taken.add(next);
+      left -= next.body().size();
+      stream.left += next.body().size() + (next.last() ? 1 : 0);
+      waitingBytes -= next.body().size();
+      if (!stream.waiting.isEmpty()) {
+        ready.add(stream);
+      }
+    }
+    return taken;
+  }
+
+  // The end.
+
+  /** Whether one is open that our applications have opened. */
+  public boolean isOpenByUs() {
+    return !streams.isEmpty()
+        && streams.values().stream().anyMatch(stream -> stream.ours && !stream.isOurSync);
+  }
+
+  /** Whether the peer has opened one. Its replays count: a released node does not retry them. */
+  public boolean isOpenByPeer() {
+    return streams.values().stream().anyMatch(stream -> !stream.ours);
+  }
+
+  /** How many are open. */
+  public int open() {
+    return streams.size();
+  }
+
+  /** Bytes that wait for the peer. */
+  public long waitingBytes() {
+    return waitingBytes;
+  }
+
+  /** The connection ends, and with it all streams; answers their ends of ours. */
+  public List<Long> end() {
+    List<Long> ends = new ArrayList<>();
+    for (Stream stream : streams.values()) {
+      if (stream.end != null) {
+        ends.add(stream.end);
+      }
+    }
+    streams.clear();
+    words.clear();
+    ready.clear();
+    waitingBytes = 0;
+    return ends;
+  }
+
+  private void forget(long id, Stream stream) {
+    if (stream.isOver()) {
+      streams.remove(id);
+    }
+  }
+
+  private @Nullable Stream remove(long id) {
+    Stream stream = streams.remove(id);
+    if (stream != null) {
+      stream.waiting.forEach(data -> waitingBytes -= data.body().size());
+      ready.remove(stream);
+    }
+    return stream;
+  }
+}

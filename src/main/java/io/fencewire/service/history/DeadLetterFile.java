@@ -1,0 +1,180 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.Letter.Changes;
+import io.fencewire.bus.message.Letter.KeyRange;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A reader's dead letters on disk. Changes are appended, and the file is rewritten when most of it is
+ * obsolete. docs/JOURNAL.md has the format. The methods block.
+ */
+final class DeadLetterFile {
+  static final String ENDING = ".letters";
+
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterFile.class);
+  private static final String HEAD = "fwletter";
+  private static final int LETTER = 1;
+  private static final int REMOVALS = 2;
+
+  /** A record's size without its body, with a cause of usual length. */
+  private static final int OVERHEAD = 256;
+
+  private static final int SLACK_BYTES = 64 * 1024;
+
+  private final Disk disk;
+  private final String name;
+  private long size;
+  private long rewrittenSize;
+  private int rewrittenLetters;
+
+  DeadLetterFile(Disk disk, String name) {
+    this.disk = disk;
+    this.name = name;
+  }
+
+  /** Reads all intact records. The next append overwrites an incomplete last one. */
+  Changes read() throws IOException {
+    byte[] content = disk.has(name) ? disk.readAll(name) : new byte[0];
+    ByteReader in = new ByteReader(content, 0, content.length);
+    Changes all = new Changes(new ArrayList<>(), new ArrayList<>());
+    long damaged = 0;
+    while (in.remaining() > 0) {
+      int before = in.remaining();
+      try {
+        decode(StateCodec.open(in.array(in.u32("length"), "record"), HEAD), all);
+        size = (long) content.length - in.remaining();
+      } catch (WireException problem) {
+        boolean isLengthWrong = before - in.remaining() <= Integer.BYTES;
+        damaged += isLengthWrong ? before : (long) before - in.remaining();
+        if (isLengthWrong) {
+          break;
+        }
+      }
+    }
+    if (damaged > 0) {
+      LOG.warn(
+          "{}: {} bytes of {} are incomplete or damaged, so dead letters may be missing",
+          disk,
+          damaged,
+          name);
+    }
+    return all;
+  }
+
+  private static void decode(ByteReader in, Changes into) throws WireException {
+    if (in.u8("kind") == REMOVALS) {
+      while (in.remaining() > 0) {
+        into.removed().add(new KeyRange(in.u64("origin"), in.u64("first"), in.u64("last")));
+      }
+      return;
+    }
+    Letter.Key key = new Letter.Key(in.u64("origin"), in.u64("serial"));
+    long revision = in.u64("revision");
+    MessageId id = new MessageId(StateCodec.readLog(in), in.u64("message"));
+    long time = in.u64("time");
+    int reason = in.u8("reason");
+    if (reason >= Letter.Reason.values().length) {
+      throw new WireException("unknown reason " + reason);
+    }
+    Letter.Status status = new Letter.Status(
+        Letter.Reason.values()[reason],
+        new String(in.array(in.u16("length"), "cause"), StandardCharsets.UTF_8),
+        (int) in.u32("attempts"),
+        in.flag("retry"));
+    Bytes body = Bytes.wrap(in.array(in.remaining(), "body"));
+    into.letters().add(new Letter(key, revision, id, time, body, status));
+  }
+
+  /** Removals come first: a new letter of the same message must not meet the old one. */
+  private static byte[] encode(Changes changes) {
+    ByteWriter out = new ByteWriter(4_096);
+    if (!changes.removed().isEmpty()) {
+      ByteWriter record = StateCodec.begin(HEAD).u8(REMOVALS);
+      changes.removed().forEach(one -> record.u64(one.origin()).u64(one.from()).u64(one.to()));
+      frame(record, out);
+    }
+    for (Letter letter : changes.letters()) {
+      Letter.Status status = letter.status();
+      byte[] cause = status.cause().getBytes(StandardCharsets.UTF_8);
+      ByteWriter record = StateCodec.begin(HEAD)
+          .u8(LETTER)
+          .u64(letter.key().origin())
+          .u64(letter.key().serial())
+          .u64(letter.revision());
+      StateCodec.writeLog(record, letter.id().log())
+          .u64(letter.id().number())
+          .u64(letter.time())
+          .constant(status.reason())
+          .u16(cause.length)
+          .bytes(cause)
+          .u32(status.attempts())
+          .u8(status.isRetrying() ? 1 : 0)
+          .bytes(letter.body());
+      frame(record, out);
+    }
+    return out.toArray();
+  }
+
+  private static void frame(ByteWriter record, ByteWriter out) {
+    byte[] bytes = StateCodec.finish(record);
+    out.u32(bytes.length).bytes(bytes);
+  }
+
+  /** Whether the next save should write the whole queue. */
+  boolean needsRewrite(DeadLetterQueue queue) {
+    long needed = queue.bytes() + (long) OVERHEAD * queue.size();
+    boolean hasChangedMuch = size > 2 * rewrittenSize || queue.size() <= rewrittenLetters / 2;
+    return isMissing() || (size > 2 * needed + SLACK_BYTES && hasChangedMuch);
+  }
+
+  boolean isMissing() {
+    return size == 0 || !disk.has(name);
+  }
+
+  /** Replaces the file atomically. */
+  void rewrite(Changes all) throws IOException {
+    byte[] content = encode(all);
+    try {
+      disk.replace(name, content);
+    } catch (IOException problem) {
+      if (!isMissing() && !hasSize()) {
+        size = 0; // it failed after the rename, so an append would go to the wrong position
+      }
+      throw problem;
+    }
+    size = content.length;
+    rewrittenSize = size;
+    rewrittenLetters = all.letters().size();
+  }
+
+  private boolean hasSize() {
+    try (Disk.Input file = disk.open(name)) {
+      return file.size() == size;
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  /** Appends and fsyncs. After a failure, the next call writes at the same position. */
+  void append(Changes changes) throws IOException {
+    byte[] records = encode(changes);
+    try (Disk.Output file = disk.update(name)) {
+      file.truncate(size);
+      file.write(ByteBuffer.wrap(records), size);
+      file.force();
+    }
+    size += records.length;
+  }
+}

@@ -1,0 +1,270 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.Letter.Changes;
+import io.fencewire.bus.message.Letter.KeyRange;
+import io.fencewire.bus.message.Letter.Status;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The dead letters of one reader, at most one for each message. The copies of several JVMs merge in
+ * any order: the keys of removed letters are kept, and a removal wins over every revision.
+ */
+final class DeadLetterQueue {
+  /** Each letter splits one range, and each start that has added letters adds one. */
+  private static final int REMOVED_RANGES_MAX = 3 * Letter.COUNT_MAX;
+
+  /** Of two letters of one message, the greater one stays. */
+  private static final Comparator<Letter> PRECEDENCE = Comparator.<Letter>comparingLong(
+          one -> one.key().origin())
+      .thenComparingLong(one -> one.key().serial())
+      .thenComparingLong(Letter::revision)
+      .thenComparing(one -> one.status().isRetrying())
+      .thenComparingInt(one -> one.status().attempts());
+
+  private final long origin;
+  private final Map<MessageId, Entry> entries = new LinkedHashMap<>();
+  private final TreeSet<Entry> retries =
+      new TreeSet<>(Comparator.comparingLong(Entry::dueMillis).thenComparingLong(Entry::sequence));
+  private final RangeTable<Long> removed = new RangeTable<>(REMOVED_RANGES_MAX);
+  private final Set<MessageId> unsaved = new LinkedHashSet<>();
+  private final RangeTable<Long> unsavedRemovals = new RangeTable<>(REMOVED_RANGES_MAX);
+  private final Set<MessageId> unsent = new LinkedHashSet<>();
+  private boolean hasUnsent;
+  private long serial;
+  private long sequence;
+  private long bytes;
+  private long digest;
+
+  /** A letter, and when its retry is due on the caller's clock. */
+  private record Entry(Letter letter, long dueMillis, long sequence) {}
+
+  /** An empty queue. The origin is random. */
+  DeadLetterQueue(long origin) {
+    this.origin = origin;
+  }
+
+  /** Adds a letter, or renews that of the same message. False if there is no space. */
+  boolean add(MessageId id, long time, Bytes body, Status status) {
+    Entry known = entries.get(id);
+    if (known == null
+        && (entries.size() >= Letter.COUNT_MAX || bytes + body.size() > Letter.BYTES_MAX)) {
+      return false;
+    }
+    change(
+        known == null
+            ? new Letter(new Letter.Key(origin, ++serial), 0, id, time, body, status)
+            : known.letter.with(status),
+        Long.MIN_VALUE);
+    return true;
+  }
+
+  /** Marks one letter, or with null all, for a retry without a backoff. Returns how many there are. */
+  int retry(@Nullable MessageId id) {
+    List<Letter> some = select(id);
+    for (Letter letter : some) {
+      Status was = letter.status();
+      change(
+          letter.with(new Status(was.reason(), was.cause(), was.attempts(), true)), Long.MIN_VALUE);
+    }
+    return some.size();
+  }
+
+  /** Removes one letter, or with null all. Returns how many there were. */
+  int discard(@Nullable MessageId id) {
+    List<Letter> some = select(id);
+    some.forEach(this::remove);
+    hasUnsent |= !some.isEmpty();
+    return some.size();
+  }
+
+  private List<Letter> select(@Nullable MessageId id) {
+    Entry one = id == null ? null : entries.get(id);
+    return id == null ? letters() : one == null ? List.of() : List.of(one.letter);
+  }
+
+  /** The next letter whose retry is due, or null. */
+  @Nullable
+  Letter nextRetry(long nowMillis) {
+    return retries.isEmpty() || retries.first().dueMillis > nowMillis
+        ? null
+        : retries.first().letter;
+  }
+
+  /** Ends an attempt; without a failure it has succeeded. A letter that was discarded meanwhile stays so. */
+  void endRetry(MessageId id, Letter.Key key, @Nullable Status failure, long dueMillis) {
+    Entry known = entries.get(id);
+    if (known == null || !known.letter.key().equals(key)) {
+      return;
+    }
+    if (failure == null) {
+      discard(id);
+    } else {
+      change(known.letter.with(failure), dueMillis);
+    }
+  }
+
+  /** Takes in the changes of another JVM, or a file. Returns the letters that are new or changed. */
+  List<Letter> merge(Changes other) {
+    boolean hasNewRemovals = false;
+    for (KeyRange range : other.removed()) {
+      hasNewRemovals |= markRemoved(range);
+    }
+    if (hasNewRemovals) {
+      letters().stream().filter(this::isRemoved).forEach(this::remove);
+    }
+    List<Letter> taken = new ArrayList<>();
+    for (Letter letter : other.letters()) {
+      if (!isRemoved(letter) && merge(letter)) {
+        taken.add(letter);
+      }
+    }
+    return taken;
+  }
+
+  private boolean merge(Letter letter) {
+    Entry known = entries.get(letter.id());
+    boolean wins = known == null || PRECEDENCE.compare(letter, known.letter) > 0;
+    if (known != null && !known.letter.key().equals(letter.key())) {
+      markRemoved(range((wins ? known.letter : letter).key()));
+    }
+    if (wins) {
+      put(letter, Long.MIN_VALUE);
+    }
+    return wins;
+  }
+
+  private boolean isRemoved(Letter letter) {
+    return removed.has(letter.key().origin(), letter.key().serial());
+  }
+
+  private void change(Letter letter, long dueMillis) {
+    put(letter, dueMillis);
+    unsent.add(letter.id());
+    hasUnsent = true;
+  }
+
+  private void put(Letter letter, long dueMillis) {
+    Entry entry = new Entry(letter, dueMillis, sequence++);
+    uncount(entries.put(letter.id(), entry));
+    bytes += letter.body().size();
+    digest ^= hash(letter);
+    if (letter.status().isRetrying()) {
+      retries.add(entry);
+    }
+    unsaved.add(letter.id());
+  }
+
+  private void remove(Letter letter) {
+    uncount(entries.remove(letter.id()));
+    unsaved.remove(letter.id());
+    unsent.remove(letter.id());
+    markRemoved(range(letter.key()));
+  }
+
+  private void uncount(@Nullable Entry entry) {
+    if (entry != null) {
+      bytes -= entry.letter.body().size();
+      digest ^= hash(entry.letter);
+      retries.remove(entry);
+    }
+  }
+
+  private boolean markRemoved(KeyRange range) {
+    boolean isNew = removed.add(range.origin(), range.from(), range.to());
+    if (isNew) {
+      unsavedRemovals.add(range.origin(), range.from(), range.to());
+    }
+    return isNew;
+  }
+
+  private static KeyRange range(Letter.Key key) {
+    return new KeyRange(key.origin(), key.serial(), key.serial());
+  }
+
+  private static long hash(Letter letter) {
+    long hash = letter.key().origin();
+    for (long part : List.of(
+        letter.key().serial(),
+        letter.revision(),
+        2L * letter.status().attempts() + (letter.status().isRetrying() ? 1 : 0))) {
+      hash = (hash + part) * 0x9E3779B97F4A7C15L;
+      hash ^= hash >>> 32;
+    }
+    return hash;
+  }
+
+  /** All letters, oldest first. */
+  List<Letter> letters() {
+    return entries.values().stream().map(Entry::letter).toList();
+  }
+
+  /** All letters and all removals. */
+  Changes all() {
+    return new Changes(letters(), removed.list(null, KeyRange::new));
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  /** The size of all bodies. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Is equal for queues with the same letters. */
+  long digest() {
+    return digest;
+  }
+
+  /** Whether it has ever had a letter. */
+  boolean wasUsed() {
+    return !entries.isEmpty() || removed.rangeCount() > 0;
+  }
+
+  /** What this JVM has changed since the last call. A change comes with all removals. */
+  Changes takeUnsent() {
+    Changes changes = hasUnsent
+        ? new Changes(lettersOf(unsent), removed.list(null, KeyRange::new))
+        : Changes.NONE;
+    unsent.clear();
+    hasUnsent = false;
+    return changes;
+  }
+
+  boolean hasUnsaved() {
+    return !unsaved.isEmpty() || unsavedRemovals.rangeCount() > 0;
+  }
+
+  /** What has changed since the last call, also by a merge. */
+  Changes takeUnsaved() {
+    Changes changes = new Changes(lettersOf(unsaved), unsavedRemovals.list(null, KeyRange::new));
+    unsaved.clear();
+    unsavedRemovals.clear();
+    return changes;
+  }
+
+  /** These changes could not be saved. */
+  void restoreUnsaved(Changes changes) {
+    changes.letters().stream().map(Letter::id).filter(entries::containsKey).forEach(unsaved::add);
+    changes.removed().forEach(one -> unsavedRemovals.add(one.origin(), one.from(), one.to()));
+  }
+
+  private List<Letter> lettersOf(Set<MessageId> ids) {
+    return ids.stream()
+        .map(id -> Objects.requireNonNull(entries.get(id)).letter)
+        .toList();
+  }
+}

@@ -1,0 +1,231 @@
+package io.fencewire.service.history;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage.AnnounceService;
+import io.fencewire.bus.message.DirectMessage.FindProviders;
+import io.fencewire.bus.message.DirectMessage.Searched;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.service.history.ProbeCodec.ProbeReply;
+import io.fencewire.service.history.ReplicaDiscovery.Topology;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/** Connects {@link ReplicaDiscovery} to the peers, the reach verticle and a timer. */
+final class DiscoveryAdapter implements ReplicaDiscovery.Port {
+  /** Requests on this topic never open a connection. */
+  static final String TOPIC = TopicMessage.OF_NODES + "topology";
+
+  private static final long TIMEOUT_MILLIS = 30_000;
+
+  /** The other roles start after this verticle. Later, a missing one runs nowhere. */
+  private static final long STARTUP_MILLIS = 2_000;
+
+  private final Context context;
+  private final NodeBus bus;
+  private final PeerNetwork peers;
+  private final LongSupplier millis;
+  private final long startedAt;
+  private final ReplicaDiscovery discovery;
+  private final Set<PeerConnection> connections = new HashSet<>();
+
+  /** Peers that have probed this node, and the peers that they had then. */
+  private final Map<PeerId, Set<Bytes>> watchers = new BoundedMap<>(4_096);
+
+  private boolean isReplica;
+  private long timer = -1;
+  private long timerAt = ReplicaDiscovery.NEVER;
+
+  DiscoveryAdapter(
+      Context context,
+      NodeBus bus,
+      PeerNetwork peers,
+      LongSupplier millis,
+      RandomGenerator random) {
+    this.context = context;
+    this.bus = bus;
+    this.peers = peers;
+    this.millis = millis;
+    this.startedAt = millis.getAsLong();
+    this.discovery = new ReplicaDiscovery(this, millis, random);
+  }
+
+  ReplicaDiscovery discovery() {
+    return discovery;
+  }
+
+  boolean isReplica() {
+    return isReplica;
+  }
+
+  void setReplica(boolean value) {
+    isReplica = value;
+    discovery.setReplica(value);
+  }
+
+  void onEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected up && !up.connection().address().isThrough()) {
+      connections.add(up.connection());
+      discovery.changed();
+      notifyWatchers(up.connection().peer());
+    } else if (event instanceof PeerEvent.Disconnected down) {
+      connections.remove(down.connection());
+      discovery.disconnected(connections.isEmpty());
+    }
+  }
+
+  private void notifyWatchers(PeerId newPeer) {
+    Bytes hash = ProbeCodec.hash(newPeer);
+    new LinkedHashMap<>(watchers).forEach((watcher, known) -> {
+      if (!watcher.equals(newPeer) && !known.contains(hash)) {
+        watchers.remove(watcher);
+        request(watcher, List.of(), TIMEOUT_MILLIS).onFailure(problem -> {
+          if (!SyncException.is(problem, Failure.NOT_CONNECTED)) {
+            watchers.putIfAbsent(watcher, known); // retried with the next connection
+          }
+        });
+      }
+    });
+  }
+
+  /** Answers a peer's probe or notice. */
+  Future<Buffer> handle(PeerRequest request) {
+    return AsyncSteps.decode(() -> ProbeCodec.decodeProbe(request.body().getBytes()))
+        .compose(known -> {
+          if (known.isEmpty()) {
+            discovery.changed();
+            return Future.succeededFuture(Buffer.buffer());
+          }
+          watchers.put(request.from(), known);
+          return peers.peers().map(all -> {
+            boolean hasOthers = all.stream()
+                .filter(one -> one.state() != ConnectionState.CLOSING)
+                .map(one -> one.connection().peer())
+                .anyMatch(
+                    peer -> !peer.equals(request.from()) && !known.contains(ProbeCodec.hash(peer)));
+            return Buffer.buffer(ProbeCodec.encodeReply(new ProbeReply(hasOthers, isReplica)));
+          });
+        });
+  }
+
+  private Future<Buffer> request(PeerId peer, List<PeerId> known, long timeoutMillis) {
+    return peers.request(
+        peer,
+        TOPIC,
+        Buffer.buffer(ProbeCodec.encodeProbe(known)),
+        Duration.ofMillis(timeoutMillis));
+  }
+
+  @Override
+  public void probe(long timeoutMillis, BiConsumer<Topology, List<PeerId>> result) {
+    List<PeerId> replicas = new ArrayList<>();
+    peers
+        .peers()
+        .compose(all -> {
+          List<PeerId> live = all.stream()
+              .filter(one -> one.state() == ConnectionState.LIVE)
+              .map(one -> one.connection().peer())
+              .distinct()
+              .toList();
+          if (live.isEmpty()) {
+            return all.stream().anyMatch(one -> one.state() == ConnectionState.PREPARING)
+                ? Future.succeededFuture(Topology.UNKNOWN)
+                : withoutPeers();
+          }
+          return live.size() > ProbeCodec.PEERS_MAX
+              ? Future.succeededFuture(Topology.OPEN)
+              : probeAll(live, timeoutMillis, replicas);
+        })
+        .otherwise(
+            problem -> connections.isEmpty() && millis.getAsLong() - startedAt > STARTUP_MILLIS
+                ? Topology.DIALING
+                : Topology.UNKNOWN)
+        .onSuccess(topology -> bus.run(context, () -> result.accept(topology, replicas)));
+  }
+
+  /** The first peer that has others, or does not say, decides. One without extensions passes on nothing. */
+  private Future<Topology> probeAll(List<PeerId> live, long timeoutMillis, List<PeerId> replicas) {
+    return Future.all(live.stream()
+            .map(peer -> request(peer, live, timeoutMillis)
+                .compose(body -> AsyncSteps.decode(() -> ProbeCodec.decodeReply(body.getBytes())))
+                .otherwise(problem ->
+                    new ProbeReply(!SyncException.is(problem, Failure.UNSUPPORTED), false))
+                .compose(reply -> {
+                  if (reply.isReplica()) {
+                    replicas.add(peer);
+                  }
+                  return reply.hasOtherPeers()
+                      ? Future.failedFuture("it has other peers")
+                      : Future.succeededFuture();
+                }))
+            .toList())
+        .map(Topology.CLOSED)
+        .otherwise(Topology.OPEN);
+  }
+
+  private Future<Topology> withoutPeers() {
+    return bus.askNear(
+            bus.addresses().role(Role.REFRESH), new AskStats(), TIMEOUT_MILLIS, RoleStats.class)
+        .map(stats ->
+            stats.gauges().getOrDefault("dialable", 1L) > 0 ? Topology.DIALING : Topology.ALONE);
+  }
+
+  @Override
+  public void search(Service service, int odds, Consumer<Boolean> result) {
+    FindProviders question =
+        new FindProviders(service, bus.jvm(), bus.addresses().history(bus.jvm()), true, true, odds);
+    bus.askNear(bus.addresses().reach(), question, TIMEOUT_MILLIS, Searched.class)
+        .onComplete(end ->
+            bus.run(context, () -> result.accept(end.succeeded() && end.result().isSure())));
+  }
+
+  @Override
+  public void announce() {
+    bus.tell(bus.addresses().reach(), new AnnounceService(ReplicaDiscovery.SERVICE));
+  }
+
+  @Override
+  public void found(PeerId peer) {
+    bus.tellHere(bus.addresses().role(Role.GOSSIP), new ReplicaFound(peer));
+  }
+
+  @Override
+  public void wakeAt(long time) {
+    if (time == timerAt) {
+      return;
+    }
+    context.owner().cancelTimer(timer);
+    timerAt = time;
+    if (time != ReplicaDiscovery.NEVER) {
+      timer = context.owner().setTimer(Math.max(1, time - millis.getAsLong()), due -> {
+        timerAt = ReplicaDiscovery.NEVER;
+        discovery.wake();
+      });
+    }
+  }
+}

@@ -1,0 +1,329 @@
+package io.fencewire.service.history;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.Bookmarks;
+import io.fencewire.bus.Environment;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.Tables;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.DirectMessage.AskService;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.BypassRelay;
+import io.fencewire.bus.message.DirectMessage.Provides;
+import io.fencewire.bus.message.DirectMessage.SearchOverheard;
+import io.fencewire.bus.message.HistoryMessage.Forget;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleAnswer.Taken;
+import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.bus.message.SyncMessage.AskEnds;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.FindReplicas;
+import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.ReadTable;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SearchResult;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.ServeRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.JournalOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the store in the gossip verticle to other replicas: it finds them, and carries requests in
+ * both directions. It also hosts the named readers and tables of this JVM.
+ */
+public final class HistoryVerticle extends VerticleBase {
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  /** Shorter than the timeout of a scrape, so that the other figures still arrive. */
+  private static final long STATS_TIMEOUT_MILLIS = 1_500;
+
+  private static final long SECOND_MILLIS = 1_000;
+
+  private final String node;
+  private final PeerId self;
+  private final boolean signs;
+  private final JournalOptions options;
+  private final @Nullable DiskJournal journal;
+  private final FailureLog failures;
+
+  @SuppressWarnings("NullAway.Init") // set by start()
+  private NodeBus bus;
+
+  @SuppressWarnings("NullAway.Init")
+  private StoreClient store;
+
+  @SuppressWarnings("NullAway.Init")
+  private SyncClient client;
+
+  @SuppressWarnings("NullAway.Init")
+  private SyncServer server;
+
+  @SuppressWarnings("NullAway.Init")
+  private LegacyServer legacyServer;
+
+  @SuppressWarnings("NullAway.Init")
+  private DiscoveryAdapter adapter;
+
+  @SuppressWarnings("NullAway.Init")
+  private TableDesk tables;
+
+  private @Nullable Readers readers;
+
+  /**
+   * For the node with this name and identity.
+   *
+   * @param signs whether nodes sign what they publish; else there is nothing to get from others
+   * @param journal what is on disk; null for nothing
+   */
+  public HistoryVerticle(
+      String node,
+      PeerId self,
+      boolean signs,
+      JournalOptions options,
+      @Nullable DiskJournal journal) {
+    this.node = node;
+    this.self = self;
+    this.signs = signs;
+    this.options = options;
+    this.journal = journal;
+    this.failures = journal == null ? new FailureLog(node, this::nanos) : journal.failures();
+  }
+
+  /** Logs errors, and counts them in {@code history_errors}. */
+  public FailureLog failures() {
+    return failures;
+  }
+
+  @Override
+  public Future<?> start() {
+    PeerNetwork peers = PeerNetwork.of(vertx, node);
+    RandomGenerator random = Environment.of(vertx).random();
+    long origin = nanos();
+    LongSupplier millis = () -> (nanos() - origin) / 1_000_000;
+    bus = new NodeBus(vertx, node);
+    store = new StoreClient(bus);
+    adapter = new DiscoveryAdapter(context, bus, peers, millis, random);
+    client = new SyncClient(
+        peers,
+        new LegacyClient(vertx, peers, store, millis),
+        millis,
+        adapter.discovery()::sawLegacyNode);
+    server = new SyncServer(bus, store, millis, random);
+    legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
+    tables = new TableDesk(
+        vertx,
+        journal == null ? null : new TableStore(journal.disk(), journal.network()),
+        failures,
+        options,
+        (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
+    return vertx
+        .executeBlocking(() ->
+            new Readers(vertx, bus, journal == null ? null : journal.disk(), failures, this::ends))
+        .compose(known -> {
+          readers = known;
+          Bookmarks.all(vertx).put(node, known);
+          Tables.all(vertx).put(node, tables);
+          Tables.holders(vertx, node).keySet().forEach(Tables.Holder::nodeHasStarted);
+          vertx.setPeriodic(SECOND_MILLIS, due -> {
+            known.everySecond();
+            tables.everySecond(journal == null ? 0 : journal.addedBytes());
+            server.expire();
+          });
+          return bus.listen(bus.addresses().history(bus.jvm()), this::heard)
+              .completion()
+              .compose(listening -> known.start());
+        })
+        .compose(listening -> signs ? servePeers(peers) : Future.succeededFuture());
+  }
+
+  private Future<Void> servePeers(PeerNetwork peers) {
+    peers.onEvent(adapter::onEvent);
+    if (journal != null) {
+      adapter.setReplica(true);
+      journal.onTopic(topic -> bus.run(context, () -> legacyServer.offerLogs(topic)));
+    }
+    return Future.all(
+            peers.handle(SyncServer.TOPIC, server::handle),
+            peers.handle(DiscoveryAdapter.TOPIC, adapter::handle),
+            peers.onStream(TopicMessage.OF_KEEPERS, legacyServer::accept))
+        .mapEmpty();
+  }
+
+  @Override
+  public Future<?> stop() {
+    Bookmarks.all(vertx).remove(node);
+    Tables.all(vertx).remove(node);
+    return vertx.executeBlocking(() -> {
+      if (readers != null) {
+        readers.close();
+      }
+      tables.end();
+      if (journal != null) {
+        journal.close();
+      }
+      return node;
+    });
+  }
+
+  private long nanos() {
+    return Environment.of(vertx).nanoTime().getAsLong();
+  }
+
+  private void heard(Message<BusRecord> message) {
+    BusRecord record = message.body();
+    ReplicaDiscovery discovery = adapter.discovery();
+    if (record instanceof SendRequest command) {
+      reply(message, bus.call(() -> send(command)));
+    } else if (record instanceof ServeRequest fromSibling) {
+      reply(message, store.ask(fromSibling));
+    } else if (record instanceof AwaitCopies flush) {
+      bus.askHere(
+              bus.addresses().role(Role.GOSSIP),
+              flush,
+              flush.timeoutMillis() + TIMEOUT_MILLIS,
+              CopyResult.class)
+          .onSuccess(result -> NodeBus.answer(message, result))
+          .onFailure(problem -> message.fail(0, problem.toString()));
+    } else if (record instanceof Asked forwarded) {
+      reply(message, server.handleForwarded(forwarded));
+    } else if (record instanceof ReadTable read) {
+      reply(message, vertx.executeBlocking(() -> tables.read(read.request()), false));
+    } else if (record instanceof FindReplicas find && signs) {
+      discovery.find(find.topics(), result -> NodeBus.answer(message, result));
+    } else if (record instanceof FindReplicas) {
+      NodeBus.answer(message, new SearchResult(List.of(), false, false));
+    } else if (record instanceof TopicUse use) {
+      discovery.useTopic(use.topic(), use.isUsed());
+    } else if (record instanceof Provides offer
+        && offer.isSure()
+        && !offer.peer().equals(self)) {
+      discovery.offered(offer.peer(), offer.service());
+    } else if (record instanceof SearchOverheard search) {
+      discovery.overheard(search.service());
+    } else if (record instanceof AskService ask) {
+      Service service = ask.service();
+      if (service.equals(ReplicaDiscovery.SERVICE)
+          ? adapter.isReplica()
+          : legacyServer.provides(service)) {
+        NodeBus.answer(message, new Taken());
+      } else {
+        message.fail(NodeBus.ABSENT, "it is not provided here");
+      }
+    } else if (record instanceof Forget forget) {
+      forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
+        failures.report("delete a topic", problem);
+        message.fail(0, "topic '" + forget.topic() + "' is not fully deleted: " + problem);
+      });
+    } else if (record instanceof AskStats ask) {
+      bus.askHere(bus.addresses().role(Role.GOSSIP), ask, STATS_TIMEOUT_MILLIS, RoleStats.class)
+          .onComplete(stats -> NodeBus.answer(
+              message, figures(stats.succeeded() ? stats.result().gauges() : Map.of())));
+    }
+  }
+
+  private static void reply(Message<BusRecord> message, Future<? extends BusRecord> result) {
+    result.onComplete(end -> NodeBus.answer(
+        message, end.succeeded() ? end.result() : SyncException.toFailure(end.cause())));
+  }
+
+  private Future<SyncReply> send(SendRequest command) {
+    String jvm = command.to().jvm();
+    if (!jvm.isEmpty()) {
+      return bus.ask(
+          new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
+          new ServeRequest(new ReplicaAddress(self, bus.jvm()), command.request()),
+          StoreClient.TIMEOUT_MILLIS,
+          SyncReply.class);
+    }
+    return signs
+        ? client
+            .send(command)
+            .onSuccess(reply -> bypassRelayIfLarge(command.to().peer(), reply))
+        : Future.succeededFuture(
+            new SyncFailure(FailureKind.UNSUPPORTED, "this network has no signed messages"));
+  }
+
+  private void bypassRelayIfLarge(PeerId peer, SyncReply reply) {
+    if (reply instanceof PullReply pull
+        && pull.batches().stream().mapToInt(one -> one.batch().size()).sum()
+            > Limits.PRIVATE_BODY_MAX) {
+      bus.tell(bus.addresses().reach(), new BypassRelay(peer));
+    }
+  }
+
+  private <T extends BusRecord> Future<T> askGossip(BusRecord question, Class<T> answer) {
+    return bus.askHere(bus.addresses().role(Role.GOSSIP), question, TIMEOUT_MILLIS, answer);
+  }
+
+  private Future<List<Position>> ends(String topic) {
+    return askGossip(new AskEnds(topic), LogEnds.class).map(LogEnds::ends);
+  }
+
+  private void onTable(String topic, boolean isOpen) {
+    legacyServer.offerTable(topic, isOpen);
+    adapter.setReplica(journal != null || legacyServer.hasTables());
+    adapter.discovery().useTable(topic, isOpen);
+  }
+
+  private Future<List<Batch>> snapshot(String topic) {
+    return vertx.executeBlocking(
+        () -> Objects.requireNonNullElse(tables.snapshot(topic), List.of()), false);
+  }
+
+  /** Purges memory, then segments, then tables: each of them could refill the next. */
+  private Future<?> forget(Forget command) {
+    return askGossip(command, Taken.class)
+        .compose(purged -> vertx.executeBlocking(() -> {
+          if (journal != null) {
+            journal.delete(command.topic());
+          }
+          tables.forget(command.topic());
+          return command;
+        }))
+        .compose(deleted -> askGossip(command, Taken.class)); // drops what was read meanwhile
+  }
+
+  /** A gauge that gossip has not supplied is left out. */
+  private RoleStats figures(Map<String, Long> ofGossip) {
+    Map<String, Long> gauges = new HashMap<>(tables.gauges());
+    gauges.compute("readers", (name, none) -> ofGossip.get("cursors"));
+    gauges.compute("waiting", (name, none) -> ofGossip.get("cursors_waiting"));
+    gauges.put("streams", server.open() + legacyServer.open());
+    gauges.put("named_readers", readers == null ? 0 : readers.reading());
+    gauges.put("dead_letters", readers == null ? 0 : readers.deadLetters());
+    gauges.put("lag", readers == null ? 0 : readers.lag());
+    return new RoleStats(
+        gauges,
+        Map.of(
+            "given",
+            store.given(),
+            "errors",
+            failures.count(),
+            "refused",
+            server.refused() + legacyServer.refused()));
+  }
+}

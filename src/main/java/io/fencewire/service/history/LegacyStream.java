@@ -1,0 +1,97 @@
+package io.fencewire.service.history;
+
+import io.fencewire.api.PeerStream;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the frames of {@link LegacyCodec}, with backpressure and timeouts. */
+final class LegacyStream {
+  private static final long TIMEOUT_MILLIS = 60_000;
+
+  private final Vertx vertx;
+  private final PeerStream stream;
+  private final IntPredicate admits;
+  private final LegacyCodec.FrameSplitter splitter = new LegacyCodec.FrameSplitter();
+  private final Queue<Bytes> frames = new ArrayDeque<>();
+  private @Nullable Promise<Bytes> reader;
+  private @Nullable Throwable failure;
+  private long timer = -1;
+
+  /** The predicate gets the size of each chunk that arrives. If it refuses, reading fails. */
+  LegacyStream(Vertx vertx, PeerStream stream, IntPredicate admits) {
+    this.vertx = vertx;
+    this.stream = stream;
+    this.admits = admits;
+    stream
+        .pause()
+        .handler(this::received)
+        .exceptionHandler(this::fail)
+        .endHandler(end -> fail(SyncException.temporary("the stream ended early")));
+  }
+
+  /** The next frame. */
+  Future<Bytes> read() {
+    Promise<Bytes> next = Promise.promise();
+    reader = next;
+    deliver();
+    return next.future();
+  }
+
+  private void received(Buffer chunk) {
+    try {
+      if (!admits.test(chunk.length())) {
+        throw new WireException("the peer sends too much, or too slowly");
+      }
+      frames.addAll(splitter.add(Bytes.wrap(chunk.getBytes())));
+      deliver();
+    } catch (WireException malformed) {
+      fail(malformed);
+    }
+  }
+
+  private void fail(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+      deliver();
+    }
+  }
+
+  private void deliver() {
+    vertx.cancelTimer(timer);
+    Promise<Bytes> waiting = reader;
+    if (waiting == null) {
+      return;
+    }
+    if (!frames.isEmpty()) {
+      reader = null;
+      waiting.complete(frames.remove());
+    } else if (failure != null) {
+      reader = null;
+      waiting.fail(failure);
+    } else {
+      timer = vertx.setTimer(
+          TIMEOUT_MILLIS, late -> fail(SyncException.temporary("the stream timed out")));
+      stream.fetch(1);
+    }
+  }
+
+  Future<Void> write(List<Bytes> some) {
+    long deadline = vertx.setTimer(TIMEOUT_MILLIS, late -> stream.reset(0));
+    return stream
+        .write(Buffer.buffer(LegacyCodec.join(some)))
+        .onComplete(done -> vertx.cancelTimer(deadline));
+  }
+
+  boolean hasFailed() {
+    return failure != null;
+  }
+}

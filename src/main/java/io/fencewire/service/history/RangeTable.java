@@ -1,0 +1,91 @@
+package io.fencewire.service.history;
+
+import io.fencewire.common.Ranges;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Ranges of numbers by key. Past its limit it drops the lowest range of the key that is unchanged longest. */
+final class RangeTable<K> {
+  private final int rangesMax;
+  private final Map<K, Ranges> byKey = new LinkedHashMap<>();
+  private int count;
+
+  /** Makes a record of one range. */
+  interface RangeFactory<K, R> {
+    R create(K key, long from, long to);
+  }
+
+  RangeTable(int rangesMax) {
+    this.rangesMax = rangesMax;
+  }
+
+  /** Adds a range; false if it was known. */
+  boolean add(K key, long from, long to) {
+    Ranges known = byKey.get(key);
+    if (known != null && known.nextAbsent(from) > to) {
+      return false;
+    }
+    Ranges ranges = known == null ? new Ranges() : known;
+    count -= ranges.rangeCount();
+    ranges.add(from, to);
+    count += ranges.rangeCount();
+    byKey.remove(key);
+    byKey.put(key, ranges);
+    if (count > rangesMax) {
+      dropOldest();
+    }
+    return true;
+  }
+
+  private void dropOldest() {
+    Map.Entry<K, Ranges> oldest = byKey.entrySet().iterator().next();
+    Ranges ranges = oldest.getValue();
+    long first = ranges.next(0);
+    ranges.remove(first, ranges.nextAbsent(first) - 1);
+    count--;
+    if (ranges.isEmpty()) {
+      byKey.remove(oldest.getKey());
+    }
+  }
+
+  boolean has(K key, long number) {
+    Ranges ranges = byKey.get(key);
+    return ranges != null && ranges.has(number);
+  }
+
+  /** The ranges of these keys, or with null of all. */
+  <R> List<R> list(@Nullable Collection<K> keys, RangeFactory<K, R> factory) {
+    List<R> all = new ArrayList<>();
+    for (K key : keys == null ? byKey.keySet() : keys) {
+      Ranges ranges = byKey.get(key);
+      if (ranges != null) {
+        ranges.all().forEach((from, to) -> all.add(factory.create(key, from, to)));
+      }
+    }
+    return all;
+  }
+
+  /** The ranges that another table lacks. */
+  <R> List<R> without(RangeTable<K> other, RangeFactory<K, R> factory) {
+    List<R> all = new ArrayList<>();
+    byKey.forEach((key, ranges) -> {
+      Ranges left = ranges.copy();
+      left.removeAll(other.byKey.getOrDefault(key, new Ranges()));
+      left.all().forEach((from, to) -> all.add(factory.create(key, from, to)));
+    });
+    return all;
+  }
+
+  int rangeCount() {
+    return count;
+  }
+
+  void clear() {
+    byKey.clear();
+    count = 0;
+  }
+}

@@ -1,0 +1,223 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.Environment;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderCommand.AddLate;
+import io.fencewire.bus.message.ReaderCommand.AddLetter;
+import io.fencewire.bus.message.ReaderCommand.Commit;
+import io.fencewire.bus.message.ReaderCommand.Delete;
+import io.fencewire.bus.message.ReaderCommand.Discard;
+import io.fencewire.bus.message.ReaderCommand.EndRetry;
+import io.fencewire.bus.message.ReaderCommand.ListGaps;
+import io.fencewire.bus.message.ReaderCommand.ListLetters;
+import io.fencewire.bus.message.ReaderCommand.ListReaders;
+import io.fencewire.bus.message.ReaderCommand.NextRetry;
+import io.fencewire.bus.message.ReaderCommand.Open;
+import io.fencewire.bus.message.ReaderCommand.Retry;
+import io.fencewire.bus.message.ReaderCommand.SeekToEnd;
+import io.fencewire.bus.message.ReaderCommand.SeekToMessage;
+import io.fencewire.bus.message.ReaderCommand.SeekToStart;
+import io.fencewire.bus.message.ReaderCommand.SeekToTime;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.Committed;
+import io.fencewire.bus.message.ReaderMessage.Done;
+import io.fencewire.bus.message.ReaderMessage.KnownReaders;
+import io.fencewire.bus.message.ReaderMessage.LetterList;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AskOffsets;
+import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.Role;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the commands of applications for the named readers of this JVM. */
+final class ReaderCommands {
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  /** The caller's clock may be ahead by so much. A time that is no later means now. */
+  private static final long SKEW_MILLIS = 1_000;
+
+  private final NodeBus bus;
+  private final Readers readers;
+  private final ReaderSync sync;
+  private final Function<String, Future<List<Position>>> ends;
+  private final Environment environment;
+
+  ReaderCommands(
+      Vertx vertx,
+      NodeBus bus,
+      Readers readers,
+      ReaderSync sync,
+      Function<String, Future<List<Position>>> ends) {
+    this.bus = bus;
+    this.readers = readers;
+    this.sync = sync;
+    this.ends = ends;
+    this.environment = Environment.of(vertx);
+  }
+
+  Future<ReaderMessage> execute(ReaderCall call) {
+    ReaderCommand command = call.command();
+    if (command instanceof ListReaders) {
+      return readers.list().map(KnownReaders::new);
+    }
+    if (command instanceof Delete) {
+      return readers
+          .delete(call.topic(), call.name())
+          .compose(deleted -> explain(
+              sync.delete(call.topic(), call.name()), "another JVM has not deleted the reader"))
+          .map(new Done(1));
+    }
+    if (command instanceof Open open) {
+      return readers.findOrCreate(call.topic(), call.name(), open.isFromNow()).map(store -> {
+        readers.setRunsRemotely(store, true);
+        return store.query(state -> state.position(wallMillis()));
+      });
+    }
+    if (command instanceof ReaderCommand.Operation operation) {
+      return explain(
+              sync.fetch(call.topic(), call.name()),
+              "another JVM may know more of reader '" + call.name() + "', and does not answer")
+          .compose(fetched -> operate(require(call), operation));
+    }
+    return Future.succeededFuture(executeRunning(require(call), command));
+  }
+
+  private ReaderStore require(ReaderCall call) {
+    ReaderStore store = readers.find(call.topic(), call.name());
+    if (store == null) {
+      throw new IllegalArgumentException(
+          "topic '" + call.topic() + "' has no reader '" + call.name() + "'");
+    }
+    return store;
+  }
+
+  /** Executes a command of the reader itself, without waiting for the disk or another JVM. */
+  ReaderMessage executeRunning(ReaderStore store, ReaderCommand command) {
+    if (command instanceof ListGaps) {
+      return store.query(ReaderState::gaps);
+    }
+    if (command instanceof NextRetry) {
+      Letter next = nextRetry(store);
+      if (next == null && store.withLetters(letters -> letters.nextRetry(Long.MAX_VALUE) != null)) {
+        return new Done(0);
+      }
+      return new LetterList(next == null ? List.of() : List.of(next));
+    }
+    ReaderMessage reply;
+    if (command instanceof AddLetter letter) {
+      reply = new Done(store.add(letter) ? 1 : 0);
+    } else if (command instanceof AddLate late) {
+      reply = new Done(store.add(late));
+    } else if (command instanceof EndRetry end) {
+      reply = store.withLetters(letters -> {
+        letters.endRetry(end.id(), end.key(), end.failure(), monotonicMillis() + end.delayMillis());
+        return new Done(1);
+      });
+    } else {
+      reply = commit(store, (Commit) command);
+    }
+    if (store.holdsOffsets() || command instanceof EndRetry) {
+      readers.save(store);
+    }
+    return reply;
+  }
+
+  private @Nullable Letter nextRetry(ReaderStore store) {
+    return store.<@Nullable Letter>withLetters(letters -> letters.nextRetry(monotonicMillis()));
+  }
+
+  private Committed commit(ReaderStore store, Commit commit) {
+    readers.setRunsRemotely(store, !commit.isLast());
+    commit.starts().forEach(start -> store.moveStart(commit.generation(), start));
+    store.skip(commit.generation(), commit.gaps(), commit.missed());
+    commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
+    commit.skips().forEach(messages -> readers.logSkip(store, messages));
+    return new Committed(store.query(ReaderState::generation), nextRetry(store) != null);
+  }
+
+  private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {
+    if (operation instanceof ListLetters) {
+      return Future.succeededFuture(new LetterList(store.withLetters(DeadLetterQueue::letters)));
+    }
+    if (operation instanceof Retry retry) {
+      return publish(store, store.withLetters(letters -> letters.retry(retry.id())));
+    }
+    if (operation instanceof Discard discard) {
+      return publish(store, store.withLetters(letters -> letters.discard(discard.id())));
+    }
+    long now = wallMillis();
+    if (operation instanceof SeekToStart) {
+      return seek(store, null, List.of());
+    }
+    if (operation instanceof SeekToEnd) {
+      return ends.apply(store.topic()).compose(last -> seek(store, now, last));
+    }
+    if (operation instanceof SeekToTime to) {
+      if (to.time() > now + SKEW_MILLIS) {
+        throw new IllegalArgumentException("a reader can't seek to the future: "
+            + Instant.ofEpochMilli(to.time()) + " is after " + Instant.ofEpochMilli(now));
+      }
+      return seek(store, Math.min(to.time(), now), List.of());
+    }
+    return offsetsAt(store.topic(), ((SeekToMessage) operation).id())
+        .compose(starts -> seek(store, null, starts));
+  }
+
+  private Future<List<Position>> offsetsAt(String topic, MessageId id) {
+    String gossip = bus.addresses().role(Role.GOSSIP);
+    return bus.askHere(gossip, new AskOffsets(topic, id), TIMEOUT_MILLIS, SyncMessage.class)
+        .map(reply -> {
+          if (!(reply instanceof LogEnds offsets)) {
+            throw new IllegalStateException(
+                "can't seek to message " + id + ": " + ((SyncFailure) reply).cause());
+          }
+          if (offsets.ends().isEmpty()) {
+            throw new IllegalArgumentException("can't seek to message " + id
+                + ": this node does not store it on topic '" + topic + "'");
+          }
+          return offsets.ends();
+        });
+  }
+
+  private Future<ReaderMessage> seek(
+      ReaderStore store, @Nullable Long time, List<Position> starts) {
+    long now = wallMillis();
+    store.seek(time == null ? null : new ReaderStart(time, Math.max(0, now - time)), starts, now);
+    return publish(store, 1);
+  }
+
+  /** Completes when a change is durable here, and the other JVMs have it. */
+  private Future<ReaderMessage> publish(ReaderStore store, int count) {
+    readers.changed(store);
+    String changed = "reader '" + store.name() + "' of '" + store.topic() + "' is changed, but ";
+    return Future.join(
+            explain(readers.flush(store), changed + "that is not saved yet"),
+            explain(sync.send(store), changed + "another JVM has not confirmed that"))
+        .map(new Done(count));
+  }
+
+  private static Future<?> explain(Future<?> step, String failure) {
+    return step.recover(problem -> Future.failedFuture(
+        new IllegalStateException(failure + ": " + problem.getMessage(), problem)));
+  }
+
+  private long wallMillis() {
+    return environment.wallMillis().getAsLong();
+  }
+
+  private long monotonicMillis() {
+    return Math.floorDiv(environment.nanoTime().getAsLong(), 1_000_000);
+  }
+}

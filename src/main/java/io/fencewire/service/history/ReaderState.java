@@ -1,0 +1,233 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
+import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
+import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named reader's offsets, start and gaps in one generation. All but the offsets are encoded for its
+ * state file.
+ */
+final class ReaderState {
+  private static final String HEAD = "fwcursor";
+  private static final long FROM_BEGINNING = Long.MIN_VALUE;
+
+  /** In the order of their codes in the file. */
+  private static final List<Gap.Reason> REASONS =
+      List.of(Gap.Reason.LOST, Gap.Reason.TOO_LATE, Gap.Reason.UNREADABLE);
+
+  private final Map<LogId, Position> offsets = new LinkedHashMap<>();
+  private final Map<LogId, Position> starts = new LinkedHashMap<>();
+  private final SkippedRanges skipped = new SkippedRanges();
+  // The batches of the gaps, and those of them that have become dead letters.
+  private final RangeTable<LogId> missed = new RangeTable<>(SkippedRanges.MAX);
+  private final RangeTable<LogId> recovered = new RangeTable<>(SkippedRanges.MAX);
+  private final long generation;
+  private long startId = FROM_BEGINNING;
+  private long startMillis;
+
+  /** A new reader; without a start, it begins with the oldest message. */
+  ReaderState(long generation, @Nullable ReaderStart start, long wallMillis) {
+    this.generation = generation;
+    setStart(start, wallMillis);
+  }
+
+  /** Two JVMs have two clocks, and an age lacks its transit time. The earlier estimate counts. */
+  private void setStart(@Nullable ReaderStart start, long wallMillis) {
+    startId = id(start);
+    startMillis = start == null || start.age() < 0
+        ? Long.MAX_VALUE
+        : Math.min(start.id(), wallMillis - start.age());
+    starts.clear();
+  }
+
+  private static long id(@Nullable ReaderStart start) {
+    return start == null ? FROM_BEGINNING : start.id();
+  }
+
+  /** Takes the earlier of two starts; returns whether anything has changed. */
+  boolean mergeStart(@Nullable ReaderStart other, List<Position> otherStarts, long wallMillis) {
+    boolean hasChanged = id(other) < startId;
+    if (hasChanged) {
+      setStart(other, wallMillis);
+    }
+    if (id(other) == startId) {
+      for (Position start : otherStarts) {
+        hasChanged |= moveStart(start);
+      }
+    }
+    return hasChanged;
+  }
+
+  boolean moveStart(Position start) {
+    Position before = starts.get(start.log());
+    boolean isLater = before == null
+        || before.batch() < start.batch()
+        || (before.batch() == start.batch() && before.message() < start.message());
+    if (isLater) {
+      starts.put(start.log(), start);
+    }
+    return isLater;
+  }
+
+  boolean advance(Position offset) {
+    Position before = offsets.get(offset.log());
+    boolean isLater = before == null || before.message() < offset.message();
+    if (isLater) {
+      offsets.put(offset.log(), offset);
+    }
+    return isLater;
+  }
+
+  SkippedRanges skipped() {
+    return skipped;
+  }
+
+  /** The batches of a gap; false if they were known. */
+  boolean miss(LogRange batches) {
+    return missed.add(batches.log(), batches.from(), batches.to());
+  }
+
+  /** Missed batches have become dead letters; false if that was known. */
+  boolean recover(LogRange batches) {
+    return recovered.add(batches.log(), batches.from(), batches.to());
+  }
+
+  boolean isMissing(LogId log, long batch) {
+    return missed.has(log, batch) && !recovered.has(log, batch);
+  }
+
+  /** The gaps, and their batches that have not arrived since. */
+  GapList gaps() {
+    return new GapList(skipped.all(), missed.without(recovered, LogRange::new));
+  }
+
+  long generation() {
+    return generation;
+  }
+
+  /** Whether it has nothing that the state file would hold. */
+  boolean hasOnlyOffsets() {
+    return generation == 0 && !isFromNow() && skipped.all().isEmpty();
+  }
+
+  List<Position> offsets() {
+    return List.copyOf(offsets.values());
+  }
+
+  private boolean isFromNow() {
+    return startId != FROM_BEGINNING;
+  }
+
+  /** Where a cursor continues. If the clock is before the start, it skips nothing for its age. */
+  ReaderPosition position(long wallMillis) {
+    return new ReaderPosition(
+        generation,
+        new CursorOptions(age(wallMillis), List.copyOf(starts.values()), null),
+        offsets());
+  }
+
+  private long age(long wallMillis) {
+    return wallMillis < startMillis ? -1 : wallMillis - startMillis + 1; // rounded up
+  }
+
+  /** The state in these logs, or with null in all, for another JVM. */
+  ReaderProgress progress(
+      String topic,
+      String name,
+      @Nullable Set<LogId> logs,
+      Letter.Changes letters,
+      long wallMillis) {
+    return new ReaderProgress(
+        topic,
+        name,
+        generation,
+        isFromNow() ? new ReaderStart(startId, age(wallMillis)) : null,
+        select(starts, logs),
+        select(offsets, logs),
+        skipped.all().stream()
+            .filter(gap -> logs == null || logs.contains(gap.log()))
+            .toList(),
+        missed.list(logs, LogRange::new),
+        recovered.list(logs, LogRange::new),
+        letters);
+  }
+
+  private static List<Position> select(Map<LogId, Position> all, @Nullable Set<LogId> logs) {
+    return logs == null
+        ? List.copyOf(all.values())
+        : logs.stream().map(all::get).filter(Objects::nonNull).toList();
+  }
+
+  /** How many messages lie between the offsets, or else the starts, and these ends. */
+  long lag(List<Position> ends) {
+    long lag = 0;
+    for (Position end : ends) {
+      Position at = offsets.getOrDefault(end.log(), starts.get(end.log()));
+      if (at == null || at.batch() < end.batch()) {
+        // Where the message is unknown, each earlier batch had at least one.
+        lag += Math.max(0, end.message() - (at == null ? 1 : Math.max(at.message(), at.batch())));
+      }
+    }
+    return lag;
+  }
+
+  byte[] encode() {
+    ByteWriter out = StateCodec.begin(HEAD).u64(generation).u64(startId).u64(startMillis);
+    StateCodec.writeOffsets(out, starts.values());
+    List<Gap> gaps = skipped.all();
+    out.u32(gaps.size());
+    gaps.forEach(gap -> StateCodec.writeLog(out, gap.log())
+        .u64(gap.from())
+        .u64(gap.to())
+        .u8(REASONS.indexOf(gap.reason())));
+    for (RangeTable<LogId> table : List.of(missed, recovered)) {
+      out.u32(table.rangeCount());
+      table
+          .list(null, LogRange::new)
+          .forEach(
+              range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+    }
+    return StateCodec.finish(out);
+  }
+
+  static ReaderState decode(byte[] file) throws WireException {
+    ByteReader in = StateCodec.open(file, HEAD);
+    ReaderState state = new ReaderState(in.u64("generation"), null, 0);
+    state.startId = in.u64("start id");
+    state.startMillis = in.u64("start time");
+    StateCodec.readOffsets(in).forEach(state::moveStart);
+    for (long left = in.u32("gaps"); left > 0; left--) {
+      LogId log = StateCodec.readLog(in);
+      long from = in.u64("first message");
+      long to = in.u64("last message");
+      int reason = in.u8("reason");
+      if (reason >= REASONS.size()) {
+        throw new WireException("unknown gap reason " + reason);
+      }
+      state.skipped.add(new Gap(log, from, to, REASONS.get(reason)));
+    }
+    for (RangeTable<LogId> table : List.of(state.missed, state.recovered)) {
+      for (long left = in.u32("ranges"); left > 0; left--) {
+        table.add(StateCodec.readLog(in), in.u64("first batch"), in.u64("last batch"));
+      }
+    }
+    return state;
+  }
+}

@@ -1,0 +1,480 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderCommand.AddLate;
+import io.fencewire.bus.message.ReaderCommand.AddLetter;
+import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
+import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
+import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.common.Sha256;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.BookmarkFile;
+import io.fencewire.storage.journal.BookmarkFile.Place;
+import io.fencewire.storage.journal.Disk;
+import io.fencewire.storage.journal.FailureLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One named reader's state and dead letters, and their files if the node has a folder. The files
+ * become durable in this order: dead letters, state, offsets. So an offset behind a gap or a dead
+ * letter stays in memory until that is durable. Thread-safe.
+ */
+final class ReaderStore {
+  static final String SAVE = "save a reader's offset";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReaderStore.class);
+  private static final String STATE_ENDING = ".cursor";
+
+  private final String topic;
+  private final String name;
+  private final @Nullable Disk disk;
+  private final @Nullable DeadLetterFile letterFile;
+  private final DeadLetterQueue letters;
+  private final FailureLog failures;
+  // Held during an fsync, which must not block put.
+  private final Object saveLock = new Object();
+  private final Set<LogId> changedLogs = new LinkedHashSet<>();
+  // The logs with a gap or a dead letter that is not durable, and the version that has it.
+  private final Map<LogId, Long> heldLogs = new HashMap<>();
+  private final Map<LogId, Position> deferred = new LinkedHashMap<>();
+  private @Nullable BookmarkFile file;
+  private ReaderState state;
+  private long version;
+  private boolean isStateUnsaved;
+  private boolean isAnnounced = true;
+  private boolean isClosed;
+
+  private ReaderStore(
+      String topic,
+      String name,
+      @Nullable Disk disk,
+      ReaderState state,
+      long origin,
+      FailureLog failures) {
+    this.topic = topic;
+    this.name = name;
+    this.disk = disk;
+    this.letterFile =
+        disk == null ? null : new DeadLetterFile(disk, stem(topic, name) + DeadLetterFile.ENDING);
+    this.state = state;
+    this.letters = new DeadLetterQueue(origin);
+    this.failures = failures;
+  }
+
+  /**
+   * Creates a reader. It exists once its offset file does, so that comes last. Dead letters that
+   * have outlived a damaged offset file are kept. Blocks.
+   *
+   * @param origin random; see {@link Letter.Key}
+   */
+  static ReaderStore create(
+      @Nullable Disk disk, ReaderProgress first, long origin, long wallMillis, FailureLog failures)
+      throws IOException {
+    ReaderState state = new ReaderState(first.generation(), first.start(), wallMillis);
+    ReaderStore store = new ReaderStore(first.topic(), first.name(), disk, state, origin, failures);
+    store.loadLetters();
+    store.merge(first, wallMillis);
+    store.isStateUnsaved = !state.hasOnlyOffsets()
+        || (disk != null && disk.has(stem(first.topic(), first.name()) + STATE_ENDING));
+    store.isAnnounced = false;
+    if (disk != null) {
+      store.saveState(disk);
+    }
+    return store;
+  }
+
+  /** Opens the reader of this offset file. Offsets from before its last seek are ignored. Blocks. */
+  static ReaderStore load(Disk disk, String fileName, long origin, FailureLog failures)
+      throws IOException, WireException {
+    BookmarkFile file = new BookmarkFile(disk, fileName);
+    try {
+      ReaderState state =
+          loadState(disk, fileName.replace(BookmarkFile.ENDING, STATE_ENDING), file.generation());
+      if (state.generation() == file.generation()) {
+        file.places()
+            .forEach(
+                (log, place) -> state.advance(new Position(log, place.batch(), place.message())));
+      }
+      ReaderStore store = new ReaderStore(file.topic(), file.name(), disk, state, origin, failures);
+      store.file = file;
+      store.loadLetters();
+      return store;
+    } catch (IOException problem) {
+      file.close();
+      throw problem;
+    }
+  }
+
+  private static ReaderState loadState(Disk disk, String fileName, long generation)
+      throws IOException {
+    try {
+      if (disk.has(fileName)) {
+        return ReaderState.decode(disk.readAll(fileName));
+      }
+    } catch (WireException damaged) {
+      LOG.warn(
+          "{}: {} is damaged, so its reader forgets its start and its gaps: {}",
+          disk,
+          fileName,
+          damaged.getMessage());
+    }
+    return new ReaderState(generation, null, 0);
+  }
+
+  private void loadLetters() throws IOException {
+    if (letterFile != null) {
+      letters.merge(letterFile.read());
+      letters.takeUnsaved();
+    }
+  }
+
+  /** Deletes the files of a closed reader. Blocks. */
+  static void delete(Disk disk, String topic, String name) throws IOException {
+    for (String ending : List.of(BookmarkFile.ENDING, STATE_ENDING, DeadLetterFile.ENDING)) {
+      disk.delete(stem(topic, name) + ending);
+      disk.forceNames();
+    }
+  }
+
+  private static String stem(String topic, String name) {
+    return HexFormat.of()
+        .formatHex(Sha256.of((topic + "\0" + name).getBytes(StandardCharsets.UTF_8)), 0, 16);
+  }
+
+  String topic() {
+    return topic;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Reads from the state. */
+  synchronized <R> R query(Function<ReaderState, R> query) {
+    return query.apply(state);
+  }
+
+  /** Reads or changes the dead letters. New ones go through {@link #add}. */
+  synchronized <R extends @Nullable Object> R withLetters(Function<DeadLetterQueue, R> action) {
+    return action.apply(letters);
+  }
+
+  // The progress of a running reader. That of an earlier generation is ignored.
+
+  synchronized void put(long generation, Position offset) {
+    if (generation == state.generation()) {
+      changedLogs.add(offset.log());
+      advance(offset);
+    }
+  }
+
+  private void advance(Position offset) {
+    if (state.advance(offset)) {
+      if (heldLogs.containsKey(offset.log())) {
+        deferred.put(offset.log(), offset);
+      } else {
+        write(offset);
+      }
+    }
+  }
+
+  private void write(Position offset) {
+    try {
+      if (file != null && file.generation() == state.generation()) {
+        file.put(offset.log(), new Place(offset.batch(), offset.message()));
+      }
+    } catch (IOException problem) {
+      failures.report(SAVE, problem);
+    }
+  }
+
+  /** Holds the offset of a log back until what has changed now is durable. */
+  private void hold(LogId log) {
+    if (disk != null) {
+      heldLogs.put(log, ++version);
+    }
+  }
+
+  synchronized void skip(long generation, List<Gap> gaps, List<LogRange> missed) {
+    if (generation != state.generation()) {
+      return;
+    }
+    for (Gap gap : gaps) {
+      if (state.skipped().add(gap)) {
+        isStateUnsaved = true;
+        hold(gap.log());
+      }
+    }
+    missed.forEach(batches -> isStateUnsaved |= state.miss(batches));
+  }
+
+  synchronized void moveStart(long generation, Position start) {
+    if (generation == state.generation() && state.moveStart(start)) {
+      changedLogs.add(start.log());
+      isStateUnsaved = true;
+    }
+  }
+
+  /** Adds a dead letter; false if there is no space. */
+  synchronized boolean add(AddLetter letter) {
+    boolean isAdded = letters.add(letter.id(), letter.time(), letter.body(), letter.status());
+    if (isAdded) {
+      hold(letter.id().log());
+    }
+    return isAdded;
+  }
+
+  /** Adds the messages of a late batch that were in a gap. Returns the index at which it has stopped. */
+  synchronized int add(AddLate late) {
+    Batch batch = late.batch();
+    LogId log = batch.log();
+    if (late.generation() != state.generation() || !state.isMissing(log, batch.number())) {
+      return batch.count();
+    }
+    Letter.Status status = new Letter.Status(
+        Letter.Reason.LATE, "it has arrived after its gap was reported", 0, late.isRetrying());
+    for (int i = late.from(); i < batch.count(); i++) {
+      MessageId id = new MessageId(log, batch.first() + i);
+      if (state.skipped().wasMissing(log, id.number())
+          && !add(new AddLetter(id, batch.time(), Bytes.wrap(batch.message(i)), status))) {
+        return i;
+      }
+    }
+    isStateUnsaved |= state.recover(new LogRange(log, batch.number(), batch.number()));
+    changedLogs.add(log);
+    return batch.count();
+  }
+
+  /** Starts a new generation. The wall time orders it after a seek that this JVM has not heard of. */
+  synchronized void seek(@Nullable ReaderStart start, List<Position> starts, long wallMillis) {
+    long generation = Math.max(state.generation() + 1, wallMillis);
+    merge(ReaderProgress.startingAt(topic, name, generation, start, starts), wallMillis);
+  }
+
+  // Other JVMs.
+
+  /** Takes in the whole state of another JVM. */
+  synchronized void merge(ReaderProgress other, long wallMillis) {
+    mergeLetters(other.letters());
+    if (other.generation() > state.generation()) {
+      state = new ReaderState(other.generation(), other.start(), wallMillis);
+      deferred.clear();
+      changedLogs.clear();
+      isStateUnsaved = true;
+    }
+    mergePosition(other, wallMillis);
+  }
+
+  /**
+   * Takes in the changes of another JVM. Returns false if its whole state is needed: an offset must
+   * not pass a dead letter that was lost on its way.
+   */
+  synchronized boolean merge(ReaderChanges other, long wallMillis) {
+    mergeLetters(other.changes().letters());
+    if (other.digest() != letters.digest() || other.changes().generation() > state.generation()) {
+      return false;
+    }
+    mergePosition(other.changes(), wallMillis);
+    return true;
+  }
+
+  private void mergeLetters(Letter.Changes other) {
+    letters.merge(other).forEach(letter -> hold(letter.id().log()));
+  }
+
+  private void mergePosition(ReaderProgress other, long wallMillis) {
+    if (other.generation() == state.generation()) {
+      isStateUnsaved |= state.mergeStart(other.start(), other.starts(), wallMillis);
+      skip(other.generation(), other.skipped(), other.missed());
+      other.recovered().forEach(batches -> isStateUnsaved |= state.recover(batches));
+      other.offsets().forEach(this::advance);
+    }
+  }
+
+  synchronized ReaderProgress progress(long wallMillis) {
+    return state.progress(topic, name, null, letters.all(), wallMillis);
+  }
+
+  /** Whether another JVM could differ in a way that further offsets would not repair. */
+  synchronized boolean needsDigest() {
+    return state.generation() > 0 || letters.wasUsed();
+  }
+
+  /** What this JVM has changed since the last call; null if nothing, unless it is forced. */
+  synchronized @Nullable ReaderChanges takeChanges(String jvm, boolean isForced, long wallMillis) {
+    Letter.Changes unsent = letters.takeUnsent();
+    if (!isForced && isAnnounced && changedLogs.isEmpty() && unsent.isEmpty()) {
+      return null;
+    }
+    ReaderProgress changes = state.progress(topic, name, changedLogs, unsent, wallMillis);
+    changedLogs.clear();
+    isAnnounced = true;
+    return new ReaderChanges(jvm, changes, letters.digest());
+  }
+
+  // The files.
+
+  /** Whether an offset waits for the next save. */
+  synchronized boolean holdsOffsets() {
+    return !isClosed && !heldLogs.isEmpty();
+  }
+
+  synchronized boolean isDirty() {
+    return file != null && !isClosed && (hasUnsavedState() || file.isDirty());
+  }
+
+  private boolean hasUnsavedState() {
+    return isStateUnsaved
+        || letters.hasUnsaved()
+        || !heldLogs.isEmpty()
+        || file == null
+        || file.generation() != state.generation();
+  }
+
+  /** Makes all changes durable. Blocks. */
+  void save() throws IOException {
+    synchronized (saveLock) {
+      if (disk != null && isDirty()) {
+        try {
+          saveState(disk);
+        } finally {
+          if (file != null) { // it is only replaced under the save lock
+            file.force();
+          }
+        }
+      }
+    }
+  }
+
+  private void saveState(Disk folder) throws IOException {
+    long savedVersion;
+    ReaderState saved;
+    byte[] content;
+    Letter.Changes changes;
+    Letter.Changes all;
+    List<Position> offsets;
+    synchronized (this) {
+      if (!hasUnsavedState()) {
+        return;
+      }
+      savedVersion = version;
+      saved = state;
+      content = isStateUnsaved ? state.encode() : null;
+      isStateUnsaved = false;
+      changes = letters.takeUnsaved();
+      all = !changes.isEmpty() && letterFile != null && letterFile.needsRewrite(letters)
+          ? letters.all()
+          : null;
+      offsets = hasOffsetFile(saved) ? List.copyOf(deferred.values()) : state.offsets();
+    }
+    Letter.Changes unsaved = changes;
+    try {
+      saveLetters(changes, all);
+      unsaved = Letter.Changes.NONE;
+      if (content != null) {
+        folder.replace(stem(topic, name) + STATE_ENDING, content);
+      }
+    } catch (IOException | RuntimeException problem) {
+      synchronized (this) {
+        letters.restoreUnsaved(unsaved);
+        isStateUnsaved |= content != null;
+      }
+      throw problem;
+    }
+    if (!hasOffsetFile(saved)) {
+      replaceOffsetFile(folder, saved.generation(), offsets);
+    }
+    release(savedVersion, saved, offsets);
+  }
+
+  private boolean hasOffsetFile(ReaderState of) {
+    return file != null && file.generation() == of.generation();
+  }
+
+  /** A full disk may still have space for an append. */
+  private void saveLetters(Letter.Changes changes, Letter.@Nullable Changes all)
+      throws IOException {
+    if (letterFile == null || changes.isEmpty()) {
+      return;
+    }
+    if (all != null) {
+      try {
+        letterFile.rewrite(all);
+        return;
+      } catch (IOException problem) {
+        if (letterFile.isMissing()) {
+          throw problem;
+        }
+        failures.report("compact a reader's dead letters", problem);
+      }
+    }
+    letterFile.append(changes);
+  }
+
+  private void replaceOffsetFile(Disk folder, long generation, List<Position> offsets)
+      throws IOException {
+    Map<LogId, Place> places = new LinkedHashMap<>();
+    offsets.forEach(one -> places.put(one.log(), new Place(one.batch(), one.message())));
+    BookmarkFile next = new BookmarkFile(
+        folder, stem(topic, name) + BookmarkFile.ENDING, topic, name, generation, places);
+    BookmarkFile old = file;
+    synchronized (this) {
+      file = next;
+      for (Position offset : state.offsets()) { // those that were put meanwhile
+        if (!new Place(offset.batch(), offset.message()).equals(places.get(offset.log()))) {
+          deferred.put(offset.log(), offset);
+        }
+      }
+    }
+    if (old != null) {
+      old.close();
+    }
+  }
+
+  /** Writes the offsets that have waited for this version. */
+  private synchronized void release(long savedVersion, ReaderState saved, List<Position> offsets) {
+    heldLogs.values().removeIf(heldVersion -> heldVersion <= savedVersion);
+    if (saved.generation() == state.generation()) {
+      offsets.stream().filter(one -> heldLogs.containsKey(one.log())).forEach(this::write);
+    }
+    deferred.values().stream().filter(one -> !heldLogs.containsKey(one.log())).forEach(this::write);
+    deferred.keySet().retainAll(heldLogs.keySet());
+  }
+
+  /** Saves, unless the reader is being deleted, and closes the files. Blocks. */
+  void close(boolean isKept) throws IOException {
+    synchronized (saveLock) {
+      try {
+        if (isKept) {
+          save();
+        }
+      } finally {
+        synchronized (this) {
+          isClosed = true;
+        }
+        if (file != null) {
+          file.close();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,368 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.DirectMessage.FindProviders;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.SearchResult;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when to search the network for replicas. A search first probes the peers, and asks the
+ * network only if there are nodes behind them. Questions and offers reach every node, so each node
+ * also uses the searches of others. Times are in milliseconds.
+ */
+public final class ReplicaDiscovery {
+  /** Provided by each node with a folder or an open table. */
+  public static final Service SERVICE = new Service(TopicMessage.OF_KEEPERS + "replica", false);
+
+  /** A node that has heard of so many replicas lately does not ask for more. */
+  static final int ENOUGH = 2 * FindProviders.REPLICA_OFFERS;
+
+  private static final long RECENT_MILLIS = 30_000;
+
+  /** A search may join a question that was published so much earlier. */
+  private static final long JOIN_MILLIS = 1_000;
+
+  /** Before a gap, offers from behind slow links are awaited so much longer. */
+  private static final long GRACE_MILLIS = 2_000;
+
+  private static final long SPACING_MILLIS = 8_000;
+  private static final long JITTER_MILLIS = 4_000;
+  private static final long PERIOD_MIN_MILLIS = 30_000;
+  private static final long PERIOD_MAX_MILLIS = 600_000;
+  private static final int ATTEMPTS_MAX = 8;
+  private static final int ROUNDS_MAX = 3;
+  static final long NEVER = Long.MAX_VALUE;
+  static final long LONG_AGO = Long.MIN_VALUE / 2;
+
+  /** What the peers have said. */
+  public enum Topology {
+    /** There is no peer, and no address to dial. */
+    ALONE,
+    /** There is no peer yet. */
+    DIALING,
+    /** No peer has a peer that this node lacks. */
+    CLOSED,
+    /** There may be nodes behind the peers. */
+    OPEN,
+    /** The peers could not be listed yet. */
+    UNKNOWN
+  }
+
+  /** Effects. Nothing calls back in the same turn. */
+  public interface Port {
+    /** Probes the peers. The result names those that are replicas. */
+    void probe(long timeoutMillis, BiConsumer<Topology, List<PeerId>> result);
+
+    /** Asks the network. The result is false after a refusal or timeout. */
+    void search(Service service, int odds, Consumer<Boolean> result);
+
+    /** Tells the network that this node is a replica. */
+    void announce();
+
+    /** Reports a replica. */
+    void found(PeerId peer);
+
+    /** Replaces the timer for {@link #wake}. {@link Long#MAX_VALUE} cancels it. */
+    void wakeAt(long millis);
+  }
+
+  private final Port port;
+  private final LongSupplier clock;
+  private final RandomGenerator random;
+  private final QuestionLimiter limiter = new QuestionLimiter();
+  private final LegacyDiscovery legacy;
+  private final Map<PeerId, Long> offers = new BoundedMap<>(1_024);
+  private @Nullable Search search;
+  private Topology topology = Topology.UNKNOWN;
+  private boolean isActive;
+  private boolean isReplica;
+  private boolean isAnnounced;
+  private long changedAt = LONG_AGO;
+  private long overheardAt = LONG_AGO;
+  private long startedAt = LONG_AGO;
+  private long backgroundAt = NEVER;
+  private long period = PERIOD_MIN_MILLIS;
+
+  private enum Step {
+    PROBE,
+    ASK,
+    AWAIT_TOPICS
+  }
+
+  /** It is a background search if nobody waits for it. */
+  private static final class Search {
+    private final List<Consumer<SyncMessage>> waiters = new ArrayList<>();
+    private final Set<PeerId> peers = new LinkedHashSet<>();
+    private Step step = Step.PROBE;
+    private long dueAt;
+    private long since;
+    private int failures;
+    private int rounds;
+    private boolean isCutOff;
+    private boolean isBeforeGap;
+  }
+
+  /** It sends nothing before the first {@link #find}. */
+  public ReplicaDiscovery(Port port, LongSupplier clock, RandomGenerator random) {
+    this.port = port;
+    this.clock = clock;
+    this.random = random;
+    this.legacy = new LegacyDiscovery(port, limiter, clock, this::jitter, this::wake);
+  }
+
+  /** Starts a search. The result is a {@link SearchResult} or a {@link SyncFailure}. */
+  public void find(List<String> topics, Consumer<SyncMessage> result) {
+    isActive = true;
+    List<Consumer<SyncMessage>> earlier = search == null ? List.of() : search.waiters;
+    boolean isBeforeGap = !topics.isEmpty() || (search != null && search.isBeforeGap);
+    Search next = start();
+    next.isBeforeGap = isBeforeGap;
+    next.waiters.addAll(earlier);
+    next.waiters.add(result);
+    legacy.require(topics);
+    wake();
+  }
+
+  /** This node has become a replica, or is one no longer. */
+  public void setReplica(boolean value) {
+    if (isReplica != value) {
+      isReplica = value;
+      isAnnounced = false;
+      if (value) {
+        changed();
+      }
+    }
+  }
+
+  /** This node or one of its peers has a new connection. */
+  public void changed() {
+    changedAt = clock.getAsLong();
+    period = PERIOD_MIN_MILLIS;
+    legacy.changed();
+    schedule(Math.max(changedAt, Math.max(startedAt, overheardAt) + SPACING_MILLIS));
+    wake();
+  }
+
+  /** Offers may be lost, and a former peer may now be behind another peer. */
+  public void disconnected(boolean wasLast) {
+    isAnnounced &= !wasLast;
+    if (search != null) { // only once for other peers, or churn would let no search finish
+      search.isCutOff |= wasLast || search.failures == 0;
+    }
+    schedule(clock.getAsLong() + period);
+    wake();
+  }
+
+  /** Some node has asked the network. The offers reach this node, too. */
+  public void overheard(Service service) {
+    if (service.equals(SERVICE)) {
+      overheardAt = clock.getAsLong();
+    } else {
+      legacy.overheard();
+    }
+  }
+
+  /** Another node provides a service. */
+  public void offered(PeerId peer, Service service) {
+    if (service.equals(SERVICE) || legacy.offered(service)) {
+      long now = clock.getAsLong();
+      Long previous = offers.remove(peer);
+      offers.put(peer, now);
+      if (isActive && (previous == null || now - previous > JOIN_MILLIS)) {
+        port.found(peer);
+      }
+    }
+    wake();
+  }
+
+  /** A topic has got its first cursor, or lost its last. */
+  public void useTopic(String topic, boolean isUsed) {
+    legacy.use(LegacyCodec.logService(topic), isUsed);
+    wake();
+  }
+
+  void useTable(String topic, boolean isOpen) {
+    legacy.use(LegacyCodec.tableService(topic), isOpen);
+    wake();
+  }
+
+  void sawLegacyNode() {
+    legacy.sawNode();
+    wake();
+  }
+
+  /** Does what is due. */
+  public void wake() {
+    if (!isActive) {
+      return;
+    }
+    long now = clock.getAsLong();
+    Search current = search == null && now >= backgroundAt ? start() : search;
+    if (current != null && now >= current.dueAt) {
+      current.dueAt = NEVER;
+      if (current.step == Step.PROBE) {
+        port.probe(
+            Math.min(32_000, 2_000L << current.failures),
+            (result, peers) -> probed(current, result, peers));
+      } else if (current.step == Step.ASK) {
+        ask(current, now);
+      }
+    }
+    if (current != null && current.step == Step.AWAIT_TOPICS && current.dueAt == NEVER) {
+      if (!legacy.isAwaited()) {
+        succeed(current);
+      } else if (legacy.failures() >= ATTEMPTS_MAX) {
+        fail(current);
+      }
+    }
+    boolean isTopicTurn = topology == Topology.OPEN
+        && (search == null
+            || search.step == Step.AWAIT_TOPICS
+            || (search.step == Step.ASK && search.dueAt == NEVER));
+    long topicsAt = isTopicTurn ? legacy.advance() : NEVER;
+    port.wakeAt(Math.min(topicsAt, search == null ? backgroundAt : search.dueAt));
+  }
+
+  private Search start() {
+    Search next = new Search();
+    startedAt = clock.getAsLong();
+    next.dueAt = startedAt;
+    next.since = startedAt - JOIN_MILLIS;
+    backgroundAt = NEVER;
+    search = next;
+    return next;
+  }
+
+  private void probed(Search current, Topology result, List<PeerId> peers) {
+    if (current != search) {
+      return;
+    }
+    topology = result;
+    current.peers.addAll(peers);
+    if (result == Topology.UNKNOWN) {
+      retry(current);
+    } else if (result == Topology.OPEN) {
+      if (isReplica && !isAnnounced) {
+        isAnnounced = true;
+        port.announce();
+      }
+      current.step = Step.ASK;
+      current.dueAt = clock.getAsLong();
+    } else {
+      current.since = NEVER; // whoever is not a peer is gone
+      succeed(current);
+    }
+    wake();
+  }
+
+  private void ask(Search current, long now) {
+    boolean isBackground = current.waiters.isEmpty();
+    boolean isShared =
+        isBackground && current.rounds == 0 && overheardAt > Math.max(changedAt, now - period);
+    if (isShared
+        || offeredSince(now - (isBackground ? PERIOD_MAX_MILLIS : RECENT_MILLIS))
+                .size()
+            >= ENOUGH) {
+      current.since = Math.min(current.since, now - RECENT_MILLIS);
+      current.step = Step.AWAIT_TOPICS;
+    } else if (limiter.freeAt(false) > now) {
+      current.dueAt = limiter.freeAt(false);
+    } else {
+      limiter.take(now);
+      current.isCutOff = false;
+      port.search(
+          SERVICE,
+          current.rounds == 0 ? FindProviders.FEW : FindProviders.OTHERS,
+          isSure -> searched(current, now, isSure));
+    }
+  }
+
+  /** A replica is silent only after so many others have answered. With fewer offers, all have. */
+  private void searched(Search current, long askedAt, boolean isSure) {
+    if (current != search) {
+      return;
+    }
+    long since = current.rounds == 0 ? askedAt - JOIN_MILLIS : askedAt;
+    if (!isSure || current.isCutOff) {
+      retry(current);
+    } else if (offeredSince(since).size() + (isReplica ? 1 : 0) >= FindProviders.REPLICA_OFFERS
+        && ++current.rounds < ROUNDS_MAX) {
+      current.dueAt = clock.getAsLong();
+      current.since = Math.min(current.since, current.dueAt - RECENT_MILLIS); // these stay silent
+    } else {
+      current.step = Step.AWAIT_TOPICS;
+      current.dueAt = clock.getAsLong() + (current.isBeforeGap ? GRACE_MILLIS : 0);
+    }
+    wake();
+  }
+
+  private List<PeerId> offeredSince(long since) {
+    return offers.entrySet().stream()
+        .filter(one -> one.getValue() >= since)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private void retry(Search current) {
+    current.step = Step.PROBE;
+    current.dueAt = clock.getAsLong() + (20L << current.failures);
+    if (++current.failures >= ATTEMPTS_MAX) {
+      fail(current);
+    }
+  }
+
+  private void fail(Search current) {
+    finish(
+        current,
+        new SyncFailure(FailureKind.TEMPORARY, "the search for replicas was refused or timed out"));
+  }
+
+  private void succeed(Search current) {
+    current.peers.addAll(offeredSince(current.since));
+    if (current.waiters.isEmpty() && topology == Topology.CLOSED) {
+      current.peers.forEach(
+          port::found); // one may be connected on demand, and so be no gossip link
+    }
+    boolean hasPeers = topology == Topology.OPEN || topology == Topology.CLOSED;
+    finish(
+        current,
+        new SearchResult(List.copyOf(current.peers), hasPeers, topology == Topology.DIALING));
+  }
+
+  private void finish(Search current, SyncMessage result) {
+    search = null;
+    legacy.release();
+    if (topology == Topology.OPEN || topology == Topology.UNKNOWN) {
+      period = current.waiters.isEmpty() ? Math.min(PERIOD_MAX_MILLIS, 2 * period) : period;
+      schedule(clock.getAsLong() + period);
+    }
+    current.waiters.forEach(waiter -> waiter.accept(result));
+  }
+
+  private void schedule(long earliest) {
+    if (backgroundAt > earliest + JITTER_MILLIS) {
+      backgroundAt = earliest + jitter();
+    }
+  }
+
+  /** Few nodes draw a short delay, so that the others overhear them in time. */
+  private long jitter() {
+    return (long)
+        (JITTER_MILLIS * StrictMath.log1p(1_000 * random.nextDouble()) / StrictMath.log1p(1_000));
+  }
+}

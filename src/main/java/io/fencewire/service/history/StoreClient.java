@@ -1,0 +1,50 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.ListTopic;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.ServeRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.vertx.core.Future;
+
+/** Asks the store of this JVM, which is in the gossip verticle. */
+final class StoreClient {
+  /** Below a peer's timeout, so that it learns the cause. */
+  static final long TIMEOUT_MILLIS = 55_000;
+
+  private final NodeBus bus;
+  private long given;
+
+  StoreClient(NodeBus bus) {
+    this.bus = bus;
+  }
+
+  /** Never fails: an error is a {@link SyncMessage.SyncFailure}. */
+  Future<SyncReply> ask(SyncMessage question) {
+    return bus.askHere(bus.addresses().role(Role.GOSSIP), question, TIMEOUT_MILLIS, SyncReply.class)
+        .otherwise(SyncException::toFailure);
+  }
+
+  /** Serves another node. */
+  Future<SyncReply> serve(PeerId peer, SyncMessage.SyncRequest request) {
+    return ask(new ServeRequest(new ReplicaAddress(peer, ""), request)).onSuccess(reply -> {
+      if (reply instanceof PullReply pull) {
+        pull.batches().forEach(one -> given += one.batch().size());
+      }
+    });
+  }
+
+  Future<CatalogPage> list(String topic) {
+    return ask(new ListTopic(topic)).map(reply -> SyncException.expect(CatalogPage.class, reply));
+  }
+
+  /** Bytes of batches served to other nodes. */
+  long given() {
+    return given;
+  }
+}

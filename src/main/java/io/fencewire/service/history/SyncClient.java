@@ -1,0 +1,138 @@
+package io.fencewire.service.history;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.service.history.SyncCodec.Call;
+import io.fencewire.service.history.SyncCodec.Fragment;
+import io.fencewire.service.history.SyncCodec.FragmentCall;
+import io.fencewire.service.history.SyncCodec.StoreCall;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/** Sends sync requests to other nodes, and falls back to the legacy protocol. */
+final class SyncClient {
+  /** The fragments in flight take 12 s at 128 kbit/s, behind whatever the link has queued. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** For all fragments of a reply. Else a peer could hold a round for most of an hour. */
+  private static final long FRAGMENTS_MILLIS = 120_000;
+
+  /** Leaves a quarter of the sender's default queue to live messages. */
+  private static final int FRAGMENTS_IN_FLIGHT = 3;
+
+  /** A node that starts or stops has no handler either. After this time it was downgraded. */
+  private static final long DOWNGRADE_MILLIS = 10_000;
+
+  /** The first release has a lower extension version, and no history. */
+  static final int HISTORY_EXTENSIONS = 3;
+
+  private final PeerNetwork peers;
+  private final LegacyClient legacy;
+  private final LongSupplier millis;
+  private final Runnable onLegacyNode;
+  private final Map<PeerId, Long> noHandlerSince = new BoundedMap<>(1_024);
+
+  SyncClient(PeerNetwork peers, LegacyClient legacy, LongSupplier millis, Runnable onLegacyNode) {
+    this.peers = peers;
+    this.legacy = legacy;
+    this.millis = millis;
+    this.onLegacyNode = onLegacyNode;
+  }
+
+  Future<SyncReply> send(SendRequest command) {
+    PeerId peer = command.to().peer();
+    if (command.store() == LegacyClient.STORE && command.request() instanceof PullRequest) {
+      return legacy.send(command); // the next listing notices an upgrade
+    }
+    return call(peer, new StoreCall(command.store(), command.request()))
+        .compose(
+            body -> {
+              noHandlerSince.remove(peer);
+              return AsyncSteps.decode(() -> Optional.ofNullable(SyncCodec.decodeFragment(body, 0)))
+                  .compose(first ->
+                      first.isEmpty() ? Future.succeededFuture(body) : fetchRest(peer, first.get()))
+                  .compose(whole ->
+                      AsyncSteps.decode(() -> SyncCodec.decodeReply(whole, command.request())));
+            },
+            problem -> SyncException.is(problem, Failure.NO_HANDLER)
+                ? fallBack(command)
+                : Future.failedFuture(problem));
+  }
+
+  private Future<Bytes> call(PeerId peer, Call call) {
+    return peers
+        .request(
+            peer, SyncServer.TOPIC, Buffer.buffer(SyncCodec.encodeCall(call).unwrap()), TIMEOUT)
+        .map(body -> Bytes.wrap(body.getBytes()));
+  }
+
+  /** Memory grows with what arrives, not with the size that the peer claims. */
+  private Future<Bytes> fetchRest(PeerId peer, Fragment first) {
+    Bytes[] parts = new Bytes[FragmentBuffer.count(first.total())];
+    long deadline = millis.getAsLong() + FRAGMENTS_MILLIS;
+    parts[0] = first.bytes();
+    return AsyncSteps.forEach(
+            IntStream.range(1, parts.length).boxed().toList(),
+            FRAGMENTS_IN_FLIGHT,
+            index -> millis.getAsLong() > deadline
+                ? Future.failedFuture("the reply took more than " + FRAGMENTS_MILLIS / 1_000 + " s")
+                : call(peer, new FragmentCall(first.id(), index))
+                    .compose(body -> AsyncSteps.decode(() -> {
+                      Fragment next = SyncCodec.decodeFragment(body, index);
+                      if (next == null
+                          || next.id() != first.id()
+                          || next.total() != first.total()) {
+                        throw new WireException("the peer no longer has fragment " + index);
+                      }
+                      parts[index] = next.bytes();
+                      return next;
+                    })))
+        .map(all -> {
+          ByteWriter whole = new ByteWriter(first.total());
+          Arrays.stream(parts).forEach(whole::bytes);
+          return Bytes.wrap(whole.toArray());
+        });
+  }
+
+  private Future<SyncReply> fallBack(SendRequest command) {
+    if (command.request() instanceof AckRequest) {
+      return Future.succeededFuture(
+          new SyncFailure(FailureKind.UNSUPPORTED, "its release does not acknowledge messages"));
+    }
+    PeerId peer = command.to().peer();
+    long now = millis.getAsLong();
+    boolean hadSync = command.store() != 0 && command.store() != LegacyClient.STORE;
+    if (hadSync && now - noHandlerSince.computeIfAbsent(peer, none -> now) < DOWNGRADE_MILLIS) {
+      return Future.failedFuture("the peer's store is not running");
+    }
+    return peers.peers().compose(all -> {
+      if (all.stream()
+          .map(PeerStatus::connection)
+          .anyMatch(
+              one -> one.peer().equals(peer) && one.traits().extensions() < HISTORY_EXTENSIONS)) {
+        return Future.succeededFuture(
+            new SyncFailure(FailureKind.UNSUPPORTED, "the peer's release stores no messages"));
+      }
+      onLegacyNode.run();
+      return legacy.send(command);
+    });
+  }
+}

@@ -1,0 +1,506 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.CatalogEntry;
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.CatalogRequest;
+import io.fencewire.bus.message.SyncMessage.ChangeNotice;
+import io.fencewire.bus.message.SyncMessage.Compaction;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.SyncMessage.SyncRequest;
+import io.fencewire.bus.message.SyncMessage.TableName;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The wire format of sync requests and replies. docs/PROTOCOL.md describes it. */
+final class SyncCodec {
+  private static final int VERSION = 1;
+  private static final int CATALOG = 1;
+  private static final int NOTICE = 2;
+  private static final int PULL = 3;
+  private static final int FRAGMENT = 4;
+  private static final int FAILURE = 5;
+  private static final int ACK = 6;
+
+  private static final int TEXT_MAX = 4_096;
+  private static final int CAUSE_MAX = 256;
+  private static final int REPLY_RANGES_MAX = 65_536;
+
+  /** Leaves room to add a clock reading. */
+  static final long NUMBER_MAX = Long.MAX_VALUE / 2;
+
+  private SyncCodec() {}
+
+  /** The body of a peer's request. */
+  sealed interface Call {}
+
+  /** A request to the store with this id; 0 for any. */
+  record StoreCall(long store, SyncRequest request) implements Call {}
+
+  /** Asks for one fragment of a long reply. */
+  record FragmentCall(long id, int index) implements Call {}
+
+  /** A part of an encoded reply of {@code total} bytes. */
+  record Fragment(long id, int total, Bytes bytes) {}
+
+  static Bytes encodeCall(Call call) {
+    if (call instanceof FragmentCall fragment) {
+      return new Encoder(FRAGMENT).fixed(fragment.id).number(fragment.index).finish();
+    }
+    StoreCall to = (StoreCall) call;
+    if (to.request instanceof CatalogRequest list) {
+      return new Encoder(CATALOG)
+          .fixed(to.store)
+          .fixed(list.epoch())
+          .number(list.sequence())
+          .number(list.after())
+          .finish();
+    }
+    if (to.request instanceof PullRequest pull) {
+      Encoder out = new Encoder(PULL).fixed(to.store).groups(pull.ranges());
+      TableName table = pull.table();
+      out.number(pull.bytesMax()).number(Math.max(0, pull.ageMax())).flag(table != null);
+      return (table == null ? out : out.topic(table.topic()).text(table.name())).finish();
+    }
+    if (to.request instanceof AckRequest ack) {
+      Encoder out = new Encoder(ACK).fixed(to.store);
+      out.number(List.of(AckMode.values()).indexOf(ack.mode()))
+          .number(ack.logs().size());
+      for (AckQuery one : ack.logs()) {
+        out.topic(one.topic()).log(one.log()).number(one.lastBatch()).ranges(one.messages());
+      }
+      return out.finish();
+    }
+    return new Encoder(NOTICE).fixed(to.store).finish();
+  }
+
+  static Call decodeCall(Bytes body) throws WireException {
+    Decoder in = new Decoder(body);
+    long target = in.bytes.u64("store or reply id");
+    return in.finish(
+        switch (in.kind) {
+          case CATALOG ->
+            new StoreCall(
+                target,
+                new CatalogRequest(
+                    in.bytes.u64("epoch"), in.number("sequence"), in.number("page")));
+          case NOTICE -> new StoreCall(target, new ChangeNotice());
+          case ACK -> new StoreCall(target, ackRequest(in));
+          case PULL ->
+            new StoreCall(
+                target,
+                new PullRequest(
+                    in.groups(SyncMessage.RANGES_MAX),
+                    in.count("byte limit", SyncMessage.PULL_BYTES),
+                    in.number("age limit", Long.MAX_VALUE),
+                    in.bytes.flag("table")
+                        ? new TableName(TopicMessage.decode(in.bytes), in.text())
+                        : null));
+          case FRAGMENT ->
+            new FragmentCall(
+                target, in.count("fragment", FragmentBuffer.count(FragmentBuffer.REPLY_MAX) - 1));
+          default -> throw new WireException("unknown sync request " + in.kind);
+        });
+  }
+
+  private static AckRequest ackRequest(Decoder in) throws WireException {
+    AckMode mode = AckMode.values()[in.count("mode", AckMode.values().length - 1)];
+    List<AckQuery> logs = new ArrayList<>();
+    for (int left = in.count("logs", AckRequest.LOGS_MAX); left > 0; left--) {
+      String topic = TopicMessage.decode(in.bytes);
+      LogId log = in.log();
+      logs.add(new AckQuery(
+          topic, log, in.number("last batch", NUMBER_MAX), in.ranges(log, AckRequest.RANGES_MAX)));
+    }
+    return new AckRequest(mode, logs);
+  }
+
+  private static AckReply ackReply(Decoder in, AckRequest request) throws WireException {
+    long store = in.bytes.u64("store");
+    StoreKind kind = in.bytes.flag("folder") ? StoreKind.FOLDER : StoreKind.MEMORY;
+    List<LogAck> logs = new ArrayList<>();
+    for (AckQuery asked : request.logs()) {
+      logs.add(new LogAck(
+          in.bytes.flag("retained"),
+          in.bytes.flag("final"),
+          in.ranges(asked.log(), AckRequest.RANGES_MAX),
+          in.ranges(asked.log(), AckRequest.RANGES_MAX)));
+    }
+    return new AckReply(store, kind, logs);
+  }
+
+  static Bytes encodeReply(SyncReply reply) {
+    if (reply instanceof AckReply ack) {
+      Encoder out = new Encoder(ACK).fixed(ack.store()).flag(ack.kind() == StoreKind.FOLDER);
+      for (LogAck one : ack.logs()) {
+        out.flag(one.isRetained()).flag(one.isFinal()).ranges(one.received());
+        out.ranges(one.fsynced());
+      }
+      return out.finish();
+    }
+    if (reply instanceof CatalogPage page) {
+      Encoder out = new Encoder(CATALOG).fixed(page.store()).fixed(page.epoch());
+      out.number(page.sequence()).number(page.next()).flag(page.kind() == StoreKind.FOLDER);
+      out.number(page.entries().size());
+      for (CatalogEntry entry : page.entries()) {
+        String table = entry.table();
+        out.topic(entry.topic()).log(entry.log()).number(entry.time()).flag(table != null);
+        (table == null ? out : out.text(table)).number(entry.revision()).ranges(entry.ranges());
+      }
+      out.number(page.siblings().size());
+      page.siblings().forEach(out::fixed);
+      return out.finish();
+    }
+    if (reply instanceof PullReply pull) {
+      Encoder out = new Encoder(PULL).number(pull.batches().size());
+      for (AgedBatch one : pull.batches()) {
+        out.number(Math.max(0, Math.min(NUMBER_MAX, one.age())))
+            .number(one.batch().size());
+        one.batch().encode(out.bytes);
+      }
+      Compaction compaction = pull.compaction();
+      out.groups(pull.absent()).groups(pull.omitted()).flag(compaction != null);
+      if (compaction != null) {
+        out.number(compaction.horizon());
+        compaction.masks().forEach(mask -> out.number(mask.size()).bytes.bytes(mask));
+      }
+      return out.finish();
+    }
+    if (reply instanceof SyncFailure failure) {
+      int code = switch (failure.kind()) {
+        case TEMPORARY, UNREACHABLE -> 0;
+        case READ_ERROR -> 1;
+        case UNSUPPORTED -> 2;
+        case NOT_SERVED -> 3;
+      };
+      return new Encoder(FAILURE).number(code).text(printable(failure.cause())).finish();
+    }
+    return new Encoder(NOTICE).finish();
+  }
+
+  /** Decodes the reply to a request. A reply of another kind is malformed. */
+  static SyncReply decodeReply(Bytes body, SyncRequest request) throws WireException {
+    Decoder in = new Decoder(body);
+    if (in.kind == FAILURE) {
+      FailureKind kind = switch (in.bytes.u8("failure")) {
+        case 1 -> FailureKind.READ_ERROR;
+        case 2 -> FailureKind.UNSUPPORTED;
+        case 3 -> FailureKind.NOT_SERVED;
+        default -> FailureKind.TEMPORARY;
+      };
+      return in.finish(new SyncFailure(kind, printable(in.text())));
+    }
+    if (in.kind == CATALOG && request instanceof CatalogRequest) {
+      return in.finish(page(in));
+    }
+    if (in.kind == PULL && request instanceof PullRequest) {
+      List<AgedBatch> batches = batches(in);
+      return in.finish(new PullReply(
+          batches,
+          in.groups(REPLY_RANGES_MAX),
+          in.groups(REPLY_RANGES_MAX),
+          in.bytes.flag("compacted") ? compaction(in, batches.size()) : null));
+    }
+    if (in.kind == ACK && request instanceof AckRequest ack) {
+      return in.finish(ackReply(in, ack));
+    }
+    if (in.kind == NOTICE && request instanceof ChangeNotice) {
+      return in.finish(new NoticeReceipt());
+    }
+    throw new WireException("reply " + in.kind + " does not match the request");
+  }
+
+  /** A peer's text ends up in the log. */
+  static String printable(String cause) {
+    return cause.substring(0, Math.min(CAUSE_MAX, cause.length())).replaceAll("\\p{C}", "?");
+  }
+
+  private static CatalogPage page(Decoder in) throws WireException {
+    long store = in.bytes.u64("store");
+    long epoch = in.bytes.u64("epoch");
+    if (store == 0 || epoch == 0) {
+      throw new WireException("a store id or epoch is 0");
+    }
+    long sequence = in.number("sequence");
+    long next = in.number("next page");
+    StoreKind kind = in.bytes.flag("folder") ? StoreKind.FOLDER : StoreKind.MEMORY;
+    List<CatalogEntry> entries = new ArrayList<>();
+    int rangesLeft = SyncMessage.PAGE_RANGES_MAX;
+    for (int left = in.count("entries", SyncMessage.PAGE_ENTRIES); left > 0; left--) {
+      String topic = TopicMessage.decode(in.bytes);
+      LogId log = in.log();
+      entries.add(new CatalogEntry(
+          topic,
+          log,
+          in.number("time"),
+          in.bytes.flag("table") ? in.text() : null,
+          in.number("revision"),
+          in.ranges(log, rangesLeft)));
+      rangesLeft -= entries.get(entries.size() - 1).ranges().size();
+    }
+    List<Long> siblings = new ArrayList<>();
+    for (int left = in.count("other stores", CatalogPage.SIBLINGS_MAX); left > 0; left--) {
+      siblings.add(in.bytes.u64("other store"));
+    }
+    return new CatalogPage(store, epoch, sequence, next, kind, entries, siblings);
+  }
+
+  private static List<AgedBatch> batches(Decoder in) throws WireException {
+    List<AgedBatch> batches = new ArrayList<>();
+    Map<LogId, Long> last = new HashMap<>();
+    int total = 0;
+    int largest = 0;
+    for (int left = in.count("batches", in.bytes.remaining()); left > 0; left--) {
+      long age = in.number("age", NUMBER_MAX);
+      Batch batch = batch(in.bytes.part(in.count("batch size", in.bytes.remaining()), "batch"));
+      Long previous = last.put(batch.log(), batch.number());
+      if (previous != null && previous >= batch.number()) {
+        throw new WireException("batch " + batch.number() + " follows batch " + previous);
+      }
+      total += batch.size();
+      largest = Math.max(largest, batch.size());
+      if (total - largest > SyncMessage.PULL_BYTES) {
+        throw new WireException("the batches exceed " + SyncMessage.PULL_BYTES + " bytes");
+      }
+      batches.add(new AgedBatch(batch, age));
+    }
+    return batches;
+  }
+
+  private static Compaction compaction(Decoder in, int batches) throws WireException {
+    long horizon = in.number("horizon");
+    List<Bytes> masks = new ArrayList<>();
+    while (masks.size() < batches) {
+      masks.add(in.bytes.bytes(in.count("mask size", Batch.MESSAGES_MAX / Byte.SIZE), "mask"));
+    }
+    return new Compaction(horizon, masks);
+  }
+
+  /** Reads a batch that gossip could carry, too. */
+  static Batch batch(ByteReader in) throws WireException {
+    if (Short.BYTES + in.remaining() > Limits.PRIVATE.max(MessageType.BATCH)) {
+      throw new WireException("a batch of " + in.remaining() + " bytes is too large");
+    }
+    return Batch.decode(in);
+  }
+
+  static Bytes encodeFragment(Fragment fragment) {
+    Encoder out = new Encoder(FRAGMENT).fixed(fragment.id).number(fragment.total);
+    out.bytes.bytes(fragment.bytes);
+    return out.finish();
+  }
+
+  /** Decodes the fragment with this index; null if the body is a whole reply. */
+  static @Nullable Fragment decodeFragment(Bytes body, int index) throws WireException {
+    Decoder in = new Decoder(body);
+    if (in.kind != FRAGMENT) {
+      return null;
+    }
+    long id = in.bytes.u64("reply id");
+    int total = in.count("reply size", FragmentBuffer.REPLY_MAX);
+    int size =
+        Math.min(FragmentBuffer.FRAGMENT_BYTES, total - index * FragmentBuffer.FRAGMENT_BYTES);
+    if (size < 1) {
+      throw new WireException("a reply of " + total + " bytes has no fragment " + index);
+    }
+    return in.finish(new Fragment(id, total, in.bytes.bytes(size, "fragment")));
+  }
+
+  private static final class Encoder {
+    private final ByteWriter bytes = new ByteWriter(64);
+    private final Map<PeerId, Integer> authors = new HashMap<>();
+
+    Encoder(int kind) {
+      bytes.u8(VERSION).u8(kind);
+    }
+
+    Encoder fixed(long value) {
+      bytes.u64(value);
+      return this;
+    }
+
+    /** Unsigned LEB128. */
+    Encoder number(long value) {
+      long rest = value;
+      while (rest >>> 7 != 0) {
+        bytes.u8((int) rest | 0x80);
+        rest >>>= 7;
+      }
+      bytes.u8((int) rest);
+      return this;
+    }
+
+    Encoder flag(boolean value) {
+      return number(value ? 1 : 0);
+    }
+
+    Encoder topic(String topic) {
+      TopicMessage.encode(topic, bytes);
+      return this;
+    }
+
+    Encoder text(String text) {
+      byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+      number(utf8.length).bytes.bytes(utf8);
+      return this;
+    }
+
+    Encoder log(LogId log) {
+      Integer known = authors.putIfAbsent(log.author(), authors.size() + 1);
+      if (known == null) {
+        bytes.u8(0).bytes(log.author().toBytes());
+      } else {
+        number(known);
+      }
+      return fixed(log.run());
+    }
+
+    /** Deltas: only ascending, disjoint ranges can be expressed. */
+    void ranges(List<LogRange> ranges) {
+      number(ranges.size());
+      long next = 1;
+      for (LogRange range : ranges) {
+        number(range.from() - next).number(range.to() - range.from());
+        next = range.to() + 1;
+      }
+    }
+
+    /** Keeps the order: a pull is served from its first range on. */
+    Encoder groups(List<LogRange> ranges) {
+      List<List<LogRange>> groups = new ArrayList<>();
+      int start = 0;
+      for (int end = 1; end <= ranges.size(); end++) {
+        LogRange last = ranges.get(end - 1);
+        if (end == ranges.size()
+            || !ranges.get(end).log().equals(last.log())
+            || ranges.get(end).from() <= last.to()) {
+          groups.add(ranges.subList(start, end));
+          start = end;
+        }
+      }
+      number(groups.size());
+      groups.forEach(group -> log(group.get(0).log()).ranges(group));
+      return this;
+    }
+
+    Bytes finish() {
+      return Bytes.wrap(bytes.toArray());
+    }
+  }
+
+  private static final class Decoder {
+    private final ByteReader bytes;
+    private final int kind;
+    private final List<PeerId> authors = new ArrayList<>();
+
+    Decoder(Bytes body) throws WireException {
+      bytes = new ByteReader(body.unwrap(), 0, body.size());
+      int version = bytes.u8("version");
+      if (version != VERSION) {
+        throw new WireException(
+            "sync version " + version + " is unknown; this node has " + VERSION);
+      }
+      kind = bytes.u8("kind");
+    }
+
+    long number(String field) throws WireException {
+      long value = 0;
+      for (int shift = 0; ; shift += 7) {
+        int next = bytes.u8(field);
+        if (shift == 63 && next > 1) {
+          throw new WireException(field + " has more than 64 bits");
+        }
+        value |= (next & 0x7fL) << shift;
+        if (next < 0x80) {
+          return value;
+        }
+      }
+    }
+
+    long number(String field, long max) throws WireException {
+      long value = number(field);
+      if (value < 0 || value > max) {
+        throw new WireException(
+            field + " is " + Long.toUnsignedString(value) + "; the limit is " + max);
+      }
+      return value;
+    }
+
+    int count(String field, int max) throws WireException {
+      return (int) number(field, max);
+    }
+
+    String text() throws WireException {
+      byte[] utf8 = bytes.array(count("text length", TEXT_MAX), "text");
+      String text = new String(utf8, StandardCharsets.UTF_8);
+      if (!Arrays.equals(utf8, text.getBytes(StandardCharsets.UTF_8))) {
+        throw new WireException("a text is not UTF-8");
+      }
+      return text;
+    }
+
+    LogId log() throws WireException {
+      int index = count("author index", authors.size());
+      if (index == 0) {
+        authors.add(PeerId.of(bytes.array(PeerId.SIZE, "author")));
+        index = authors.size();
+      }
+      return new LogId(authors.get(index - 1), bytes.u64("run"));
+    }
+
+    List<LogRange> ranges(LogId log, int max) throws WireException {
+      List<LogRange> ranges = new ArrayList<>();
+      long next = 1;
+      for (int left = count("ranges", max); left > 0; left--) {
+        long from = next + number("range offset", NUMBER_MAX - next);
+        long to = from + number("range length", NUMBER_MAX - from);
+        ranges.add(new LogRange(log, from, to));
+        next = to + 1;
+      }
+      return ranges;
+    }
+
+    List<LogRange> groups(int max) throws WireException {
+      List<LogRange> all = new ArrayList<>();
+      for (int left = count("logs", max); left > 0; left--) {
+        all.addAll(ranges(log(), max - all.size()));
+      }
+      return all;
+    }
+
+    <T> T finish(T value) throws WireException {
+      if (bytes.remaining() > 0) {
+        throw new WireException(bytes.remaining() + " bytes follow the end of a sync message");
+      }
+      return value;
+    }
+  }
+}

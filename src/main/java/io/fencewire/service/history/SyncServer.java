@@ -1,0 +1,145 @@
+package io.fencewire.service.history;
+
+import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.service.history.SyncCodec.Call;
+import io.fencewire.service.history.SyncCodec.Fragment;
+import io.fencewire.service.history.SyncCodec.FragmentCall;
+import io.fencewire.service.history.SyncCodec.StoreCall;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the sync requests of other nodes, in the JVM that has the store that they name. */
+final class SyncServer {
+  static final String TOPIC = TopicMessage.OF_KEEPERS + "sync";
+
+  private final NodeBus bus;
+  private final StoreClient store;
+  private final LongSupplier millis;
+  private final RandomGenerator random;
+  private final FragmentBuffer fragments = new FragmentBuffer();
+  private long open;
+  private long refused;
+
+  SyncServer(NodeBus bus, StoreClient store, LongSupplier millis, RandomGenerator random) {
+    this.bus = bus;
+    this.store = store;
+    this.millis = millis;
+    this.random = random;
+  }
+
+  /** Never fails: a missing bus address would reach the peer as NO_HANDLER, which means a released node. */
+  Future<Buffer> handle(PeerRequest request) {
+    Asked asked = new Asked(
+        request.from(), TOPIC, request.call(), Bytes.wrap(request.body().getBytes()));
+    return AsyncSteps.decode(() -> SyncCodec.decodeCall(asked.body()))
+        .compose(call -> isHere(asked.peer(), call)
+            .compose(isHere -> isHere ? Future.succeededFuture(Bytes.EMPTY) : forward(asked))
+            .compose(reply ->
+                reply.size() > 0 ? Future.succeededFuture(reply) : serve(asked.peer(), call)))
+        .otherwise(problem -> SyncCodec.encodeReply(SyncException.toFailure(problem)))
+        .map(reply -> Buffer.buffer(reply.unwrap()));
+  }
+
+  /** Answers a request that another JVM forwarded. The body is empty if it is not for this one. */
+  Future<Handled> handleForwarded(Asked asked) {
+    return AsyncSteps.decode(() -> SyncCodec.decodeCall(asked.body()))
+        .compose(call -> isHere(asked.peer(), call)
+            .compose(
+                isHere -> isHere ? serve(asked.peer(), call) : Future.succeededFuture(Bytes.EMPTY)))
+        .map(Handled::new);
+  }
+
+  private Future<Boolean> isHere(PeerId peer, Call call) {
+    if (call instanceof StoreCall to) {
+      return to.store() == 0 || !bus.isClustered()
+          ? Future.succeededFuture(true)
+          : store.list(TOPIC).map(empty -> empty.store() == to.store());
+    }
+    return Future.succeededFuture(fragments.has(peer, ((FragmentCall) call).id()));
+  }
+
+  /** The reply of the JVM that the request is for; empty if there is none. */
+  private Future<Bytes> forward(Asked asked) {
+    Promise<Bytes> first = Promise.promise();
+    List<Future<Bytes>> all = bus.members().stream()
+        .filter(jvm -> !jvm.equals(bus.jvm()))
+        .sorted()
+        .map(jvm -> bus.ask(
+                new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
+                asked,
+                StoreClient.TIMEOUT_MILLIS,
+                Handled.class)
+            .map(Handled::body)
+            .recover(problem -> NodeBus.isAbsence(problem)
+                ? Future.succeededFuture(Bytes.EMPTY)
+                : Future.failedFuture(problem))
+            .onSuccess(reply -> {
+              if (reply.size() > 0) {
+                first.tryComplete(reply);
+              }
+            }))
+        .toList();
+    Future.join(all).onSuccess(none -> first.tryComplete(Bytes.EMPTY)).onFailure(first::tryFail);
+    return first.future();
+  }
+
+  private Future<Bytes> serve(PeerId peer, Call call) {
+    if (call instanceof FragmentCall part) {
+      return encode(
+          fragments.take(peer, part.id(), part.index(), millis.getAsLong()),
+          "the reply has expired");
+    }
+    open++;
+    return store.serve(peer, ((StoreCall) call).request()).compose(reply -> {
+      open--;
+      if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.TEMPORARY) {
+        refused++;
+      }
+      // The cause of a read error names local paths.
+      Bytes bytes = SyncCodec.encodeReply(
+          reply instanceof SyncFailure failure && failure.kind() == FailureKind.READ_ERROR
+              ? new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk")
+              : reply);
+      return bytes.size() <= Limits.PRIVATE_BODY_MAX
+          ? Future.succeededFuture(bytes)
+          : encode(
+              fragments.add(peer, random.nextLong(), bytes, millis.getAsLong()),
+              "there is no room for a reply of " + bytes.size() + " bytes");
+    });
+  }
+
+  private Future<Bytes> encode(@Nullable Fragment fragment, String causeIfNone) {
+    if (fragment == null) {
+      refused++;
+      return Future.failedFuture(causeIfNone);
+    }
+    return Future.succeededFuture(SyncCodec.encodeFragment(fragment));
+  }
+
+  void expire() {
+    fragments.expire(millis.getAsLong());
+  }
+
+  /** Requests that are being served, or whose reply is being fetched. */
+  long open() {
+    return open + fragments.size();
+  }
+
+  long refused() {
+    return refused;
+  }
+}

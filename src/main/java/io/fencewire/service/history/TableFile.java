@@ -1,0 +1,148 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.Tables.Coverage;
+import io.fencewire.bus.Tables.Kept;
+import io.fencewire.bus.Tables.Mark;
+import io.fencewire.bus.Tables.Saved;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table of the latest messages, as it was when it was saved. docs/JOURNAL.md has the format. Where
+ * it is missing or damaged, the table is made again from the journal and from other nodes.
+ */
+final class TableFile {
+  /** What the names of these files end with. */
+  static final String ENDING = ".table";
+
+  private static final String HEAD = "fwtables";
+
+  /** A trailer of this size is only the network id. */
+  private static final int NETWORK_SIZE = 32;
+
+  private TableFile() {}
+
+  /** A table, and the network that its file names, if any. */
+  record Content(Saved table, @Nullable Bytes network) {}
+
+  static byte[] encode(Saved table, Bytes network) {
+    ByteWriter out = StateCodec.begin(HEAD);
+    StateCodec.writeOffsets(out, List.of()); // so a released node replays the topic
+    out.u32(table.batches().size());
+    for (Kept kept : table.batches()) {
+      out.u32(kept.batch().size());
+      kept.batch().encode(out);
+      out.u16(kept.marks().size());
+      for (Mark mark : kept.marks()) {
+        writeKey(out.u8(mark.index()).u8(mark.isRemoved() ? 1 : 0), mark.key());
+      }
+    }
+    Coverage coverage = Objects.requireNonNull(table.coverage());
+    out.u8(network.size()).bytes(network);
+    for (List<LogRange> ranges : List.of(
+        coverage.applied(),
+        coverage.covered(),
+        coverage.refused(),
+        coverage.forgotten(),
+        coverage.dropped())) {
+      out.u32(ranges.size());
+      ranges.forEach(
+          range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+    }
+    out.u32(coverage.dropTimes().size());
+    coverage.dropTimes().forEach((log, time) -> StateCodec.writeLog(out, log).u64(time));
+    out.u64(coverage.horizon())
+        .u64(coverage.coveredAt())
+        .u32(coverage.staleKeys().size());
+    coverage.staleKeys().forEach(key -> writeKey(out, key));
+    return StateCodec.finish(out);
+  }
+
+  private static void writeKey(ByteWriter out, String key) {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    out.u16(bytes.length).bytes(bytes);
+  }
+
+  /** Null if the file is damaged. */
+  static @Nullable Content decode(byte[] all) {
+    try {
+      ByteReader in = StateCodec.open(all, HEAD);
+      StateCodec.readOffsets(in); // a released node's offsets may have passed missing messages
+      List<Kept> batches = readBatches(in);
+      if (in.remaining() <= NETWORK_SIZE) {
+        return new Content(
+            new Saved(batches, null),
+            in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"));
+      }
+      Bytes network = in.bytes(in.u8("length"), "network");
+      Coverage coverage = new Coverage(
+          readRanges(in),
+          readRanges(in),
+          readRanges(in),
+          readRanges(in),
+          readRanges(in),
+          readTimes(in),
+          in.u64("horizon"),
+          in.u64("time"),
+          readKeys(in));
+      return new Content(new Saved(batches, coverage), network.size() == 0 ? null : network);
+    } catch (WireException | IllegalArgumentException damaged) {
+      return null;
+    }
+  }
+
+  private static List<LogRange> readRanges(ByteReader in) throws WireException {
+    List<LogRange> ranges = new ArrayList<>();
+    for (long left = in.u32("ranges"); left > 0; left--) {
+      ranges.add(new LogRange(StateCodec.readLog(in), in.u64("first"), in.u64("last")));
+    }
+    return ranges;
+  }
+
+  private static Map<LogId, Long> readTimes(ByteReader in) throws WireException {
+    Map<LogId, Long> times = new LinkedHashMap<>();
+    for (long left = in.u32("logs"); left > 0; left--) {
+      times.put(StateCodec.readLog(in), in.u64("time"));
+    }
+    return times;
+  }
+
+  private static List<String> readKeys(ByteReader in) throws WireException {
+    List<String> keys = new ArrayList<>();
+    for (long left = in.u32("keys"); left > 0; left--) {
+      keys.add(readKey(in));
+    }
+    return keys;
+  }
+
+  private static String readKey(ByteReader in) throws WireException {
+    return new String(in.array(in.u16("length of a key"), "key"), StandardCharsets.UTF_8);
+  }
+
+  private static List<Kept> readBatches(ByteReader in) throws WireException {
+    List<Kept> batches = new ArrayList<>();
+    for (int left = in.room(in.u32("batches"), 6, "batches"); left > 0; left--) {
+      Batch batch = Batch.decode(in.part(in.u32("length"), "batch"));
+      List<Mark> marks = new ArrayList<>();
+      for (int more = in.u16("marks"); more > 0; more--) {
+        int index = in.u8("index");
+        boolean isRemoved = in.flag("removal");
+        marks.add(new Mark(index, readKey(in), isRemoved));
+      }
+      batches.add(new Kept(batch, marks));
+    }
+    return batches;
+  }
+}

@@ -1,0 +1,93 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.Tables.Kept;
+import io.fencewire.bus.Tables.Saved;
+import io.fencewire.common.Sha256;
+import io.fencewire.storage.journal.Disk;
+import io.fencewire.storage.journal.NetworkFilter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Loads, saves and deletes the table files of a folder, one at a time. The methods block. */
+final class TableStore {
+  private static final Logger LOG = LoggerFactory.getLogger(TableStore.class);
+  private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
+
+  private final Disk disk;
+  private final NetworkFilter network;
+
+  // Files with another network's messages. A mistyped network.name must not overwrite them.
+  private final Set<String> foreign = new HashSet<>();
+
+  TableStore(Disk disk, NetworkFilter network) {
+    this.disk = disk;
+    this.network = network;
+  }
+
+  private String fileName(String topic, String name) {
+    String stem = hash((topic + "\0" + name).getBytes(StandardCharsets.UTF_8));
+    String usual = stem + TableFile.ENDING;
+    String own = stem + "-" + hash(network.id().toArray()) + TableFile.ENDING;
+    return foreign.contains(usual) || disk.has(own) ? own : usual;
+  }
+
+  private static String hash(byte[] bytes) {
+    return HexFormat.of().formatHex(Sha256.of(bytes), 0, 16);
+  }
+
+  /** The saved table, without messages of other networks; null if there is none. */
+  synchronized @Nullable Saved load(String topic, String name) throws IOException {
+    String file = fileName(topic, name);
+    if (!disk.has(file)) {
+      return null;
+    }
+    TableFile.Content content = TableFile.decode(disk.readAll(file));
+    if (content == null) {
+      LOG.warn("{}: {} is damaged, so the table of '{}' is rebuilt", disk, file, topic);
+      return null;
+    }
+    List<Kept> ours = content.table().batches().stream()
+        .filter(kept -> network.accepts(kept.batch(), content.network()))
+        .toList();
+    if (ours.size() == content.table().batches().size()) {
+      return content.table();
+    }
+    foreign.add(file);
+    LOG.warn(
+        "{}: the table of '{}' has messages of another network, which are not delivered",
+        disk,
+        topic);
+    return ours.isEmpty() ? null : new Saved(ours, null);
+  }
+
+  /** Takes the snapshot under the lock, so that an older one never follows a newer one. Returns its size. */
+  synchronized int save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
+    byte[] content = TableFile.encode(snapshot.get(), network.id());
+    disk.replace(fileName(topic, name), content);
+    return content.length;
+  }
+
+  /** Deletes the tables of a topic, and damaged files, which may hold its messages. */
+  synchronized void delete(String topic) throws IOException {
+    for (String file : disk.names()) {
+      if (NAME.matcher(file).matches()) {
+        TableFile.Content content = TableFile.decode(disk.readAll(file));
+        if (content == null
+            || content.table().batches().stream()
+                .anyMatch(kept -> kept.batch().topic().equals(topic))) {
+          disk.delete(file);
+        }
+      }
+    }
+    disk.forceNames();
+  }
+}

@@ -1,0 +1,364 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments, and which batches are where. Thread-safe. Event loops take its lock, so nobody uses
+ * the disk while holding it.
+ */
+final class BatchIndex {
+  /** Why batches leave the index. */
+  enum Removal {
+    /** Evicted, expired or purged. This raises the floor. */
+    DISCARDED,
+    /** Damaged or never written. They may be fetched again. */
+    LOST
+  }
+
+  private final @Nullable PeerId self;
+  private final ObjLongConsumer<LogId> raiseFloor;
+  private final TreeMap<Long, SegmentInfo> segments = new TreeMap<>();
+  private final Map<LogId, LogLocations> logs = new LinkedHashMap<>();
+  private final Map<String, List<LogLocations>> topics = new LinkedHashMap<>();
+  private final Map<Row, Long> written = new HashMap<>();
+  private final Map<Row, Long> queued = new HashMap<>();
+  private Map<LogId, Ranges> removed = new LinkedHashMap<>();
+  private Consumer<String> topicListener = topic -> {};
+  private Runnable removedListener = () -> {};
+
+  BatchIndex(@Nullable PeerId self, ObjLongConsumer<LogId> raiseFloor) {
+    this.self = self;
+    this.raiseFloor = raiseFloor;
+  }
+
+  // Adding.
+
+  private LogLocations logFor(LogId id, String topic, long number, long time) {
+    LogLocations log = logs.get(id);
+    if (log == null) {
+      List<LogLocations> others = topics.computeIfAbsent(topic, none -> new ArrayList<>(1));
+      log = new LogLocations(id, others.isEmpty() ? topic : others.get(0).topic);
+      log.position = others.size();
+      others.add(log);
+      logs.put(id, log);
+      if (log.position == 0) {
+        topicListener.accept(topic);
+      }
+    }
+    if (number < log.firstNumber) {
+      log.firstNumber = number;
+      log.firstTime = time;
+    }
+    return log;
+  }
+
+  private LogLocations logFor(Batch batch) {
+    Ranges untaken = removed.get(batch.log());
+    if (untaken != null) {
+      untaken.remove(batch.number(), batch.number());
+    }
+    return logFor(batch.log(), batch.topic(), batch.number(), batch.time());
+  }
+
+  /** Lists a segment that was found at the start. Its logs share the ids in {@code authors}. */
+  synchronized void load(SegmentInfo segment, SegmentSummary summary, Map<PeerId, PeerId> authors) {
+    List<LogId> ids = new ArrayList<>(summary.logs.size());
+    for (SegmentSummary.LogExtents one : summary.logs) {
+      LogId id = new LogId(
+          authors.computeIfAbsent(one.log().author(), first -> first), one.log().run());
+      LogLocations log = logFor(id, one.topic(), one.extents().get(0).from(), one.time());
+      ids.add(log.id);
+      for (Extent extent : one.extents()) {
+        log.add(extent);
+        segment.oldestIndexed = Math.min(segment.oldestIndexed, extent.oldest());
+      }
+    }
+    update(segment, summary);
+    close(segment, summary, ids);
+  }
+
+  /** Lists a segment with its present size. */
+  synchronized void update(SegmentInfo segment, SegmentSummary summary) {
+    long before = segments.put(segment.number, segment) == null ? 0 : segment.bytes;
+    written.merge(segment.kind.row(), summary.bytes - before, Long::sum);
+    segment.update(summary);
+  }
+
+  private void close(SegmentInfo segment, SegmentSummary summary, List<LogId> ids) {
+    segment.logs = List.copyOf(ids);
+    segment.ownLogs =
+        segment.logs.stream().filter(log -> log.author().equals(self)).toList();
+    segment.close(summary);
+  }
+
+  synchronized void enqueue(QueuedRecord record) {
+    Batch batch = record.batch;
+    if (batch != null) {
+      logFor(batch).enqueue(batch.number(), record);
+      queued.merge(record.kind.row(), (long) record.diskBytes(), Long::sum);
+    }
+  }
+
+  /** Moves a record from the queue to the open segment in which it was fsynced. */
+  synchronized void written(SegmentInfo segment, SegmentIndex entries, QueuedRecord record) {
+    Batch batch = record.batch;
+    if (batch == null) {
+      entries.summary.addTime(record.time);
+      entries.summary.notes.put(record.name, record.note);
+      return;
+    }
+    IndexEntry entry = record.entry();
+    entries.add(batch, entry);
+    LogLocations log = logs.get(batch.log());
+    if (log != null && log.has(batch.number())) { // else it has expired in the queue
+      log.append(segment, entries, entry);
+      log.dequeue(batch.number(), record);
+    }
+    queued.merge(record.kind.row(), (long) -record.diskBytes(), Long::sum);
+    segment.oldestIndexed = Math.min(segment.oldestIndexed, record.time);
+    entries.summary.bytes = entry.end();
+    update(segment, entries.summary);
+  }
+
+  /** Points to a segment's new index file. What that lacks is lost; nothing is added. */
+  synchronized void reindex(SegmentInfo segment, SegmentIndex entries) {
+    if (!isListed(segment)) {
+      return;
+    }
+    Map<LogId, Integer> slots = new HashMap<>();
+    entries.summary.logs.forEach(
+        one -> slots.put(one.log(), one.extents().get(0).slot()));
+    for (LogLocations log : logsOf(segment)) {
+      Ranges before = log.removeAll(segment);
+      Integer slot = slots.get(log.id);
+      if (slot != null) {
+        Extent.of(segment, entries.entries(log.id), slot, entry -> before.has(entry.number()))
+            .forEach(log::add);
+      }
+      report(log, before, Removal.LOST);
+    }
+    update(segment, entries.summary);
+    List<LogId> ids = entries.summary.logs.stream()
+        .map(one -> logs.get(one.log()))
+        .filter(Objects::nonNull)
+        .map(log -> log.id)
+        .toList();
+    close(segment, entries.summary, ids);
+  }
+
+  // Removing.
+
+  /** A queued record will not be written. */
+  synchronized void drop(QueuedRecord record, Removal why) {
+    if (record.batch != null) {
+      queued.merge(record.kind.row(), (long) -record.diskBytes(), Long::sum);
+      hide(record, why);
+    }
+  }
+
+  /** A queued batch is not read any more. */
+  synchronized void hide(QueuedRecord record, Removal why) {
+    Batch batch = Objects.requireNonNull(record.batch);
+    LogLocations log = logs.get(batch.log());
+    if (log != null && log.has(batch.number())) {
+      log.dequeue(batch.number(), record);
+      Ranges numbers = new Ranges();
+      numbers.add(batch.number());
+      report(log, numbers, why);
+    }
+  }
+
+  /** Replaces an extent with parts of it, unless it has changed meanwhile. */
+  synchronized void shrink(LogId id, Extent extent, List<Extent> parts, Removal why) {
+    LogLocations log = logs.get(id);
+    if (log != null && log.remove(extent)) {
+      parts.forEach(log::add);
+      Ranges numbers = new Ranges();
+      numbers.add(extent.from(), extent.to());
+      report(log, numbers, why);
+    }
+  }
+
+  /** Removes a segment's batches. The segment stays listed. */
+  synchronized void clear(SegmentInfo segment, Removal why) {
+    logsOf(segment).forEach(log -> report(log, log.removeAll(segment), why));
+    segment.oldestIndexed = Long.MAX_VALUE;
+  }
+
+  synchronized void remove(SegmentInfo segment, Removal why) {
+    if (segments.remove(segment.number, segment)) {
+      written.merge(segment.kind.row(), -segment.bytes, Long::sum);
+      clear(segment, why);
+    }
+  }
+
+  /** Removes a topic's batches in closed segments. */
+  synchronized void purge(String topic) {
+    for (LogLocations log : logsOf(topic)) {
+      Ranges before = log.batches(1, LogLocations.NUMBER_MAX, kind -> true);
+      log.extents().removeSegments(segment -> !segment.isOpen());
+      report(log, before, Removal.DISCARDED);
+    }
+  }
+
+  /** Reports those of these batches that have no copy left. */
+  private void report(LogLocations log, Ranges numbers, Removal why) {
+    if (numbers.isEmpty()) {
+      return;
+    }
+    numbers.removeAll(log.batches(numbers.next(1), numbers.last(), kind -> true));
+    if (log.isEmpty()) {
+      forget(log);
+    }
+    if (!numbers.isEmpty()) {
+      if (why == Removal.DISCARDED) {
+        raiseFloor.accept(log.id, numbers.last());
+      }
+      boolean isFirst = removed.isEmpty();
+      removed.computeIfAbsent(log.id, none -> new Ranges()).addAll(numbers);
+      if (isFirst) {
+        removedListener.run();
+      }
+    }
+  }
+
+  private void forget(LogLocations log) {
+    logs.remove(log.id);
+    List<LogLocations> others = Objects.requireNonNull(topics.get(log.topic));
+    LogLocations last = others.get(others.size() - 1);
+    last.position = log.position;
+    others.set(log.position, last);
+    others.remove(others.size() - 1);
+    if (others.isEmpty()) {
+      topics.remove(log.topic);
+    }
+  }
+
+  synchronized List<LogRange> takeRemoved() {
+    List<LogRange> all = new ArrayList<>();
+    removed.forEach((log, numbers) ->
+        numbers.all().forEach((from, to) -> all.add(new LogRange(log, from, to))));
+    removed = new LinkedHashMap<>();
+    return all;
+  }
+
+  synchronized void onRemoved(Runnable listener) {
+    removedListener = listener;
+    if (!removed.isEmpty()) {
+      listener.run();
+    }
+  }
+
+  // Own batches.
+
+  synchronized void markReplicated(LogId id, Ranges batches) {
+    LogLocations log = logs.get(id);
+    if (log != null) {
+      Ranges all = Objects.requireNonNullElseGet(log.replicated, Ranges::new);
+      batches
+          .all()
+          .forEach((from, to) ->
+              all.addAll(log.batches(from, Math.min(to, LogLocations.NUMBER_MAX), kind -> true)));
+      log.replicated = all;
+    }
+  }
+
+  /** Whether a closed segment has an own batch that no other folder lists. */
+  synchronized boolean hasUnreplicated(SegmentInfo segment) {
+    return !segment.kind.isFetched()
+        && segment.ownLogs.stream()
+            .map(logs::get)
+            .filter(Objects::nonNull)
+            .anyMatch(log -> log.extents(segment).stream()
+                .anyMatch(one ->
+                    log.replicated == null || log.replicated.nextAbsent(one.from()) <= one.to()));
+  }
+
+  // Queries. Changing parts of a returned log are read under this lock.
+
+  synchronized LogLocations.@Nullable Location locate(LogId id, long number) {
+    LogLocations log = logs.get(id);
+    return log == null ? null : log.locate(number);
+  }
+
+  synchronized boolean has(Batch batch) {
+    LogLocations log = logs.get(batch.log());
+    return log != null && log.has(batch.number());
+  }
+
+  synchronized Ranges messages(LogId id, boolean withQueued) {
+    LogLocations log = logs.get(id);
+    return log == null ? new Ranges() : log.messages(withQueued);
+  }
+
+  synchronized @Nullable Extent extentAt(LogId id, SegmentInfo segment, long number) {
+    LogLocations log = logs.get(id);
+    return log == null ? null : log.extentAt(segment, number);
+  }
+
+  synchronized List<Extent> extents(LogId id, SegmentInfo segment) {
+    LogLocations log = logs.get(id);
+    return log == null ? List.of() : log.extents(segment);
+  }
+
+  synchronized Ranges batches(LogLocations log, Predicate<SegmentKind> kinds) {
+    return log.batches(1, LogLocations.NUMBER_MAX, kinds);
+  }
+
+  synchronized List<LogLocations> logs() {
+    return List.copyOf(logs.values());
+  }
+
+  synchronized List<LogLocations> logsOf(String topic) {
+    return List.copyOf(topics.getOrDefault(topic, List.of()));
+  }
+
+  synchronized List<LogLocations> logsOf(SegmentInfo segment) {
+    return segment.logs.stream().map(logs::get).filter(Objects::nonNull).toList();
+  }
+
+  /** All segments, in the order in which they were begun. */
+  synchronized List<SegmentInfo> segments() {
+    return new ArrayList<>(segments.values());
+  }
+
+  synchronized boolean isListed(SegmentInfo segment) {
+    return segments.containsKey(segment.number);
+  }
+
+  /** The segment with the current notes. It stays until there is a newer one. */
+  synchronized @Nullable SegmentInfo lastNotes() {
+    return segments.descendingMap().values().stream()
+        .filter(one -> one.kind.equals(SegmentKind.WANTED))
+        .findFirst()
+        .orElse(null);
+  }
+
+  synchronized long bytes(Row row) {
+    return written.getOrDefault(row, 0L);
+  }
+
+  synchronized long queuedBytes(Row row) {
+    return queued.getOrDefault(row, 0L);
+  }
+
+  synchronized void onTopic(Consumer<String> listener) {
+    topicListener = listener;
+    topics.keySet().forEach(listener);
+  }
+}

@@ -1,0 +1,116 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The indexed batches on disk. Methods that throw {@link IOException} block. The others never wait
+ * for the disk, and may be called on an event loop.
+ */
+public interface BatchStore {
+  /** Order keys advance by this much in a millisecond. */
+  long ORDER_PER_MILLI = 1_024;
+
+  /**
+   * A stored batch.
+   *
+   * @param age milliseconds since it was published
+   * @param order its key in the topic's arrival order
+   */
+  record StoredBatch(Batch batch, long age, long order) {}
+
+  /**
+   * What there is of one log.
+   *
+   * @param time the author's time of its first stored batch
+   * @param batches not empty; the caller may change it
+   * @param nextMessage the number after its last stored message
+   * @param lastOrder its highest order key
+   */
+  record LogSummary(
+      LogId log, String topic, long time, Ranges batches, long nextMessage, long lastOrder) {}
+
+  /** A correctly signed batch that the validator has refused, and its message numbers. */
+  record RefusedBatch(LogId log, String topic, long number, long firstMessage, long nextMessage) {}
+
+  /**
+   * What the folder held at the start.
+   *
+   * @param store a random number that names the folder. Never 0
+   */
+  record Inventory(long store, List<LogSummary> logs, List<RefusedBatch> refused) {}
+
+  /** Whether a fetched batch was stored. */
+  enum AddResult {
+    STORED,
+    /** It has expired, or newer messages would be evicted for it. */
+    TOO_OLD,
+    /** The disk fails or is behind, or an own message without a replica would be evicted. */
+    LATER
+  }
+
+  /** Called once, before anything is added. */
+  Inventory inventory() throws IOException;
+
+  /**
+   * Adds a live batch. From now on {@link #read} finds it, also before it is written.
+   *
+   * @param isOwn an own batch is always queued
+   * @return false if the disk is too far behind
+   */
+  boolean addLive(Batch batch, long order, Row row, boolean isOwn);
+
+  /** Adds a fetched batch. It is evicted and expires by its age. */
+  AddResult addFetched(StoredBatch batch, Row row);
+
+  /** The highest age that {@link #addFetched} would take now; negative if it would take none. */
+  long fetchAgeMax(Row row);
+
+  /** Another folder lists these own batches, so fetched ones may evict them. */
+  void markReplicated(LogId log, Ranges batches);
+
+  /** The numbers of a log's messages that are fsynced. The caller may change the result. */
+  Ranges fsyncedMessages(LogId log);
+
+  /** The same with those that wait for the disk. */
+  Ranges storedMessages(LogId log);
+
+  /** Batches that have left the index since the last call: evicted, expired, purged or damaged. */
+  List<LogRange> takeRemoved();
+
+  /** Sets what is called, on any thread, when {@link #takeRemoved} has something. */
+  void onRemoved(Runnable listener);
+
+  /** The highest batch of a log that was evicted, expired or purged; 0 if none. It is saved. */
+  long floor(LogId log);
+
+  /** Raises a floor. */
+  void raiseFloor(LogId log, long number);
+
+  /** Saves a verdict. The last 65,536 are kept. */
+  void addRefused(RefusedBatch batch);
+
+  /**
+   * Reads a prefix of what is stored of each range, in the order of the ranges. Each range gets an
+   * equal share of the bytes, and at least one batch, until the bytes are used up. A record that
+   * turns out damaged, expired or deleted is in {@link #takeRemoved} when this returns.
+   */
+  List<StoredBatch> read(List<LogRange> ranges, int bytesMax) throws IOException;
+
+  /** A batch's number, the number after its last message, and an order key. */
+  record BatchMark(long number, long nextMessage, long order) {}
+
+  /** The batch with this message, with the highest order key of the log up to it; null if absent. */
+  @Nullable
+  BatchMark find(MessageId message) throws IOException;
+
+  /** The last batch up to which all stored ones of a log have a lower order key; null if none. */
+  @Nullable
+  BatchMark lastBefore(LogId log, long order) throws IOException;
+}

@@ -1,0 +1,413 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The journal on disk. Thread-safe. docs/JOURNAL.md describes its files. */
+public final class DiskJournal implements BatchStore, Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
+
+  /** The disk is tried again after so long; after a tenth of it if somebody waits. */
+  private static final long RETRY_NANOS = 10_000_000_000L;
+
+  /** A higher age is stored as this one, about 35,000 years, so that no sum overflows. */
+  private static final long AGE_MAX = 1L << 50;
+
+  private static final int COPY_BYTES = 1 << 20;
+
+  private final SegmentStore store;
+  private final BatchIndex index;
+  private final BatchReader reader;
+  private final JournalWriter writer;
+  private final @Nullable Thread thread;
+
+  // Held while a topic is copied or deleted: a copy must not bring deleted messages back.
+  private final Object rewriting = new Object();
+
+  /**
+   * Opens the journal in a folder, or makes one. All that is intact there is used; what is not is
+   * reported.
+   *
+   * @param memory how many bytes may wait for the disk
+   */
+  public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
+      throws IOException {
+    Disk folder = Disk.folder(Objects.requireNonNull(options.folder(), "no folder"));
+    return open(folder, options, JournalContext.standalone(memory, wallMillis));
+  }
+
+  /** The same on any disk. The journal closes the disk, also if this fails. */
+  public static DiskJournal open(Disk disk, JournalOptions options, JournalContext context)
+      throws IOException {
+    return openStepped(disk, options, context, null);
+  }
+
+  /**
+   * Opens a journal whose owner calls {@link #step}. Methods that wait for a write step themselves.
+   *
+   * @param listener called under a lock when a step may be due earlier; if null, a thread steps
+   */
+  public static DiskJournal openStepped(
+      Disk disk, JournalOptions options, JournalContext context, @Nullable Runnable listener)
+      throws IOException {
+    try {
+      return new DiskJournal(disk, options, context, RETRY_NANOS, listener);
+    } catch (IOException | RuntimeException problem) {
+      disk.close();
+      throw problem;
+    }
+  }
+
+  /** The same with this delay between retries of a failed write. */
+  DiskJournal(
+      Disk disk,
+      JournalOptions options,
+      JournalContext context,
+      long retryNanos,
+      @Nullable Runnable listener)
+      throws IOException {
+    store = new SegmentStore(disk, options, context);
+    index = store.index;
+    reader = new BatchReader(store);
+    reader.expire();
+    writer = new JournalWriter(store, reader, retryNanos, listener == null ? () -> {} : listener);
+    long free = disk.freeBytes();
+    if (options.keepBytes() - bytes() > free) {
+      LOG.warn(
+          "{}: gossip.keep is {} MiB, but the volume has space for {} MiB. Lower it, or the disk"
+              + " will be full before old messages are deleted",
+          disk,
+          options.keepBytes() >> 20,
+          (free + bytes()) >> 20);
+    }
+    if (damaged() > 0) {
+      LOG.warn("{}: {} bytes are damaged, and were left out; the rest is used", disk, damaged());
+    }
+    thread = listener == null ? new Thread(writer::run, "fencewire-journal") : null;
+    if (thread != null) {
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  /** Milliseconds until {@link #step} is due; {@code Long.MAX_VALUE} if it never is. */
+  public long millisUntilStep() {
+    return writer.millisUntilStep();
+  }
+
+  /** Does the work that is due, unless the journal has a thread for that. */
+  public void step() {
+    if (thread == null && millisUntilStep() == 0) {
+      writer.step();
+    }
+  }
+
+  private long now() {
+    return store.context.wallMillis().getAsLong();
+  }
+
+  // Writing.
+
+  @Override
+  public boolean addLive(Batch batch, long order, Row row, boolean isOwn) {
+    QueuedRecord record =
+        new QueuedRecord(new SegmentKind(row, false), new Stored(batch, now(), order), false);
+    if (isOwn) {
+      writer.add(record);
+      return true;
+    }
+    return writer.offer(record);
+  }
+
+  @Override
+  public AddResult addFetched(StoredBatch fetched, Row row) {
+    long age = Math.max(0, Math.min(AGE_MAX, fetched.age()));
+    QueuedRecord record = new QueuedRecord(
+        new SegmentKind(row, true),
+        new Stored(fetched.batch().aged(0), now() - age, fetched.order()),
+        true);
+    synchronized (writer) {
+      synchronized (index) {
+        if (index.has(fetched.batch())) {
+          return AddResult.STORED;
+        }
+        EvictionPolicy.Plan plan = store.eviction.plan(row, record.diskBytes());
+        if (age > plan.ageMax()) {
+          return AddResult.TOO_OLD;
+        }
+        if (plan.isBlocked() || !writer.isBackfillBelow(JournalWriter.BACKFILL_MAX)) {
+          return AddResult.LATER;
+        }
+        writer.add(record);
+        plan.victims().forEach(one -> store.remove(one, BatchIndex.Removal.DISCARDED));
+        return AddResult.STORED;
+      }
+    }
+  }
+
+  @Override
+  public long fetchAgeMax(Row row) {
+    if (!writer.isBackfillBelow(JournalWriter.BACKFILL_MAX / 4)) {
+      return -1;
+    }
+    synchronized (index) {
+      EvictionPolicy.Plan plan = store.eviction.plan(row);
+      return plan.isBlocked() ? -1 : plan.ageMax();
+    }
+  }
+
+  @Override
+  public void markReplicated(LogId log, Ranges batches) {
+    index.markReplicated(log, batches);
+  }
+
+  @Override
+  public void raiseFloor(LogId log, long number) {
+    store.state.raiseFloor(log, Math.min(number, LogLocations.NUMBER_MAX));
+    writer.markDirty();
+  }
+
+  @Override
+  public void addRefused(RefusedBatch batch) {
+    store.state.addRefused(batch);
+    writer.markDirty();
+  }
+
+  /** Stores a note in place of the last one of its name. An empty one deletes that. */
+  public void note(String name, Bytes note) {
+    store.note(name, note);
+    writer.add(new QueuedRecord(now(), name, note));
+  }
+
+  /** Runs this, on another thread, when all is on disk that was added so far, or can't be. */
+  public void whenKept(Runnable kept) {
+    writer.whenKept(kept);
+  }
+
+  /**
+   * Tells, on another thread, why the messages of a log that were added from this one on are not all
+   * on disk; an empty text once they are.
+   */
+  public void whenStored(MessageId first, Consumer<String> failure) {
+    whenKept(() -> failure.accept(writer.failureOf(first)));
+  }
+
+  /** Waits until all is on disk that was added so far, or can't be. Not for an event loop. */
+  public void awaitKept() throws IOException {
+    CountDownLatch kept = new CountDownLatch(1);
+    whenKept(kept::countDown);
+    step();
+    try {
+      kept.await();
+    } catch (InterruptedException problem) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", problem);
+    }
+  }
+
+  /** Copies the batches of a topic that has come into use to the wanted row, and counts them. */
+  public long want(String topic) throws IOException {
+    long count = 0;
+    synchronized (rewriting) {
+      for (LogLocations log : index.logsOf(topic)) {
+        Ranges left = index.batches(log, kind -> kind.row() == Row.OTHERS);
+        left.removeAll(index.batches(log, kind -> kind.row() == Row.WANTED));
+        while (!left.isEmpty()) {
+          long from = left.next(1);
+          long to = left.nextAbsent(from) - 1;
+          for (BatchReader.Found one : reader.read(new LogRange(log.id, from, to), COPY_BYTES)) {
+            count += copyToWanted(one) ? 1 : 0;
+            to = one.stored().batch().number();
+          }
+          left.remove(from, to);
+          if (!writer.isBackfillBelow(COPY_BYTES)) {
+            awaitKept();
+          }
+        }
+      }
+    }
+    return count;
+  }
+
+  private boolean copyToWanted(BatchReader.Found one) {
+    synchronized (writer) {
+      synchronized (index) {
+        boolean isStored = index.has(one.stored().batch()); // else it was reported as removed
+        if (isStored) {
+          writer.add(
+              new QueuedRecord(new SegmentKind(Row.WANTED, one.isFetched()), one.stored(), true));
+        }
+        return isStored;
+      }
+    }
+  }
+
+  /** Deletes a topic, and raises the floors of its logs. */
+  public void delete(String topic) throws IOException {
+    synchronized (rewriting) {
+      writer.prepareDelete(topic);
+      awaitKept();
+      if (writer.hasEnded()) {
+        throw new IOException("the journal is closed");
+      }
+      new TopicPurger(store, topic).run();
+    }
+  }
+
+  // Reading.
+
+  @Override
+  public Inventory inventory() throws IOException {
+    return new StartupReader(store).inventory(reader);
+  }
+
+  /** Reads as many of the newest live batches as fit into so many bytes, and some more. */
+  public Recovery recover(long bytes) throws IOException {
+    return new StartupReader(store).recover(bytes);
+  }
+
+  @Override
+  public List<StoredBatch> read(List<LogRange> ranges, int bytesMax) throws IOException {
+    List<StoredBatch> all = new ArrayList<>();
+    long left = bytesMax;
+    for (int i = 0; i < ranges.size() && (left > 0 || all.isEmpty()); i++) {
+      for (BatchReader.Found one : reader.read(ranges.get(i), left / (ranges.size() - i))) {
+        all.add(new StoredBatch(one.stored().batch(), one.age(), one.stored().order()));
+        left -= one.stored().batch().size();
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public @Nullable BatchMark find(MessageId message) throws IOException {
+    return reader.find(message);
+  }
+
+  @Override
+  public @Nullable BatchMark lastBefore(LogId log, long order) throws IOException {
+    return order <= 0 ? null : reader.lastUpTo(log, order - 1);
+  }
+
+  @Override
+  public Ranges fsyncedMessages(LogId log) {
+    return index.messages(log, false);
+  }
+
+  @Override
+  public Ranges storedMessages(LogId log) {
+    return index.messages(log, true);
+  }
+
+  @Override
+  public List<LogRange> takeRemoved() {
+    return index.takeRemoved();
+  }
+
+  @Override
+  public void onRemoved(Runnable listener) {
+    index.onRemoved(listener);
+  }
+
+  @Override
+  public long floor(LogId log) {
+    return store.state.floor(log);
+  }
+
+  /** What keeps the journal from being written; empty if nothing does. */
+  public String trouble() {
+    return writer.trouble();
+  }
+
+  /** How many batches were dropped because the disk did not take them in time. */
+  public long dropped() {
+    return writer.dropped();
+  }
+
+  /** How many damaged bytes were found since the start. */
+  public long damaged() {
+    return store.damaged();
+  }
+
+  /** How many bytes were added since the start. */
+  public long addedBytes() {
+    return writer.addedBytes();
+  }
+
+  /** The size of all segments. */
+  public long bytes() {
+    return store.options.rows().stream().mapToLong(this::bytes).sum();
+  }
+
+  /** The size of one row's segments, live and fetched. */
+  public long bytes(Row row) {
+    return index.bytes(row);
+  }
+
+  /** Tells the topics of which there is something, and each new one, on any thread. */
+  public void onTopic(Consumer<String> listener) {
+    index.onTopic(listener);
+  }
+
+  /** The notes whose names begin so. */
+  public Map<String, Bytes> notes(String prefix) {
+    Map<String, Bytes> some = new LinkedHashMap<>();
+    store.notes().forEach((name, note) -> {
+      if (name.startsWith(prefix)) {
+        some.put(name.substring(prefix.length()), note);
+      }
+    });
+    return some;
+  }
+
+  /** The folder, which also holds offset and table files. */
+  public Disk disk() {
+    return store.disk;
+  }
+
+  public JournalOptions options() {
+    return store.options;
+  }
+
+  public NetworkFilter network() {
+    return store.context.network();
+  }
+
+  /** Where failed operations on the folder are reported. */
+  public FailureLog failures() {
+    return store.failures;
+  }
+
+  /** Writes what waits, and gives the folder back. */
+  @Override
+  public void close() throws IOException {
+    writer.close();
+    try {
+      if (thread == null) {
+        writer.run();
+      } else {
+        thread.join();
+      }
+    } catch (InterruptedException problem) {
+      Thread.currentThread().interrupt();
+    }
+    store.disk.close();
+  }
+}

@@ -1,0 +1,29 @@
+package io.fencewire.storage.journal;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry of {@code gossip.retention}.
+ *
+ * @param topic a topic, or a prefix followed by {@code *}
+ * @param keepBytes the space that is reserved for the matching topics, and their limit
+ * @param keepFor their highest age; zero for any age, null for {@code gossip.keepFor}
+ */
+public record RetentionRule(
+    String topic, long keepBytes, @Nullable Duration keepFor) {
+  /** Whether it applies to this topic. */
+  public boolean matches(String name) {
+    return topic.endsWith("*") ? name.startsWith(stem()) : name.equals(topic);
+  }
+
+  /** Whether some topic matches both. */
+  public boolean overlaps(RetentionRule other) {
+    return matches(other.stem()) || other.matches(stem());
+  }
+
+  /** The topic or prefix, without the {@code *}. */
+  public String stem() {
+    return topic.endsWith("*") ? topic.substring(0, topic.length() - 1) : topic;
+  }
+}

@@ -1,0 +1,210 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the intact records of a file, one after the other, whatever is between them: each batch is
+ * signed by itself, so what stands behind a damaged place is as good as what stands before it.
+ */
+final class SegmentReader implements Closeable {
+  /** After a kill, the last block of a file ends with zeros where nothing was written yet. */
+  private static final int UNWRITTEN_MAX = 64 * 1024;
+
+  private final Disk.Input in;
+  private final long end;
+  private final int mark;
+  private byte[] bytes; // a long record makes it longer
+  private ByteBuffer view;
+  private long base; // the place in the file at which the bytes begin
+  private int at;
+  private int limit;
+  private int body;
+  private int length;
+  private long good;
+  private long damaged;
+  private boolean isEmpty = true;
+  private boolean over;
+  private @Nullable Bytes network;
+  private final OrderKeys keys = new OrderKeys();
+  private @Nullable Batch batch;
+  private long order;
+  private long orderFor; // the offset of the batch whose key the last order record had
+
+  /** Reads a file up to its present end. */
+  SegmentReader(Disk.Input in) throws IOException {
+    this.in = in;
+    try {
+      this.end = in.size();
+      bytes = new byte[(int) Math.min(end, Segment.PIECE / 4)];
+      view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+      fill(Segment.HEAD);
+    } catch (IOException problem) {
+      in.close();
+      throw problem;
+    }
+    this.mark = Segment.mark(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
+    this.at = Segment.HEAD;
+    this.good = mark == 0 ? 0 : Segment.HEAD;
+  }
+
+  /** Goes to the next record; false if there is none. */
+  boolean next() throws IOException {
+    while (mark != 0) {
+      if (limit - at < Segment.RECORD) {
+        if (!fill(Segment.RECORD)) {
+          break;
+        }
+        continue;
+      }
+      int size = view.getInt(at + 4);
+      boolean mayBe = view.getInt(at) == mark && size > 0 && size <= Segment.BODY_MAX;
+      if (mayBe && limit - at < Segment.RECORD + size && fill(Segment.RECORD + size)) {
+        continue;
+      }
+      if (mayBe
+          && limit - at >= Segment.RECORD + size
+          && view.getInt(at + 8) == Segment.crc(base + at, view, at, size)) {
+        damaged += base + at - good;
+        body = at + Segment.RECORD;
+        length = size;
+        at = body + size;
+        good = base + at;
+        isEmpty = true;
+        decode();
+        return true;
+      }
+      isEmpty &= bytes[at] == 0;
+      at++;
+    }
+    for (int i = at; i < limit; i++) {
+      isEmpty &= bytes[i] == 0;
+    }
+    boolean isUnwritten = isEmpty && end - good < UNWRITTEN_MAX;
+    damaged += over || isUnwritten ? 0 : end - good;
+    over = true;
+    return false;
+  }
+
+  /**
+   * Moves what is left to the front, and reads more behind it; false at the end of the file.
+   *
+   * @param need so many bytes have to fit in
+   */
+  private boolean fill(int need) throws IOException {
+    byte[] other = need > bytes.length ? new byte[need] : bytes;
+    System.arraycopy(bytes, at, other, 0, limit - at);
+    if (other.length > bytes.length) {
+      bytes = other;
+      view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+    base += at;
+    limit -= at;
+    at = 0;
+    int room = (int) Math.min(bytes.length - limit, end - base - limit);
+    int read = room <= 0 ? -1 : in.read(view.limit(limit + room).position(limit), base + limit);
+    view.clear();
+    limit += Math.max(0, read);
+    return read > 0;
+  }
+
+  private void decode() {
+    batch = kind() == Segment.BATCH ? decode(body()) : null;
+    if (batch != null) {
+      long derived = keys.next(batch.topic(), time());
+      order = orderFor == offset() ? order : derived;
+    } else if (kind() == Segment.ORDER && length == Long.BYTES) {
+      order = view.getLong(body);
+      orderFor = good;
+    } else if (kind() == Segment.NETWORK) {
+      network = Bytes.wrap(Arrays.copyOfRange(bytes, body, at));
+    }
+  }
+
+  private static @Nullable Batch decode(ByteReader body) {
+    try {
+      return Batch.decode(body);
+    } catch (WireException later) {
+      return null; // a later version wrote it
+    }
+  }
+
+  /** The batch of an entry, whose record should be at this index; null if it is damaged. */
+  static @Nullable Batch batchAt(ByteBuffer bytes, int at, IndexEntry entry, int mark) {
+    int body = at + Segment.RECORD;
+    boolean isIntact = body + entry.size() <= bytes.limit()
+        && bytes.getInt(at) == mark
+        && bytes.getInt(at + 4) == entry.size()
+        && bytes.getInt(at + 8) == Segment.crc(entry.offset(), bytes, at, entry.size());
+    int from = bytes.arrayOffset() + body;
+    return isIntact ? decode(new ByteReader(bytes.array(), from, from + entry.size())) : null;
+  }
+
+  /** The record's batch; null if it has none. */
+  @Nullable
+  Batch batch() {
+    return batch;
+  }
+
+  /** The order key of that batch. */
+  long order() {
+    return order;
+  }
+
+  /** The record's offset in the file. */
+  long offset() {
+    return base + body - Segment.RECORD;
+  }
+
+  int mark() {
+    return mark;
+  }
+
+  long size() {
+    return end;
+  }
+
+  /** The network that the file has named so far, or null. */
+  @Nullable
+  Bytes network() {
+    return network;
+  }
+
+  /** What kind of record it is. */
+  int kind() {
+    return bytes[body - 1];
+  }
+
+  /** When it came, in milliseconds since 1970. */
+  long time() {
+    return view.getLong(body - 9);
+  }
+
+  /** What it says. */
+  ByteReader body() {
+    return new ByteReader(bytes, body, body + length);
+  }
+
+  /** Whether it is a batch on this topic, in UTF-8. */
+  boolean isBatch(byte[] topic) {
+    return kind() == Segment.BATCH && Batch.isOn(topic, bytes, body, length);
+  }
+
+  /** How many bytes so far were no records; 0 if the file is whole. */
+  long damaged() {
+    return damaged;
+  }
+
+  @Override
+  public void close() throws IOException {
+    in.close();
+  }
+}

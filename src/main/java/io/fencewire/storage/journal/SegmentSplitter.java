@@ -1,0 +1,161 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rewrites the segments that don't fit the retention rules, before the journal opens. Afterwards each
+ * rule has segments of its own. A crash leaves some batches twice, and the next start goes on.
+ */
+final class SegmentSplitter {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentSplitter.class);
+
+  /** The numbers that the parts of one segment may take. */
+  private static final int PARTS_MAX = 1_024;
+
+  private final SegmentStore store;
+  private final Disk disk;
+  private final JournalOptions options;
+  private final Map<Row, Segment> parts = new LinkedHashMap<>();
+  private long nextNumber;
+
+  SegmentSplitter(SegmentStore store) {
+    this.store = store;
+    this.disk = store.disk;
+    this.options = store.options;
+  }
+
+  /** Numbers are the order of eviction. So all later segments get new ones too, the newest first. */
+  void run() throws IOException {
+    if (options.rules().rows().isEmpty()) {
+      return;
+    }
+    List<SegmentInfo> later = new ArrayList<>();
+    Set<SegmentInfo> toSplit = new HashSet<>();
+    for (String name : disk.names()) {
+      SegmentInfo segment = SegmentInfo.of(name);
+      if (segment != null && needsSplit(segment)) {
+        toSplit.add(segment);
+      }
+      if (segment != null && !toSplit.isEmpty()) {
+        later.add(segment);
+      }
+    }
+    if (toSplit.isEmpty()) {
+      return;
+    }
+    LOG.info(
+        "{}: gossip.retention has changed; rewriting {} segments with {} MiB",
+        disk,
+        toSplit.size(),
+        toSplit.stream().mapToLong(one -> one.bytes).sum() >> 20);
+    long first = later.get(later.size() - 1).number + 1;
+    for (int i = later.size() - 1; i >= 0; i--) {
+      SegmentInfo segment = later.get(i);
+      nextNumber = first + (long) i * PARTS_MAX;
+      if (toSplit.contains(segment)) {
+        split(segment);
+      } else {
+        rename(segment, new SegmentInfo(nextNumber, segment.kind));
+      }
+    }
+    disk.forceNames();
+  }
+
+  /** Whether it mixes a rule's topics with anything else, or is too large a part of its rule. */
+  private boolean needsSplit(SegmentInfo segment) throws IOException {
+    SegmentSummary summary = store.examine(segment);
+    segment.update(summary);
+    Row row = segment.kind.row();
+    return row.rule() == null
+        ? summary.logs.stream().anyMatch(log -> options.rules().row(log.topic()) != null)
+        : summary.bytes > 2 * (options.segmentBytes(row) + Batch.SIZE_MAX);
+  }
+
+  private void rename(SegmentInfo segment, SegmentInfo renamed) throws IOException {
+    disk.rename(segment.name(), renamed.name());
+    if (disk.has(segment.indexName())) {
+      disk.rename(segment.indexName(), renamed.indexName());
+    }
+  }
+
+  private void split(SegmentInfo segment) throws IOException {
+    long lastRoll = nextNumber + PARTS_MAX - options.rules().rows().size() - 2;
+    try (SegmentReader reader = new SegmentReader(disk.open(segment.name()))) {
+      while (reader.next()) {
+        Batch batch = reader.batch();
+        if (batch != null) {
+          Row row =
+              Objects.requireNonNullElse(options.rules().row(batch.topic()), segment.kind.row());
+          Segment part = part(row, segment, reader);
+          part.putBatch(batch, reader.time(), reader.order());
+          if (row.rule() != null
+              && part.size() >= options.segmentBytes(row)
+              && nextNumber < lastRoll) {
+            part.force();
+            parts.remove(row);
+            part.close();
+          }
+        } else if (reader.kind() == Segment.NOTE && segment.kind.row() == Row.WANTED) {
+          ByteReader in = reader.body();
+          byte[] body = in.array(in.remaining(), "note");
+          part(Row.WANTED, segment, reader)
+              .put(Segment.NOTE, reader.time(), body.length, out -> out.put(body));
+        }
+      }
+      for (Segment part : parts.values()) {
+        part.force();
+      }
+    } catch (WireException impossible) {
+      throw new IOException(impossible);
+    } finally {
+      closeParts();
+    }
+    disk.forceNames();
+    disk.delete(segment.indexName());
+    disk.delete(segment.name());
+  }
+
+  private Segment part(Row row, SegmentInfo source, SegmentReader reader) throws IOException {
+    Segment part = parts.get(row);
+    if (part == null) {
+      SegmentInfo info =
+          new SegmentInfo(nextNumber++, new SegmentKind(row, source.kind.isFetched()));
+      part = new Segment(disk.create(info.name()), info.number, store.newMark());
+      parts.put(row, part);
+      part.putPreamble(
+          info.kind, Objects.requireNonNullElse(reader.network(), Bytes.EMPTY), source.from);
+      // An empty note dates it like its source. Else overlapping times would look like a wrong
+      // clock.
+      ByteWriter note = new ByteWriter(Long.BYTES);
+      SegmentSummary.encodeNote("", Bytes.EMPTY, note);
+      part.put(Segment.NOTE, source.from, note.size(), out -> out.put(note.toArray()));
+    }
+    return part;
+  }
+
+  /** After a failure this truncates what had no fsync. The source still has it. */
+  private void closeParts() {
+    for (Segment part : parts.values()) {
+      try {
+        part.close();
+      } catch (IOException problem) {
+        store.failures.report("close a segment", problem);
+      }
+    }
+    parts.clear();
+  }
+}

@@ -1,0 +1,454 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.BatchIndex.Removal;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the files and the index in step: loads, indexes and deletes segments. Locks are taken in this
+ * order: {@link #fileLock}, the writer, the index, the state file.
+ */
+final class SegmentStore {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
+
+  /** How many notes there are: the last ones. Each file begins with them, and has to have room. */
+  private static final int NOTES_MAX = 10_000;
+
+  private static final int BYTES_FOR_NOTE = 8 * 1024;
+
+  /** How many indexes stay in memory because their files have failed. */
+  private static final int CACHED_MAX = 2;
+
+  /** Held while a closed segment or its index file is read, replaced or deleted. */
+  final Object fileLock = new Object();
+
+  final Disk disk;
+  final JournalOptions options;
+  final JournalContext context;
+  final RetentionPolicy retention;
+  final FailureLog failures;
+  final StateFile state;
+  final BatchIndex index;
+  final EvictionPolicy eviction;
+
+  // Guarded by the index.
+  private final Map<String, Bytes> notes;
+  private final Set<SegmentInfo> toDelete = new LinkedHashSet<>();
+  private long damaged;
+
+  // Guarded by the file lock.
+  private final Map<SegmentInfo, SegmentIndex> cached = new BoundedMap<>(CACHED_MAX, true);
+  private long lastNumber;
+
+  SegmentStore(Disk disk, JournalOptions options, JournalContext context) throws IOException {
+    this.disk = disk;
+    this.options = options;
+    this.context = context;
+    retention = new RetentionPolicy(options, context.wallMillis(), context.nanoTime());
+    failures = new FailureLog(disk.toString(), context.nanoTime());
+    notes = new BoundedMap<>(
+        (int) Math.min(NOTES_MAX, options.keepBytes(Row.WANTED) / BYTES_FOR_NOTE), true);
+    FolderRepair.run(disk);
+    state = new StateFile(disk, context.random(), failures);
+    index = new BatchIndex(context.self(), state::raiseFloor);
+    eviction = new EvictionPolicy(index, retention, options);
+    new SegmentSplitter(this).run();
+    Map<PeerId, PeerId> authors = new HashMap<>();
+    for (String name : disk.names()) {
+      SegmentInfo segment = SegmentInfo.of(name);
+      if (segment != null) {
+        load(segment, authors);
+      }
+    }
+    if (retention.start(index.segments())) {
+      LOG.warn(
+          "{}: by the clock, more than gossip.keepFor, or a rule's keepFor, has passed between two runs. Older messages"
+              + " are not delivered. The clock may be wrong, so they are deleted only later",
+          disk);
+    }
+    long foreign = index.segments().stream().mapToLong(one -> one.foreign).sum();
+    if (foreign > 0) {
+      LOG.warn(
+          "{}: {} batches belong to another network and are not delivered. Check network.name, or"
+              + " give each network its own gossip.folder",
+          disk,
+          foreign);
+    }
+    tidy();
+    saveState();
+  }
+
+  /** Reads or rebuilds the summary of a segment that is not listed yet, and sets its kind. */
+  SegmentSummary examine(SegmentInfo segment) throws IOException {
+    SegmentSummary summary = readSummary(segment);
+    if (summary == null) {
+      fsync(segment);
+      SegmentIndex entries = scan(segment, segment.name());
+      writeIndex(segment, entries);
+      summary = entries.summary;
+      damaged += summary.damaged;
+    }
+    segment.kind = new SegmentKind(rowOf(segment, summary), segment.kind.isFetched());
+    return summary;
+  }
+
+  /** No file names its rule, because rules change. A segment with only a rule's topics is its. */
+  private Row rowOf(SegmentInfo segment, SegmentSummary summary) {
+    Row shared = summary.isFetchedOthers ? Row.OTHERS : segment.kind.row();
+    List<Row> rows = summary.logs.stream()
+        .map(log -> Objects.requireNonNullElse(options.rules().row(log.topic()), shared))
+        .distinct()
+        .toList();
+    return rows.size() == 1 && !segment.kind.equals(SegmentKind.WANTED) ? rows.get(0) : shared;
+  }
+
+  private void load(SegmentInfo segment, Map<PeerId, PeerId> authors) throws IOException {
+    lastNumber = Math.max(lastNumber, segment.number);
+    SegmentSummary summary = examine(segment);
+    segment.damaged = summary.damaged;
+    segment.isTorn = summary.damaged > 0;
+    if (summary.logs.isEmpty() && summary.notes.isEmpty() && summary.foreign == 0) {
+      toDelete.add(segment);
+    } else {
+      notes.putAll(summary.notes); // each file begins with all that held then
+      index.load(segment, summary, authors);
+    }
+  }
+
+  /** A killed process may have left records in the page cache alone. They are about to count as durable. */
+  private void fsync(SegmentInfo segment) {
+    try (Disk.Output file = disk.update(segment.name())) {
+      file.force();
+      disk.forceNames();
+    } catch (IOException problem) {
+      failures.report("fsync a recovered segment", problem);
+    }
+  }
+
+  // Index files.
+
+  /** Null if the index file is missing, damaged or outdated. */
+  @Nullable
+  SegmentSummary readSummary(SegmentInfo segment) throws IOException {
+    SegmentSummary summary = readIndex(
+        segment, file -> IndexFile.readSummary(file, segment, context.network().id()));
+    if (summary == null) {
+      return null;
+    }
+    try (Disk.Input file = disk.open(segment.name())) {
+      return file.size() == summary.bytes
+              && Segment.mark(file.readAt(0, Segment.HEAD)) == summary.mark
+          ? summary
+          : null;
+    }
+  }
+
+  private interface IndexDecoder<T> {
+    @Nullable
+    T read(Disk.Input file) throws IOException;
+  }
+
+  private <T> @Nullable T readIndex(SegmentInfo segment, IndexDecoder<T> decoder) {
+    try (Disk.Input file = disk.open(segment.indexName())) {
+      return decoder.read(file);
+    } catch (NoSuchFileException missing) {
+      return null;
+    } catch (IOException problem) {
+      failures.report("read an index file", problem);
+      return null;
+    }
+  }
+
+  /** Reads a segment, or its draft, and indexes the intact records. */
+  SegmentIndex scan(SegmentInfo segment, String name) throws IOException {
+    SegmentIndex entries = new SegmentIndex();
+    SegmentSummary summary = entries.summary;
+    try (SegmentReader reader = new SegmentReader(disk.open(name))) {
+      while (reader.next()) {
+        Batch batch = reader.batch();
+        if (batch != null && context.network().accepts(batch, reader.network())) {
+          entries.add(batch, IndexEntry.of(batch, reader.offset(), reader.time(), reader.order()));
+        } else if (batch != null) {
+          summary.foreign++;
+          summary.addTime(reader.time());
+        } else if (reader.kind() == Segment.NOTE) {
+          addNote(reader, summary);
+        }
+        summary.isFetchedOthers |= reader.kind() == Segment.FETCHED_OTHERS;
+      }
+      summary.mark = reader.mark();
+      summary.bytes = reader.size();
+      summary.damaged = reader.damaged();
+    }
+    entries.finish(segment);
+    return entries;
+  }
+
+  private static void addNote(SegmentReader reader, SegmentSummary summary) {
+    try {
+      summary.decodeNote(reader.body());
+      summary.addTime(reader.time());
+    } catch (WireException later) {
+      // a later version wrote it
+    }
+  }
+
+  private void writeIndex(SegmentInfo segment, SegmentIndex entries) {
+    segment.isIndexSaved = false;
+    cached.remove(segment);
+    try {
+      disk.write(
+          segment.indexName(), IndexFile.encode(entries, context.network().id()));
+      segment.isIndexSaved = true;
+    } catch (IOException problem) {
+      cached.put(segment, entries);
+      failures.report("write an index file", problem);
+    }
+  }
+
+  /** Saves the index of a segment that was closed, rewritten or scanned, and uses it. */
+  void replaceIndex(SegmentInfo segment, SegmentIndex entries) {
+    synchronized (fileLock) {
+      if (index.isListed(segment)) {
+        writeIndex(segment, entries);
+        index.reindex(segment, entries);
+      }
+    }
+  }
+
+  /** Scans a closed segment again. Needs the file lock. */
+  void rebuild(SegmentInfo segment) throws IOException {
+    try {
+      SegmentIndex entries = scan(segment, segment.name());
+      long truncated = Math.max(0, segment.bytes - entries.summary.bytes);
+      countDamage(segment, entries.summary.damaged + truncated - segment.damaged);
+      replaceIndex(segment, entries);
+      cached.put(segment, entries); // the new file may be unreadable too
+    } catch (NoSuchFileException problem) {
+      missing(segment, problem);
+    }
+  }
+
+  /**
+   * The entries of a part of an extent. Needs the file lock.
+   *
+   * @return null if the segment had to be indexed again, so the extent is outdated
+   */
+  @Nullable
+  List<IndexEntry> entries(LogId log, Extent extent, long from, long to) throws IOException {
+    SegmentInfo segment = extent.segment();
+    SegmentIndex inMemory = segment.isOpen() ? segment.openIndex : cached.get(segment);
+    if (inMemory != null) {
+      synchronized (index) {
+        return inMemory.entries(log, from, to);
+      }
+    }
+    List<IndexEntry> entries = segment.isIndexSaved
+        ? readIndex(segment, file -> IndexFile.readEntries(file, extent, from, to))
+        : null;
+    if (entries == null) {
+      rebuild(segment);
+    }
+    return entries;
+  }
+
+  void countDamage(SegmentInfo segment, long bytes) {
+    if (bytes > 0) {
+      synchronized (index) {
+        segment.damaged += bytes;
+        segment.isTorn = true;
+        damaged += bytes;
+      }
+      failures.report(
+          "read a stored message",
+          new IOException(
+              bytes + " bytes of " + segment.name() + " are damaged, and were left out"));
+    }
+  }
+
+  long damaged() {
+    synchronized (index) {
+      return damaged;
+    }
+  }
+
+  // New segments.
+
+  /** For the writer's thread. */
+  long nextNumber() {
+    return ++lastNumber;
+  }
+
+  int newMark() {
+    return context.random().nextInt() | 1;
+  }
+
+  // Removing segments.
+
+  /** A segment could not be opened. Its batches are lost only if the file is known to be gone. */
+  void missing(SegmentInfo segment, NoSuchFileException problem) throws NoSuchFileException {
+    if (disk.has(segment.name())) {
+      throw problem;
+    }
+    if (index.isListed(segment)) {
+      failures.report("find a segment", problem);
+    }
+    if (segment.isOpen()) { // the writer will notice it
+      index.clear(segment, Removal.LOST);
+    } else {
+      remove(segment, Removal.LOST);
+    }
+  }
+
+  /** Somebody may have deleted files. No segment is open. */
+  void removeMissing() {
+    index.segments().stream()
+        .filter(one -> !disk.has(one.name()))
+        .forEach(one -> remove(one, Removal.LOST));
+    if (!disk.has(StateFile.NAME)) {
+      state.invalidate();
+    }
+  }
+
+  /** Takes a segment out of the index. Its files are deleted later, so this does not block. */
+  void remove(SegmentInfo segment, Removal why) {
+    synchronized (index) {
+      index.remove(segment, why);
+      toDelete.add(segment);
+    }
+  }
+
+  /** Deletes expired segments, then the oldest of the row that has more than its share. */
+  void tidy() {
+    synchronized (index) {
+      for (SegmentInfo one : expired()) {
+        if (!one.equals(index.lastNotes())) {
+          remove(one, Removal.DISCARDED);
+        }
+      }
+    }
+    evict(Map.of());
+  }
+
+  /** On a nearly full volume, index files count too. Else it could fill before anything is evicted. */
+  void evictIfFreeBelow(long bytes) {
+    if (disk.freeBytes() < bytes) {
+      Map<SegmentInfo, Long> sizes = new LinkedHashMap<>();
+      for (SegmentInfo one : index.segments()) {
+        sizes.put(one, Objects.requireNonNullElse(readIndex(one, Disk.Input::size), 0L));
+      }
+      evict(sizes);
+    }
+  }
+
+  private void evict(Map<SegmentInfo, Long> indexSizes) {
+    Map<Row, Long> extra = new HashMap<>();
+    indexSizes.forEach((segment, size) -> extra.merge(segment.kind.row(), size, Long::sum));
+    synchronized (index) {
+      for (SegmentInfo one = eviction.surplus(extra); one != null; one = eviction.surplus(extra)) {
+        remove(one, Removal.DISCARDED);
+        extra.merge(one.kind.row(), -indexSizes.getOrDefault(one, 0L), Long::sum);
+      }
+    }
+    tryDeleteRemoved();
+  }
+
+  void tryDeleteRemoved() {
+    try {
+      deleteRemoved();
+    } catch (IOException problem) {
+      failures.report("delete an old segment", problem);
+    }
+  }
+
+  /** Deletes the files of removed segments. The next call retries those that fail. */
+  void deleteRemoved() throws IOException {
+    List<SegmentInfo> all;
+    synchronized (index) {
+      all = List.copyOf(toDelete);
+    }
+    if (all.stream().anyMatch(SegmentInfo::hasMessages)) {
+      saveState(); // floors first; on a full disk the segments go all the same
+    }
+    IOException failure = null;
+    for (SegmentInfo segment : all) {
+      try {
+        delete(segment);
+      } catch (IOException problem) {
+        failure = problem;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private void delete(SegmentInfo segment) throws IOException {
+    synchronized (fileLock) {
+      cached.remove(segment);
+      disk.delete(segment.indexName());
+      disk.delete(segment.name());
+    }
+    synchronized (index) {
+      toDelete.remove(segment);
+    }
+  }
+
+  /** False, and reported, if it fails. */
+  boolean saveState() {
+    try {
+      state.save();
+      return true;
+    } catch (IOException problem) {
+      failures.report("save " + StateFile.NAME, problem);
+      return false;
+    }
+  }
+
+  private List<SegmentInfo> expired() {
+    List<SegmentInfo> all = index.segments();
+    Collections.reverse(all);
+    return retention.deletable(all);
+  }
+
+  // Notes.
+
+  /** Whether expired messages stay on disk only for the notes in their segment. */
+  boolean notesBlockExpiry() {
+    synchronized (index) {
+      SegmentInfo last = index.lastNotes();
+      return last != null && last.hasMessages() && expired().contains(last);
+    }
+  }
+
+  /** The last note of each name. */
+  Map<String, Bytes> notes() {
+    synchronized (index) {
+      notes.values().removeIf(note -> note.size() == 0);
+      return new LinkedHashMap<>(notes);
+    }
+  }
+
+  void note(String name, Bytes note) {
+    synchronized (index) {
+      notes.put(name, note);
+    }
+  }
+}

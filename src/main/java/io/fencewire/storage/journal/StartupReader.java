@@ -1,0 +1,132 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.common.Ranges;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.BatchMark;
+import io.fencewire.storage.journal.BatchStore.Inventory;
+import io.fencewire.storage.journal.BatchStore.LogSummary;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+
+/** Reads what a node needs of its journal at the start. */
+final class StartupReader {
+  /** Logs whose state gossip gets back: more than it has in memory at a time. */
+  private static final int LOGS_MAX = 65_536;
+
+  private final SegmentStore store;
+  private final BatchIndex index;
+
+  StartupReader(SegmentStore store) {
+    this.store = store;
+    this.index = store.index;
+  }
+
+  Inventory inventory(BatchReader reader) throws IOException {
+    index.takeRemoved(); // nobody was told of these batches
+    List<LogSummary> logs = new ArrayList<>();
+    for (LogLocations log : index.logs()) {
+      long time = log.firstTime;
+      LogLocations.Location first = index.locate(log.id, 1);
+      if (first != null && first.from() != log.firstNumber) {
+        for (BatchReader.Found one :
+            reader.read(new LogRange(log.id, 1, LogLocations.NUMBER_MAX), 0)) {
+          time = one.stored().batch().time();
+        }
+      }
+      BatchMark last = reader.lastUpTo(log.id, Long.MAX_VALUE);
+      Ranges batches = index.batches(log, kind -> true);
+      if (last != null && !batches.isEmpty()) {
+        logs.add(
+            new LogSummary(log.id, log.topic, time, batches, last.nextMessage(), last.order()));
+      }
+    }
+    return new Inventory(store.state.id(), logs, store.state.refused());
+  }
+
+  Recovery recover(long bytes) throws IOException {
+    List<SegmentInfo> newestFirst = index.segments();
+    newestFirst.removeIf(one -> one.kind.isFetched());
+    Collections.reverse(newestFirst);
+    ArrayDeque<Stored> merged =
+        merge(newest(newestFirst, Row.WANTED, bytes), newest(newestFirst, Row.OTHERS, bytes));
+    List<Row> rules = store.options.rules().rows();
+    for (Row row : rules) { // they share one budget
+      long share = bytes / rules.size();
+      ArrayDeque<Stored> batches = newest(newestFirst, row, share);
+      long size = batches.stream().mapToLong(one -> one.batch().size()).sum();
+      while (size > share && batches.size() > 1) {
+        size -= batches.remove().batch().size();
+      }
+      merged = merge(merged, batches);
+    }
+    return new Recovery(new ArrayList<>(merged), known(newestFirst));
+  }
+
+  /** Merges by time, and keeps the order of each. */
+  private static ArrayDeque<Stored> merge(ArrayDeque<Stored> one, ArrayDeque<Stored> other) {
+    ArrayDeque<Stored> merged = new ArrayDeque<>();
+    while (!one.isEmpty() && !other.isEmpty()) {
+      merged.add((other.element().time() < one.element().time() ? other : one).remove());
+    }
+    merged.addAll(one);
+    merged.addAll(other);
+    return merged;
+  }
+
+  private Contents known(List<SegmentInfo> newestFirst) {
+    Contents known = new Contents();
+    synchronized (index) {
+      for (int i = 0; i < newestFirst.size() && known.logs().size() < LOGS_MAX; i++) {
+        for (LogLocations log : index.logsOf(newestFirst.get(i))) {
+          if (!known.logs().containsKey(log.id)) {
+            log.extents().stream()
+                .filter(one -> !one.segment().kind.isFetched())
+                .forEach(one -> known.add(log, one));
+          }
+        }
+      }
+    }
+    return known;
+  }
+
+  private ArrayDeque<Stored> newest(List<SegmentInfo> newestFirst, Row row, long bytes)
+      throws IOException {
+    ArrayDeque<SegmentInfo> chosen = new ArrayDeque<>();
+    long left = bytes;
+    for (SegmentInfo segment : newestFirst) {
+      if (segment.kind.row() == row && left > 0) {
+        left -= segment.bytes;
+        chosen.addFirst(segment);
+      }
+    }
+    ArrayDeque<Stored> batches = new ArrayDeque<>();
+    for (SegmentInfo segment : chosen) {
+      synchronized (store.fileLock) {
+        read(segment, batches);
+      }
+    }
+    return batches;
+  }
+
+  private void read(SegmentInfo segment, Collection<Stored> into) throws IOException {
+    try (SegmentReader reader = new SegmentReader(store.disk.open(segment.name()))) {
+      while (reader.next()) {
+        Batch batch = reader.batch();
+        if (batch != null && index.extentAt(batch.log(), segment, batch.number()) != null) {
+          into.add(new Stored(batch, reader.time(), reader.order()));
+        }
+      }
+      if (reader.damaged() > segment.damaged && !segment.isOpen()) {
+        store.rebuild(segment);
+      }
+    } catch (NoSuchFileException problem) {
+      store.missing(segment, problem);
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.BatchStore.RefusedBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.NoSuchFileException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/**
+ * The store's id, its floors and its refused batches. Changes are appended to a file, which is
+ * compacted when half of it is outdated. Thread-safe; only the constructor and {@link #save} block.
+ */
+final class StateFile {
+  static final String NAME = "store.state";
+  static final int FLOORS_MAX = 131_072;
+  static final int REFUSED_MAX = 65_536;
+
+  private static final long MAGIC = 0x7365746174737766L; // "fwstates"
+  private static final int FORMAT = 1;
+  private static final int HEADER = 12;
+  private static final int FRAME = Short.BYTES + Integer.BYTES;
+  private static final int BODY_MAX = 512;
+  private static final int OUTDATED_MIN = 1_024;
+  private static final int ID = 1;
+  private static final int FLOOR = 2;
+  private static final int REFUSED = 3;
+
+  private final Disk disk;
+  private final Object saving = new Object();
+  private final Map<LogId, Long> floors = new BoundedMap<>(FLOORS_MAX);
+  private final Map<RefusedBatch, Boolean> refused = new BoundedMap<>(REFUSED_MAX);
+  private ByteWriter unsaved = new ByteWriter(64);
+  private long id;
+  private long records;
+  private long size;
+  private boolean mustRewrite = true;
+
+  StateFile(Disk disk, RandomGenerator random, FailureLog failures) throws IOException {
+    this.disk = disk;
+    if (disk.has(NAME)) {
+      mustRewrite = !decode(disk.readAll(NAME)) || id == 0;
+      if (mustRewrite) {
+        failures.report("read all of " + NAME, new IOException("it is damaged; the rest is used"));
+      }
+    }
+    id = id == 0 ? random.nextLong() | 1 : id;
+  }
+
+  /** Reads all intact records. False if there is anything else. */
+  private boolean decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    boolean isIntact = bytes.length >= HEADER && in.getLong() == MAGIC && in.getInt() == FORMAT;
+    int at = HEADER;
+    while (at + FRAME < bytes.length) {
+      int length = in.getShort(at);
+      int body = at + FRAME;
+      if (length > 0
+          && length <= Math.min(BODY_MAX, bytes.length - body)
+          && in.getInt(at + Short.BYTES) == IndexFile.checksum(bytes, body, length)) {
+        at = body + length;
+        isIntact &= apply(new ByteReader(bytes, body, at));
+        records++;
+      } else {
+        isIntact = false;
+        at++;
+      }
+    }
+    size = bytes.length;
+    return isIntact && at == size;
+  }
+
+  private boolean apply(ByteReader in) {
+    try {
+      int kind = in.u8("kind");
+      if (kind == ID) {
+        id = in.u64("store");
+      } else if (kind == FLOOR || kind == REFUSED) {
+        LogId log = new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
+        long number = in.u64("batch");
+        if (number < 1 || number > LogLocations.NUMBER_MAX) {
+          return false;
+        }
+        if (kind == FLOOR) {
+          putFloor(log, number);
+        } else {
+          refused.put(
+              new RefusedBatch(
+                  log,
+                  TopicMessage.decode(in),
+                  number,
+                  in.u64("first message"),
+                  in.u64("next message")),
+              true);
+        }
+      }
+      return true;
+    } catch (WireException damaged) {
+      return false;
+    }
+  }
+
+  long id() {
+    return id;
+  }
+
+  synchronized long floor(LogId log) {
+    return floors.getOrDefault(log, 0L);
+  }
+
+  private boolean putFloor(LogId log, long number) {
+    if (number <= floor(log)) {
+      return false;
+    }
+    floors.remove(log); // the floor that was raised longest ago is forgotten first
+    floors.put(log, number);
+    return true;
+  }
+
+  synchronized void raiseFloor(LogId log, long number) {
+    if (putFloor(log, number)) {
+      append(body(FLOOR, log, number));
+    }
+  }
+
+  synchronized List<RefusedBatch> refused() {
+    return List.copyOf(refused.keySet());
+  }
+
+  synchronized void addRefused(RefusedBatch batch) {
+    if (refused.put(batch, true) == null) {
+      append(body(batch));
+    }
+  }
+
+  /** Removes a topic's name from the file. Floors replace its refused batches. */
+  synchronized void purge(String topic) {
+    for (RefusedBatch batch : refused()) {
+      if (batch.topic().equals(topic)) {
+        refused.remove(batch);
+        putFloor(batch.log(), batch.number());
+        mustRewrite = true;
+      }
+    }
+  }
+
+  private void append(ByteWriter body) {
+    records++;
+    mustRewrite |= records > 2L * (floors.size() + refused.size()) + OUTDATED_MIN;
+    if (!mustRewrite) {
+      frame(body, unsaved);
+    }
+  }
+
+  private static ByteWriter body(int kind, LogId log, long number) {
+    return new ByteWriter(64)
+        .u8(kind)
+        .bytes(log.author().toBytes())
+        .u64(log.run())
+        .u64(number);
+  }
+
+  private static ByteWriter body(RefusedBatch batch) {
+    ByteWriter out = body(REFUSED, batch.log(), batch.number());
+    TopicMessage.encode(batch.topic(), out);
+    return out.u64(batch.firstMessage()).u64(batch.nextMessage());
+  }
+
+  private static void frame(ByteWriter body, ByteWriter out) {
+    byte[] bytes = body.toArray();
+    out.u16(bytes.length)
+        .u32(Integer.toUnsignedLong(IndexFile.checksum(bytes, 0, bytes.length)))
+        .bytes(bytes);
+  }
+
+  /** The next save writes the whole file. */
+  synchronized void invalidate() {
+    mustRewrite = true;
+  }
+
+  /** Writes and fsyncs the changes, if there are any. */
+  void save() throws IOException {
+    synchronized (saving) {
+      try {
+        if (!appendChanges()) {
+          rewrite();
+        }
+      } catch (IOException problem) {
+        invalidate();
+        throw problem;
+      }
+    }
+  }
+
+  private boolean appendChanges() throws IOException {
+    byte[] changes;
+    synchronized (this) {
+      if (mustRewrite || unsaved.size() == 0) {
+        return !mustRewrite;
+      }
+      changes = unsaved.toArray();
+      unsaved = new ByteWriter(64);
+    }
+    try (Disk.Output file = disk.update(NAME)) {
+      file.write(ByteBuffer.wrap(changes), size);
+      file.force();
+    } catch (NoSuchFileException deleted) {
+      return false;
+    }
+    size += changes.length;
+    return true;
+  }
+
+  private void rewrite() throws IOException {
+    Map<LogId, Long> allFloors;
+    List<RefusedBatch> allRefused;
+    synchronized (this) {
+      allFloors = new LinkedHashMap<>(floors);
+      allRefused = refused();
+      records = (long) floors.size() + refused.size();
+      unsaved = new ByteWriter(64);
+      mustRewrite = false;
+    }
+    ByteWriter out = new ByteWriter(64).u64(MAGIC).u32(FORMAT);
+    frame(new ByteWriter(16).u8(ID).u64(id), out);
+    allFloors.forEach((log, number) -> frame(body(FLOOR, log, number), out));
+    allRefused.forEach(batch -> frame(body(batch), out));
+    disk.replace(NAME, out.toArray());
+    size = out.size();
+  }
+}

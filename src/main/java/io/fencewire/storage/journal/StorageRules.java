@@ -1,0 +1,76 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.protocol.wire.TopicMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What the configuration tells a node to store, and the row that each retention rule has. */
+public final class StorageRules {
+  /** No rule and no table. */
+  public static final StorageRules NONE = new StorageRules(List.of(), List.of());
+
+  private final List<RetentionRule> retention;
+  private final List<TableRule> tables;
+  private final List<Row> rows;
+  private final TreeMap<String, Row> byStem = new TreeMap<>();
+  private final Set<String> tableTopics;
+
+  /** The retention rules must not overlap. */
+  public StorageRules(List<RetentionRule> retention, List<TableRule> tables) {
+    this.retention = List.copyOf(retention);
+    this.tables = List.copyOf(tables);
+    this.rows = retention.stream().map(Row::new).toList();
+    this.tableTopics = tables.stream().map(TableRule::topic).collect(Collectors.toSet());
+    rows.forEach(row -> byStem.put(Objects.requireNonNull(row.rule()).stem(), row));
+  }
+
+  public List<TableRule> tables() {
+    return tables;
+  }
+
+  /** One row for each retention rule. */
+  public List<Row> rows() {
+    return rows;
+  }
+
+  /** The row of the rule that matches a topic; null if none does. */
+  public @Nullable Row row(String topic) {
+    Map.Entry<String, Row> nearest = byStem.floorEntry(topic);
+    return nearest != null
+            && Objects.requireNonNull(nearest.getValue().rule()).matches(topic)
+            && !topic.startsWith(TopicMessage.OF_NODES)
+        ? nearest.getValue()
+        : null;
+  }
+
+  public boolean hasTable(String topic) {
+    return tableTopics.contains(topic);
+  }
+
+  /** The sum of the rules' sizes. */
+  long reservedBytes() {
+    return retention.stream().mapToLong(RetentionRule::keepBytes).sum();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof StorageRules that
+        && retention.equals(that.retention)
+        && tables.equals(that.tables);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(retention, tables);
+  }
+
+  @Override
+  public String toString() {
+    return retention + " " + tables;
+  }
+}

@@ -1,0 +1,532 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.replica.CopyWaiters.Demand;
+import io.fencewire.storage.replica.OwnLog.PeerCopy;
+import io.fencewire.storage.replica.OwnLog.Quorum;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks other nodes for acknowledgements: at once for a caller that waits and for a node that closes,
+ * and in the background for own messages without a copy.
+ */
+final class AckClient {
+  /** Replicas fsync once a second, so a background request that waits this long finds it done. */
+  private static final long BACKGROUND_MILLIS = 1_200;
+
+  private static final long BACKGROUND_MAX_MILLIS = 60_000;
+
+  /** A request that brought nothing is repeated no sooner. */
+  private static final long REPEAT_MILLIS = 1_000;
+
+  /** Replicas without a connection are asked if the peers have not helped by then. */
+  private static final long FAR_MILLIS = 250;
+
+  private static final long BACKOFF_MIN = 50;
+  private static final long BACKOFF_MAX = 5_000;
+  private static final int IN_FLIGHT_MAX = 4;
+  private static final int PEERS_MAX = 4_096;
+
+  /** A scan of all demands is followed by a pause, so that scans read this many on average. */
+  private static final int SCANNED_PER_MILLI = 64;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicaSet replicas;
+  private final ReplicationPort port;
+  private final CopyLedger ledger;
+  private final CopyWaiters waiters;
+  private final Map<PeerId, PeerState> peers = new BoundedMap<>(PEERS_MAX, true);
+  private final Set<PeerState> inBackground = new LinkedHashSet<>();
+  private final Set<OwnLog> written = new LinkedHashSet<>();
+
+  // What callers wait for, and no request has had room for yet. A scan replaces it.
+  private final Map<PeerState, Map<OwnLog, Ranges>> forNamed = new LinkedHashMap<>();
+  private final Map<PeerState, Map<OwnLog, Ranges>> forOthers = new LinkedHashMap<>();
+
+  private final TaskScheduler.Task task;
+  private final TaskScheduler.Task announce;
+
+  /** While the node closes: the logs that may have unconfirmed messages. */
+  private @Nullable Set<OwnLog> closing;
+
+  private boolean isAwaitingReceipts;
+  private boolean hasSeenStore;
+  private long scanAt;
+
+  private static final class PeerState {
+    private final PeerId id;
+    private @Nullable StoreKind kind;
+    private boolean isUnsupported;
+
+    /** Whether it has shown interest in history. Others are not asked in the background. */
+    private boolean mayStore;
+
+    private String failure = "";
+    private int failures;
+    private long retryAt;
+    private int requests;
+    private final Map<OwnLog, Ranges> asked = new HashMap<>();
+
+    // The background: logs to ask about now, and when to ask about all without a copy.
+    private final Set<OwnLog> due = new LinkedHashSet<>();
+    private long sweepAt = Long.MAX_VALUE;
+    private long sweepDelay = BACKGROUND_MILLIS;
+
+    private PeerState(PeerId id) {
+      this.id = id;
+    }
+
+    private boolean mayHaveFolder() {
+      return !isUnsupported && kind != StoreKind.MEMORY;
+    }
+  }
+
+  AckClient(CursorContext node, CopyLedger ledger, CopyWaiters waiters) {
+    this.clock = node.clock();
+    this.store = node.store();
+    this.replicas = node.replicas();
+    this.port = node.port();
+    this.ledger = ledger;
+    this.waiters = waiters;
+    this.task = replicas.onChange(this::run);
+    this.announce = clock.task(this::queueWritten);
+  }
+
+  private PeerState peer(PeerId id) {
+    return peers.computeIfAbsent(id, PeerState::new);
+  }
+
+  // Events.
+
+  /** A caller has begun to wait. */
+  void wake() {
+    task.soon();
+  }
+
+  /** An own log has a new batch. */
+  void written(OwnLog log) {
+    if (hasSeenStore && written.add(log)) {
+      announce.after(BACKGROUND_MILLIS);
+    }
+    if (closing != null) {
+      closing.add(log);
+      task.soon();
+    }
+  }
+
+  /** A peer has connected. It may have restarted, with another folder or release. */
+  void connected(PeerId id) {
+    PeerState old = peers.remove(id);
+    inBackground.remove(old);
+    checkStore(id);
+  }
+
+  /** Asks a node which store it has. What an earlier one acknowledged may be gone. */
+  void checkStore(PeerId id) {
+    PeerState known = peers.get(id);
+    if (known != null) {
+      known.kind = null;
+      known.isUnsupported = false;
+    }
+    if (ledger.knows(id)) {
+      ledger.suspend(id);
+      send(peer(id), AckMode.NOW, Map.of());
+    }
+  }
+
+  /** The check goes on while the peer is connected. Otherwise its last answers count again. */
+  private void retryCheck(PeerState peer) {
+    if (peer.isUnsupported || !replicas.isConnected(new ReplicaAddress(peer.id, ""))) {
+      ledger.resume(peer.id).forEach(waiters::acknowledged);
+      return;
+    }
+    TaskScheduler.Task retry = clock.task(() -> {
+      if (ledger.isSuspended(peer.id) && peer.equals(peers.get(peer.id))) {
+        send(peer, AckMode.NOW, Map.of());
+      }
+    });
+    retry.at(peer.retryAt);
+  }
+
+  /** A node stores or reads history, and may have more than before. */
+  void sawStore(PeerId id) {
+    PeerState peer = peer(id);
+    peer.mayStore = true;
+    hasSeenStore = true;
+    sweep(peer);
+  }
+
+  private void sweep(PeerState peer) {
+    if (peer.mayStore && peer.mayHaveFolder() && !ledger.uncopiedLogs().isEmpty()) {
+      peer.sweepAt = Math.min(peer.sweepAt, clock.now() + peer.sweepDelay);
+      inBackground.add(peer);
+      task.at(peer.sweepAt);
+    }
+  }
+
+  private void queueWritten() {
+    written.retainAll(ledger.uncopiedLogs());
+    for (ReplicaState replica : written.isEmpty() ? List.<ReplicaState>of() : otherNodes()) {
+      PeerState peer = peers.get(replica.address.peer());
+      if (peer != null && peer.mayStore && peer.mayHaveFolder() && replica.isConnected()) {
+        peer.due.addAll(written);
+        inBackground.add(peer);
+        task.soon();
+      }
+    }
+    written.clear();
+  }
+
+  /** Starts or ends the wait of a closing node. */
+  void setClosing(boolean isClosing) {
+    closing = isClosing ? new LinkedHashSet<>(ledger.logs()) : null;
+    run();
+  }
+
+  /** Whether a connected peer may yet confirm a message that none has confirmed. */
+  boolean isAwaitingReceipts() {
+    return isAwaitingReceipts;
+  }
+
+  /** Whether a peer is connected that acknowledges messages, as far as is known. */
+  boolean hasAcknowledgingPeer() {
+    return !connectedPeers().isEmpty();
+  }
+
+  // Requests.
+
+  private List<ReplicaState> otherNodes() {
+    return replicas.all().stream()
+        .filter(one -> one.address.jvm().isEmpty() && one.primary == null && !one.isReplaced)
+        .filter(one -> !one.isUnsupported && one.kind != StoreKind.RELEASED)
+        .toList();
+  }
+
+  private List<PeerState> connectedPeers() {
+    return otherNodes().stream()
+        .filter(ReplicaState::isConnected)
+        .map(one -> peer(one.address.peer()))
+        .filter(one -> !one.isUnsupported)
+        .toList();
+  }
+
+  private void run() {
+    askForWaiters();
+    askForReceipts();
+    for (PeerState peer : List.copyOf(inBackground)) {
+      askInBackground(peer);
+    }
+  }
+
+  private void askForWaiters() {
+    boolean isScan = clock.now() >= scanAt;
+    List<Demand> demands = waiters.takeDemands(isScan);
+    if (isScan) {
+      scanAt = clock.now() + demands.size() / SCANNED_PER_MILLI;
+      forNamed.clear();
+      forOthers.clear();
+    } else {
+      task.at(scanAt);
+    }
+    List<ReplicaState> folders = demands.isEmpty() ? List.of() : folders();
+    for (Demand demand : demands) {
+      boolean isNamed = !demand.quorum.replicas().isEmpty();
+      Ranges lacking = demand.lacking();
+      for (PeerId id : isNamed ? demand.quorum.replicas() : candidates(demand, folders)) {
+        PeerState peer = peer(id);
+        PeerCopy copy = demand.log.copies.get(id);
+        boolean counts = copy != null && demand.quorum.counts(id, copy);
+        if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
+          task.at(copy.answeredAt + REPEAT_MILLIS);
+        } else if (peer.mayHaveFolder() || isNamed) {
+          (isNamed ? forNamed : forOthers)
+              .computeIfAbsent(peer, none -> new LinkedHashMap<>())
+              .computeIfAbsent(demand.log, none -> new Ranges())
+              .addAll(counts ? Objects.requireNonNull(copy).toAskFor(lacking) : lacking);
+        }
+      }
+    }
+    forNamed.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED_NAMED, wanted));
+    forOthers.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED, wanted));
+  }
+
+  /** The reachable nodes that may have a folder. */
+  private List<ReplicaState> folders() {
+    return otherNodes().stream()
+        .filter(one -> one.kind != StoreKind.MEMORY && !one.isDown())
+        .toList();
+  }
+
+  private Set<PeerId> candidates(Demand demand, List<ReplicaState> folders) {
+    Set<PeerId> candidates = new LinkedHashSet<>();
+    int far = 0;
+    for (ReplicaState replica : folders) {
+      PeerCopy copy = demand.log.copies.get(replica.address.peer());
+      if (replica.isConnected() || (copy != null && copy.isRetained)) {
+        candidates.add(replica.address.peer());
+      } else if (clock.now() < demand.since() + FAR_MILLIS) {
+        task.at(demand.since() + FAR_MILLIS);
+      } else if (far++ < ReplicaSet.PARTNERS_MAX) {
+        candidates.add(replica.address.peer());
+      }
+    }
+    return candidates;
+  }
+
+  private void askForReceipts() {
+    Set<OwnLog> logs = closing;
+    isAwaitingReceipts = false;
+    if (logs == null) {
+      return;
+    }
+    logs.removeIf(log -> log.unreceived().isEmpty());
+    for (PeerState peer : connectedPeers()) {
+      Map<OwnLog, Ranges> wanted = new LinkedHashMap<>();
+      for (OwnLog log : logs) {
+        PeerCopy copy = log.copies.get(peer.id);
+        Ranges some = copy == null ? log.unreceived() : log.unreceived().minus(copy.declined);
+        wanted.put(log, some);
+        isAwaitingReceipts |= !some.isEmpty();
+      }
+      ask(peer, AckMode.RECEIVED, wanted);
+    }
+  }
+
+  private void askInBackground(PeerState peer) {
+    if (clock.now() >= peer.sweepAt) {
+      peer.sweepAt = Long.MAX_VALUE;
+      peer.sweepDelay = Math.min(BACKGROUND_MAX_MILLIS, 2 * peer.sweepDelay);
+      peer.due.addAll(ledger.uncopiedLogs());
+    }
+    if (!peer.mayHaveFolder()) {
+      peer.due.clear();
+    }
+    if (peer.requests == 0 && !peer.due.isEmpty() && mayAsk(peer)) {
+      Map<OwnLog, Ranges> wanted = new LinkedHashMap<>();
+      for (Iterator<OwnLog> all = peer.due.iterator();
+          all.hasNext() && wanted.size() < AckRequest.LOGS_MAX; ) {
+        OwnLog log = all.next();
+        all.remove();
+        PeerCopy copy = log.copies.get(peer.id);
+        Ranges some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
+        if (!some.isEmpty()) {
+          wanted.put(log, some);
+        }
+      }
+      if (!wanted.isEmpty()) {
+        send(peer, AckMode.NOW, wanted);
+      }
+    }
+    if (peer.sweepAt != Long.MAX_VALUE) {
+      task.at(peer.sweepAt);
+    } else if (peer.due.isEmpty()) {
+      inBackground.remove(peer);
+    }
+  }
+
+  private boolean mayAsk(PeerState peer) {
+    if (clock.now() < peer.retryAt) {
+      task.at(peer.retryAt);
+    }
+    return clock.now() >= peer.retryAt && peer.requests < IN_FLIGHT_MAX;
+  }
+
+  /** Asks for what no open request to this peer covers, and removes that from {@code wanted}. */
+  private void ask(PeerState peer, AckMode mode, Map<OwnLog, Ranges> wanted) {
+    Iterator<Map.Entry<OwnLog, Ranges>> all = wanted.entrySet().iterator();
+    while (all.hasNext() && mayAsk(peer)) {
+      Map<OwnLog, Ranges> some = new LinkedHashMap<>();
+      while (all.hasNext() && some.size() < AckRequest.LOGS_MAX) {
+        Map.Entry<OwnLog, Ranges> next = all.next();
+        Ranges rest = next.getValue().minus(peer.asked.getOrDefault(next.getKey(), new Ranges()));
+        if (!rest.isEmpty()) {
+          some.put(next.getKey(), rest);
+        }
+        all.remove();
+      }
+      if (!some.isEmpty()) {
+        send(peer, mode, some);
+      }
+    }
+  }
+
+  private void send(PeerState peer, AckMode mode, Map<OwnLog, Ranges> wanted) {
+    List<OwnLog> logs = List.copyOf(wanted.keySet());
+    List<AckQuery> queries = new ArrayList<>();
+    wanted.forEach((log, numbers) -> {
+      List<LogRange> ranges = MessageRanges.toList(log.id, numbers, 1);
+      queries.add(new AckQuery(log.topic, log.id, log.lastBatch, ranges));
+      if (mode != AckMode.NOW) {
+        peer.asked.computeIfAbsent(log, none -> new Ranges()).addAll(MessageRanges.toSet(ranges));
+      }
+    });
+    AckRequest request = new AckRequest(mode, queries);
+    long sentAt = clock.now();
+    peer.requests++;
+    port.send(
+        new SendRequest(new ReplicaAddress(peer.id, ""), 0, request, List.of(), List.of()),
+        answer -> {
+          peer.requests--;
+          boolean hasProgress = false;
+          if (answer instanceof AckReply reply) {
+            hasProgress = take(peer, request, logs, reply);
+          } else {
+            failed(peer, answer instanceof SyncFailure failure ? failure : null);
+            if (logs.isEmpty()) {
+              retryCheck(peer);
+            }
+          }
+          if (mode != AckMode.NOW) {
+            TaskScheduler.Task release = clock.task(() -> release(peer, logs, queries));
+            if (hasProgress || !(answer instanceof AckReply)) {
+              release.soon();
+            } else {
+              release.at(sentAt + REPEAT_MILLIS);
+            }
+          }
+          task.soon();
+        });
+  }
+
+  private void release(PeerState peer, List<OwnLog> logs, List<AckQuery> queries) {
+    for (int i = 0; i < logs.size(); i++) {
+      Ranges numbers = MessageRanges.toSet(queries.get(i).messages());
+      peer.asked.computeIfPresent(logs.get(i), (log, asked) -> {
+        asked.removeAll(numbers);
+        return asked.isEmpty() ? null : asked;
+      });
+    }
+    task.soon();
+  }
+
+  /** Returns whether the reply acknowledges something that was asked for. */
+  private boolean take(PeerState peer, AckRequest request, List<OwnLog> logs, AckReply reply) {
+    peer.kind = reply.kind();
+    peer.isUnsupported = false;
+    peer.failures = 0;
+    peer.failure = "";
+    ledger.setStore(peer.id, reply.store());
+    ledger.resume(peer.id).forEach(waiters::acknowledged);
+    boolean hasProgress = false;
+    for (int i = 0; i < logs.size(); i++) {
+      OwnLog log = logs.get(i);
+      LogAck ack = reply.logs().get(i);
+      Ranges asked = MessageRanges.toSet(request.logs().get(i).messages());
+      PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
+      copy.wasNamed |= request.mode() == AckMode.FSYNCED_NAMED;
+      copy.answeredAt = clock.now();
+      boolean counts = copy.isRetained || copy.wasNamed;
+      boolean isReceipt = request.mode() == AckMode.RECEIVED;
+      Ranges rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
+      boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
+      Ranges absent = rest.copy();
+      absent.remove(
+          Math.min(lastCovered(ack.received()), lastCovered(ack.fsynced())) + 1,
+          LogRange.NUMBER_MAX + 1);
+      if (ack.isFinal()) {
+        copy.declined.addAll(absent);
+      } else if (isReceipt) { // only a folder fetches what gossip no longer has
+        copy.declined.addAll(absent.minus(
+            reply.kind() == StoreKind.FOLDER
+                ? store.messages(log.id)
+                : store.messagesInMemory(log.id)));
+      }
+      hasProgress |= isNews;
+      ledger.changed(log);
+      waiters.acknowledged(log);
+      if (request.mode() == AckMode.NOW && counts) {
+        peer.sweepDelay = isNews ? BACKGROUND_MILLIS : peer.sweepDelay;
+        if (isNews || !rest.intersect(copy.received).minus(copy.declined).isEmpty()) {
+          sweep(peer); // an fsync causes no change notice
+        }
+      }
+    }
+    return hasProgress;
+  }
+
+  /** A full list says nothing of the messages after its last range. */
+  private static long lastCovered(List<LogRange> ranges) {
+    return ranges.size() < AckRequest.RANGES_MAX
+        ? LogRange.NUMBER_MAX
+        : ranges.get(ranges.size() - 1).to();
+  }
+
+  private void failed(PeerState peer, @Nullable SyncFailure failure) {
+    peer.isUnsupported = failure != null && failure.kind() == FailureKind.UNSUPPORTED;
+    peer.failure = failure == null ? "its reply does not match the request" : failure.cause();
+    peer.retryAt = clock.now() + Math.min(BACKOFF_MAX, BACKOFF_MIN << Math.min(peer.failures++, 8));
+    if (replicas.isConnected(new ReplicaAddress(peer.id, ""))) {
+      sweep(peer);
+    } else {
+      peer.due.clear();
+    }
+  }
+
+  /** Why the peers that could count have not given enough copies. */
+  String diagnose(Quorum quorum, Collection<OwnLog> logs) {
+    Collection<PeerId> ids = quorum.replicas().isEmpty()
+        ? folders().stream().map(one -> one.address.peer()).toList()
+        : quorum.replicas();
+    if (ids.isEmpty()) {
+      return "no node with a folder is reachable that acknowledges messages";
+    }
+    return ids.stream()
+        .limit(8)
+        .map(id -> id.brief() + ": " + diagnose(peer(id), quorum, logs))
+        .collect(Collectors.joining("; "));
+  }
+
+  private String diagnose(PeerState peer, Quorum quorum, Collection<OwnLog> logs) {
+    if (!peer.failure.isEmpty()) {
+      return peer.failure;
+    }
+    if (peer.kind == StoreKind.MEMORY) {
+      return "it has no gossip.folder";
+    }
+    for (OwnLog log : logs) {
+      PeerCopy copy = log.copies.get(peer.id);
+      if (copy == null || copy.isSuspended) {
+        return "it has not answered";
+      }
+      if (!quorum.counts(peer.id, copy)) {
+        return "it neither uses '" + log.topic + "' nor has retention for it";
+      }
+      if (copy.fsynced.rangeCount() >= OwnLog.RANGES_MAX) {
+        return "its copy of '" + log.topic + "' has " + OwnLog.RANGES_MAX
+            + " holes, the limit; later messages count only after a restart of this node";
+      }
+      Ranges rest = log.tracked.minus(copy.fsynced);
+      if (!rest.isEmpty()) {
+        return copy.declined.has(rest.last())
+            ? "its validator or its retention has declined messages"
+            : copy.received.has(rest.last()) ? "it has not fsynced all" : "it has not received all";
+      }
+    }
+    return "it has all";
+  }
+}

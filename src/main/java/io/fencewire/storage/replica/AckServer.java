@@ -1,0 +1,195 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.PeerId;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.Row;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Tells an author which of its messages this store has received and fsynced. */
+final class AckServer {
+  /** A request waits for its messages for no longer. */
+  private static final long HOLD_MILLIS = 2_000;
+
+  private static final int HELD_MAX = 4_096;
+  private static final int HELD_PER_PEER = 16;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final StoreCatalog catalog;
+  private final GossipView gossip;
+  private final ReplicationPort port;
+  private final Consumer<ReplicaAddress> onStall;
+  private final Map<PeerId, List<HeldRequest>> held = new HashMap<>();
+  private int heldCount;
+
+  /** {@code onStall} gets an author whose messages gossip has not brought in time. */
+  AckServer(
+      TaskScheduler clock,
+      LocalStore store,
+      StoreCatalog catalog,
+      GossipView gossip,
+      ReplicationPort port,
+      Consumer<ReplicaAddress> onStall) {
+    this.clock = clock;
+    this.store = store;
+    this.catalog = catalog;
+    this.gossip = gossip;
+    this.port = port;
+    this.onStall = onStall;
+  }
+
+  void serve(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
+    if (!request.logs().stream().allMatch(one -> one.log().author().equals(from.peer()))) {
+      reply.accept(new SyncFailure(FailureKind.TEMPORARY, "only an author gets acknowledgements"));
+    } else if (request.mode() == AckMode.NOW
+        || heldCount >= HELD_MAX
+        || held.getOrDefault(from.peer(), List.of()).size() >= HELD_PER_PEER) {
+      reply.accept(answer(request));
+    } else {
+      HeldRequest next = new HeldRequest(from, request, reply);
+      held.computeIfAbsent(from.peer(), none -> new ArrayList<>()).add(next);
+      heldCount++;
+      next.task.soon();
+    }
+  }
+
+  /** The store has a new batch of this log. */
+  void added(LogIndex log) {
+    if (heldCount > 0) {
+      held.getOrDefault(log.id.author(), List.of()).forEach(one -> one.task.soon());
+    }
+  }
+
+  private final class HeldRequest {
+    private final ReplicaAddress from;
+    private final AckRequest request;
+    private final Consumer<SyncReply> reply;
+    private final long deadline = clock.now() + HOLD_MILLIS;
+    private final TaskScheduler.Task task = clock.task(this::check);
+    private boolean isAnswering;
+
+    private HeldRequest(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
+      this.from = from;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    private void check() {
+      if (isAnswering) {
+        return;
+      }
+      boolean hasNews = false;
+      boolean needsFsync = false;
+      boolean mayGetMore = false;
+      for (AckQuery query : request.logs()) {
+        Ranges asked = MessageRanges.toSet(query.messages());
+        BatchStore disk = store.disk();
+        LogIndex log = store.signedLog(query.log());
+        if (request.mode() == AckMode.RECEIVED) {
+          hasNews |= !asked.intersect(received(query)).isEmpty();
+          mayGetMore |= !isFinal(query);
+        } else if (disk != null && (request.mode() == AckMode.FSYNCED_NAMED || isRetained(query))) {
+          if (log != null) {
+            store.retryWrites(log);
+          }
+          Ranges stored = asked.intersect(disk.storedMessages(query.log()));
+          hasNews |= !stored.isEmpty();
+          needsFsync |= !stored.minus(disk.fsyncedMessages(query.log())).isEmpty();
+          mayGetMore |= !isFinal(query);
+        }
+      }
+      isAnswering = hasNews || !mayGetMore || clock.now() >= deadline;
+      if (needsFsync) {
+        port.fsync(this::finish);
+      } else if (isAnswering) {
+        finish();
+        if (!hasNews && mayGetMore) {
+          onStall.accept(from);
+        }
+      } else {
+        task.at(deadline);
+      }
+    }
+
+    private void finish() {
+      task.cancel();
+      heldCount--;
+      List<HeldRequest> others = Objects.requireNonNull(held.get(from.peer()));
+      others.remove(this);
+      if (others.isEmpty()) {
+        held.remove(from.peer());
+      }
+      reply.accept(answer(request));
+    }
+  }
+
+  private AckReply answer(AckRequest request) {
+    return new AckReply(
+        catalog.store(),
+        catalog.kind(),
+        request.logs().stream().map(this::answer).toList());
+  }
+
+  private LogAck answer(AckQuery query) {
+    BatchStore disk = store.disk();
+    long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
+    Ranges fsynced = disk == null ? new Ranges() : disk.fsyncedMessages(query.log());
+    boolean isWriting =
+        disk != null && !disk.storedMessages(query.log()).minus(fsynced).isEmpty();
+    return new LogAck(
+        isRetained(query),
+        isFinal(query) && !isWriting,
+        MessageRanges.toList(query.log(), received(query), first),
+        MessageRanges.toList(query.log(), fsynced, first));
+  }
+
+  private boolean isRetained(AckQuery query) {
+    LogIndex log = store.signedLog(query.log());
+    return store.disk() != null
+        && gossip.row(log == null ? query.topic() : log.topic.name) != Row.OTHERS;
+  }
+
+  private Ranges received(AckQuery query) {
+    BatchStore disk = store.disk();
+    LogIndex log = store.signedLog(query.log());
+    Ranges numbers = disk == null ? new Ranges() : disk.storedMessages(query.log());
+    if (log != null && log.received != null) {
+      numbers.addAll(log.received);
+    }
+    return numbers;
+  }
+
+  /** Whether each batch is stored, refused, or too old for this store. */
+  private boolean isFinal(AckQuery query) {
+    BatchStore disk = store.disk();
+    TopicIndex topic = store.findTopic(query.topic());
+    LogIndex log = topic == null ? null : topic.logs.get(query.log());
+    if (log == null) {
+      return disk != null && disk.floor(query.log()) >= query.lastBatch();
+    }
+    long expired = store.floor(log);
+    for (LogIndex.Listing listing : log.listings) {
+      if (listing.replica().address.peer().equals(query.log().author())) {
+        expired = Math.max(expired, listing.tooOld());
+      }
+    }
+    return gossip.isMuted(log.id)
+        || (log.nextLacking(expired + 1) > query.lastBatch()
+            && (disk == null || log.stored.minus(log.onDisk).last() <= expired));
+  }
+}

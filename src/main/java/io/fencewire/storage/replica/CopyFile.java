@@ -1,0 +1,109 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/** The file {@code copies.state}: what other nodes have acknowledged. docs/JOURNAL.md has its layout. */
+public final class CopyFile {
+  /** Its name in the folder. */
+  public static final String NAME = "copies.state";
+
+  private static final long MAGIC = 0x736569706f637766L; // "fwcopies"
+  private static final int FORMAT = 1;
+
+  private CopyFile() {}
+
+  static byte[] encode(Collection<OwnLog> logs) {
+    ByteWriter out = new ByteWriter(4_096).u64(MAGIC).u32(FORMAT).u32(logs.size());
+    for (OwnLog log : logs) {
+      out.bytes(log.id.author().toBytes()).u64(log.id.run());
+      TopicMessage.encode(log.topic, out);
+      out.u64(log.lastBatch);
+      write(out, log.tracked);
+      write(out, log.abandoned);
+      out.u32(log.copies.size());
+      log.copies.forEach((peer, copy) -> {
+        out.bytes(peer.toBytes()).u64(copy.store);
+        out.u8(copy.isRetained ? 1 : 0).u8(copy.wasNamed ? 1 : 0);
+        write(out, copy.received);
+        write(out, copy.fsynced);
+      });
+    }
+    byte[] content = out.toArray();
+    return out.u32(checksum(content, content.length)).toArray();
+  }
+
+  private static void write(ByteWriter out, Ranges numbers) {
+    out.u32(numbers.rangeCount());
+    numbers.all().forEach((from, to) -> out.u64(from).u64(to));
+  }
+
+  static List<OwnLog> decode(byte[] file) throws WireException {
+    int length = file.length - Integer.BYTES;
+    if (length < 0
+        || new ByteReader(file, length, file.length).u32("checksum") != checksum(file, length)) {
+      throw new WireException("its checksum is wrong");
+    }
+    ByteReader in = new ByteReader(file, 0, length);
+    if (in.u64("header") != MAGIC || in.u32("format") != FORMAT) {
+      throw new WireException("it is not fwcopies of format " + FORMAT);
+    }
+    List<OwnLog> logs = new ArrayList<>();
+    for (long left = in.u32("logs"); left > 0; left--) {
+      OwnLog log = new OwnLog(new LogId(peer(in), in.u64("run")), TopicMessage.decode(in));
+      log.lastBatch = number(in);
+      read(in, log.tracked);
+      read(in, log.abandoned);
+      for (long peers = in.u32("copies"); peers > 0; peers--) {
+        PeerId peer = peer(in);
+        OwnLog.PeerCopy copy = new OwnLog.PeerCopy(in.u64("store"));
+        copy.isRetained = in.flag("retained");
+        copy.wasNamed = in.flag("named");
+        read(in, copy.received);
+        read(in, copy.fsynced);
+        log.copies.put(peer, copy);
+      }
+      logs.add(log);
+    }
+    return logs;
+  }
+
+  private static PeerId peer(ByteReader in) throws WireException {
+    return PeerId.of(in.array(PeerId.SIZE, "identity"));
+  }
+
+  private static void read(ByteReader in, Ranges numbers) throws WireException {
+    for (long left = in.u32("ranges"); left > 0; left--) {
+      long from = number(in);
+      long to = number(in);
+      if (from <= numbers.last() || to < from) {
+        throw new WireException("its ranges are not ascending");
+      }
+      numbers.add(from, to);
+    }
+  }
+
+  private static long number(ByteReader in) throws WireException {
+    long number = in.u64("number");
+    if (number < 0 || number > LogRange.NUMBER_MAX) {
+      throw new WireException("the number " + number + " is out of range");
+    }
+    return number;
+  }
+
+  private static long checksum(byte[] bytes, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return crc.getValue();
+  }
+}

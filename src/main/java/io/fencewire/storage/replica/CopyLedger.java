@@ -1,0 +1,268 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The logs of this node, and which of their messages other nodes have. */
+final class CopyLedger {
+  /** The acknowledgement of an evicted message may be on its way for so long. */
+  private static final long GRACE_MILLIS = 5_000;
+
+  private static final long GRACE_ALONE_MILLIS = 100;
+  private static final long SAVE_MILLIS = 10_000;
+  private static final long LOG_MILLIS = 10_000;
+  private static final int LOGS_PER_LINE = 20;
+
+  /** Logs of earlier runs that are remembered only for a loss that no flush has reported. */
+  private static final int EVICTED_LOGS_MAX = 1_024;
+
+  private static final int PEERS_MAX = 4_096;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicaSet replicas;
+  private final ReplicationPort port;
+  private final Consumer<OwnLog> onLoss;
+  private final Map<LogId, OwnLog> logs = new LinkedHashMap<>();
+  private final Set<OwnLog> uncopied = new LinkedHashSet<>();
+  private final Set<OwnLog> evicting = new LinkedHashSet<>();
+  private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
+  private final Map<PeerId, List<OwnLog>> suspended = new HashMap<>();
+  private final TaskScheduler.Task evictionCheck;
+  private final TaskScheduler.Task save;
+  private final TaskScheduler.Task lossLog;
+  private final Map<OwnLog, Ranges> unlogged = new LinkedHashMap<>();
+  private long loggedAt = TaskScheduler.NEVER;
+  private boolean isDirty;
+  private boolean expectsCopies;
+  private long lostCount;
+
+  /** {@code onLoss} gets a log of which messages were evicted without a copy. */
+  CopyLedger(CursorContext node, Consumer<OwnLog> onLoss) {
+    this.clock = node.clock();
+    this.store = node.store();
+    this.replicas = node.replicas();
+    this.port = node.port();
+    this.onLoss = onLoss;
+    this.evictionCheck = clock.task(this::checkEvictions);
+    this.lossLog = clock.task(this::logLosses);
+    this.save = clock.task(this::save);
+  }
+
+  /** Takes over the own logs of the folder, and what was saved of their copies. */
+  void open(List<OwnLog> saved) {
+    expectsCopies = true;
+    int evictedLogs = 0;
+    for (int i = saved.size() - 1; i >= 0; i--) {
+      OwnLog log = saved.get(i);
+      if (store.signedLog(log.id) != null
+          || (!log.uncopied().isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
+        logs.put(log.id, log);
+        log.copies.forEach((peer, copy) -> stores.put(peer, copy.store));
+      }
+    }
+    for (LogIndex index : store.logs()) {
+      if (store.isOwn(index)) {
+        OwnLog log = obtain(index);
+        log.tracked.addAll(store.messages(log.id).minus(log.abandoned));
+      }
+    }
+    for (OwnLog log : logs.values()) {
+      log.evicted = log.tracked.minus(store.messages(log.id));
+      log.lost.addAll(log.evicted.intersect(log.uncopied()));
+      update(log);
+    }
+  }
+
+  private OwnLog obtain(LogIndex index) {
+    OwnLog log = logs.computeIfAbsent(index.id, id -> new OwnLog(id, index.topic.name));
+    log.lastBatch = Math.max(log.lastBatch, index.highest);
+    return log;
+  }
+
+  /** An own batch has entered the store. */
+  OwnLog add(LogIndex index, Batch batch) {
+    OwnLog log = obtain(index);
+    log.tracked.add(batch.first(), batch.first() + batch.count() - 1);
+    uncopied.add(log);
+    return log;
+  }
+
+  @Nullable
+  OwnLog find(LogId id) {
+    return logs.get(id);
+  }
+
+  Collection<OwnLog> logs() {
+    return logs.values();
+  }
+
+  /** The logs with a message that has no copy. */
+  Set<OwnLog> uncopiedLogs() {
+    return uncopied;
+  }
+
+  /** The application has asked for copies. From now on a loss is worth a warning. */
+  void expectCopies() {
+    expectsCopies = true;
+  }
+
+  /** Whether this peer has acknowledged anything. */
+  boolean knows(PeerId peer) {
+    return stores.containsKey(peer);
+  }
+
+  /** A peer's copies count for no caller until {@link #resume}. It may have lost its folder. */
+  void suspend(PeerId peer) {
+    List<OwnLog> affected =
+        logs.values().stream().filter(log -> log.copies.containsKey(peer)).toList();
+    setSuspended(peer, affected, true);
+    if (!affected.isEmpty()) {
+      suspended.put(peer, affected);
+    }
+  }
+
+  boolean isSuspended(PeerId peer) {
+    return suspended.containsKey(peer);
+  }
+
+  /** Ends {@link #suspend}. Returns the logs that may have more copies now. */
+  List<OwnLog> resume(PeerId peer) {
+    List<OwnLog> affected = Objects.requireNonNullElse(suspended.remove(peer), List.of());
+    setSuspended(peer, affected, false);
+    return affected;
+  }
+
+  private static void setSuspended(PeerId peer, List<OwnLog> logs, boolean isSuspended) {
+    for (OwnLog log : logs) {
+      OwnLog.PeerCopy copy = log.copies.get(peer);
+      if (copy != null) {
+        copy.isSuspended = isSuspended;
+      }
+    }
+  }
+
+  /** This store answers for a peer now. What its previous one acknowledged may be gone. */
+  void setStore(PeerId peer, long number) {
+    if (!Objects.equals(stores.put(peer, number), number)) {
+      for (OwnLog log : logs.values()) {
+        OwnLog.PeerCopy copy = log.copies.get(peer);
+        if (copy != null && copy.store != number) {
+          log.copies.remove(peer);
+          changed(log);
+        }
+      }
+    }
+  }
+
+  /** The acknowledgements of a log have changed. */
+  void changed(OwnLog log) {
+    expectsCopies |= log.copies.values().stream().anyMatch(one -> one.isRetained);
+    update(log);
+    if (store.disk() != null) {
+      isDirty = true;
+      save.after(SAVE_MILLIS + logs.size());
+    }
+  }
+
+  private void update(OwnLog log) {
+    if (log.uncopied().isEmpty()) {
+      uncopied.remove(log);
+    } else {
+      uncopied.add(log);
+    }
+  }
+
+  /** No flush waits for these messages any more. */
+  void abandon(OwnLog log, Ranges messages) {
+    log.abandoned.addAll(messages);
+    log.tracked.removeAll(messages);
+    changed(log);
+  }
+
+  /** Batches of an own log have left the store. */
+  void evicted(LogId id) {
+    OwnLog log = logs.get(id);
+    if (log != null && evicting.add(log)) {
+      scheduleCheck();
+    }
+  }
+
+  private void scheduleCheck() {
+    evictionCheck.after(replicas.hasLinks() ? GRACE_MILLIS : GRACE_ALONE_MILLIS);
+  }
+
+  /** A message is lost if it has no copy one grace period after it was seen to be evicted. */
+  private void checkEvictions() {
+    for (OwnLog log : List.copyOf(evicting)) {
+      Ranges evicted = log.tracked.minus(store.messages(log.id));
+      Ranges unsafe = evicted.intersect(log.uncopied()).minus(log.lost);
+      Ranges lost = unsafe.intersect(log.evicted);
+      log.evicted = evicted;
+      if (unsafe.minus(lost).isEmpty()) {
+        evicting.remove(log);
+      }
+      if (!lost.isEmpty()) {
+        log.lost.addAll(lost);
+        lostCount += lost.count();
+        changed(log);
+        if (expectsCopies) {
+          unlogged.computeIfAbsent(log, none -> new Ranges()).addAll(lost);
+          lossLog.at(loggedAt + LOG_MILLIS);
+        }
+        onLoss.accept(log);
+      }
+    }
+    if (!evicting.isEmpty()) {
+      scheduleCheck();
+    }
+  }
+
+  /** Logs the losses since the last line. */
+  void logLosses() {
+    if (!unlogged.isEmpty()) {
+      int more = unlogged.size() - LOGS_PER_LINE;
+      port.reportLoss(unlogged.entrySet().stream()
+          .limit(LOGS_PER_LINE)
+          .map(one -> one.getKey().describe(one.getValue()))
+          .collect(Collectors.joining(
+              "; ", "", more > 0 ? "; and some of " + more + " more logs" : "")));
+      unlogged.clear();
+      loggedAt = clock.now();
+    }
+  }
+
+  /** Writes the file if it is outdated. An old one is safe: the peers are asked again. */
+  void save() {
+    if (isDirty) {
+      isDirty = false;
+      port.saveCopies(CopyFile.encode(logs.values()));
+    }
+  }
+
+  /** How many stored messages have no copy. */
+  long uncopiedCount() {
+    return uncopied.stream()
+        .mapToLong(log -> log.uncopied().minus(log.lost).count())
+        .sum();
+  }
+
+  /** How many messages were evicted without a copy since the start. */
+  long lostCount() {
+    return lostCount;
+  }
+}

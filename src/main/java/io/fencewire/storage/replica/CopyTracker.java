@@ -1,0 +1,124 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.WireException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which own messages other nodes have. {@link AckClient} asks their {@link AckServer}s, {@link
+ * CopyLedger} keeps the answers, and {@link CopyWaiters} completes publishes and flushes.
+ */
+public final class CopyTracker {
+  private final PeerId self;
+  private final ReplicationPort port;
+  private final CopyLedger ledger;
+  private final CopyWaiters waiters;
+  private final AckClient client;
+
+  CopyTracker(PeerId self, CursorContext node) {
+    this.self = self;
+    this.port = node.port();
+    this.ledger = new CopyLedger(node, this::lost);
+    this.waiters = new CopyWaiters(node, ledger, this::diagnose);
+    this.client = new AckClient(node, ledger, waiters);
+  }
+
+  private void lost(OwnLog log) {
+    waiters.lost(log);
+  }
+
+  private String diagnose(OwnLog.Quorum quorum, Collection<OwnLog> logs) {
+    return client.diagnose(quorum, logs);
+  }
+
+  /** Takes over the own logs of the folder, and the content of {@link CopyFile} if there is one. */
+  public void open(byte @Nullable [] file) {
+    List<OwnLog> saved = List.of();
+    try {
+      saved = file == null ? saved : CopyFile.decode(file);
+    } catch (WireException damaged) {
+      port.report("read " + CopyFile.NAME, damaged.getMessage() + "; the replicas are asked again");
+    }
+    ledger.open(saved.stream().filter(log -> log.id.author().equals(self)).toList());
+  }
+
+  AckClient client() {
+    return client;
+  }
+
+  void added(LogIndex log, Batch batch) {
+    client.written(ledger.add(log, batch));
+  }
+
+  void evicted(LogIndex log) {
+    ledger.evicted(log.id);
+  }
+
+  void await(AwaitCopies command, Consumer<CopyResult> result) {
+    if (command.replicas().contains(self)) {
+      result.accept(new CopyResult("a node can't be its own replica", 0, 0, 0, List.of()));
+      return;
+    }
+    ledger.expectCopies();
+    waiters.await(command, result);
+    client.wake();
+  }
+
+  /** The application has deleted a topic, so it wants no copies of it. */
+  void forget(String topic) {
+    Map<OwnLog, Ranges> purged = new LinkedHashMap<>();
+    ledger.logs().stream()
+        .filter(log -> log.topic.equals(topic) && !log.tracked.isEmpty())
+        .forEach(log -> purged.put(log, log.tracked.copy()));
+    waiters.abandon(purged, "were deleted by forget");
+  }
+
+  /** Starts or ends asking the peers whether they have received everything. */
+  public void setClosing(boolean isClosing) {
+    client.setClosing(isClosing);
+  }
+
+  /** Whether a connected peer may yet confirm a message that none has confirmed. */
+  public boolean isAwaitingReceipts() {
+    return client.isAwaitingReceipts();
+  }
+
+  /** Whether a peer is connected that acknowledges messages, as far as is known. */
+  public boolean hasAcknowledgingPeer() {
+    return client.hasAcknowledgingPeer();
+  }
+
+  /** For each log, the own messages that no other node has confirmed. */
+  public List<String> unreceived() {
+    return ledger.logs().stream()
+        .filter(log -> !log.unreceived().isEmpty())
+        .map(log -> log.describe(log.unreceived()))
+        .toList();
+  }
+
+  /** Fails all who wait, and saves what is known. */
+  public void close() {
+    waiters.close();
+    ledger.logLosses();
+    ledger.save();
+  }
+
+  /** How many own messages in the store have no copy. */
+  public long uncopiedCount() {
+    return ledger.uncopiedCount();
+  }
+
+  /** How many own messages were evicted without a copy since the start. */
+  public long lostCount() {
+    return ledger.lostCount();
+  }
+}

@@ -1,0 +1,11 @@
+package io.fencewire.storage.replica;
+
+/** What all cursors of a node work with. */
+record CursorContext(
+    TaskScheduler clock,
+    LocalStore store,
+    GossipView gossip,
+    ReplicationPort port,
+    ReplicaSet replicas,
+    RoundScheduler rounds,
+    PullScheduler pulls) {}

@@ -1,0 +1,51 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** What one subscriber is given in a turn, and its backpressure. */
+public final class DeliveryQueue {
+  /** Bytes that it may have been given and not taken. */
+  public static final long CREDIT = 1024 * 1024;
+
+  private final Subscribe asked;
+  private final BiConsumer<String, Delivery> sender;
+  private final List<Delivery.Part> parts = new ArrayList<>();
+  private long given;
+  private long taken;
+  private long sequence;
+
+  /** The sender gets the subscriber's JVM and a delivery. */
+  public DeliveryQueue(Subscribe asked, BiConsumer<String, Delivery> sender) {
+    this.asked = asked;
+    this.sender = sender;
+  }
+
+  /** Whether the subscriber may be given more. */
+  public boolean hasCredit() {
+    return given - taken < CREDIT;
+  }
+
+  /** The subscriber has taken so many bytes, in all. */
+  public void taken(long bytes) {
+    taken = Math.max(taken, bytes);
+  }
+
+  /** Queues a part. */
+  public void add(Delivery.Part part) {
+    parts.add(part);
+    given += part.batch() == null ? 0 : part.batch().size();
+  }
+
+  /** Sends what is queued. */
+  public void flush() {
+    if (!parts.isEmpty()) {
+      sender.accept(
+          asked.jvm(), new Delivery(asked.id(), asked.attempt(), ++sequence, List.copyOf(parts)));
+      parts.clear();
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.Row;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What replication needs of live gossip: its memory, its open repairs, and its validation. */
+public interface GossipView {
+  /** The result of validating a fetched batch. */
+  enum Validity {
+    ACCEPTED,
+    /** It is correctly signed, and the validator has refused it. */
+    REFUSED,
+    FORGED,
+    TIMED_OUT
+  }
+
+  /** The first batch in memory from this number on, or null. */
+  @Nullable
+  StoredBatch heldFrom(LogId log, long number);
+
+  /** The first batch from this number on that gossip is fetching; {@code Ranges.NONE} if none. */
+  long fetchingFrom(LogId log, long number);
+
+  /** Whether gossip still expects this batch. */
+  boolean isPending(LogId log, long number);
+
+  /** Whether gossip still expects a part of what the author wrote before this log. */
+  boolean awaitsEarlierRun(LogId log);
+
+  /** Whether first peers are still connecting, or a repair that is older than this is open. */
+  boolean isCatchingUp(long ageMillis);
+
+  /** Whether the validator has rejected so much of a log that it is ignored. */
+  boolean isMuted(LogId log);
+
+  /** Whether a batch in memory only repeats transactions or solutions of another log. */
+  boolean isRepeat(Batch batch);
+
+  /** The retention class of a topic. */
+  Row row(String topic);
+
+  /** A cursor reads this topic. */
+  void use(String topic);
+
+  /** Checks the signature and asks the validator, as for a live batch. Answers in a later turn. */
+  void validate(Batch batch, PeerId from, Consumer<Validity> result);
+
+  /** A fetched batch of this log is on disk. */
+  void stored(LogId log);
+}

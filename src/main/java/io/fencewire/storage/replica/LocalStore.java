@@ -1,0 +1,444 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.BatchStore.AddResult;
+import io.fencewire.storage.journal.BatchStore.Inventory;
+import io.fencewire.storage.journal.BatchStore.LogSummary;
+import io.fencewire.storage.journal.BatchStore.RefusedBatch;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.Row;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The index of all batches that this node has, in memory and on disk. */
+public final class LocalStore {
+  /** Logs without a batch or a listing whose end is remembered. */
+  private static final int EMPTY_MAX = 65_536;
+
+  private static final int REFUSED_MAX = 65_536;
+  private static final int RECEIVED_RANGES_MAX = 1_024;
+
+  /** Makes the order key of an evicted batch negative. */
+  private static final long EVICTED_OFFSET = 1L << 60;
+
+  private final TaskScheduler clock;
+  private final ReplicationPort port;
+  private final GossipView gossip;
+  private final PeerId self;
+  private final Observer observer;
+  private final ReadCache cache;
+  private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
+
+  // A listing may name a wrong topic. Only a signed batch binds a log to one.
+  private final Map<LogId, LogIndex> signed = new HashMap<>();
+  private final Set<LogIndex> empty = new LinkedHashSet<>();
+  private final ArrayDeque<RefusedBatch> refusals = new ArrayDeque<>();
+  private @Nullable BatchStore disk;
+  private int unstoredLogs;
+
+  /** Follows the changes of the store. */
+  interface Observer {
+    /** A log has gained batches, or lost some. */
+    void changed(LogIndex log, boolean hasLost);
+
+    /** A new batch is in the store. */
+    void added(LogIndex log, Batch batch);
+
+    /** A log has left the index. */
+    void forgotten(LogIndex log);
+  }
+
+  LocalStore(
+      TaskScheduler clock,
+      ReplicationPort port,
+      GossipView gossip,
+      PeerId self,
+      Observer observer) {
+    this.clock = clock;
+    this.port = port;
+    this.gossip = gossip;
+    this.self = self;
+    this.observer = observer;
+    this.cache = new ReadCache(clock, this);
+  }
+
+  /** Takes over what the folder holds. */
+  void open(BatchStore folder, Inventory inventory) {
+    disk = folder;
+    for (LogSummary summary : inventory.logs()) {
+      LogIndex log = prove(
+          summary.topic(),
+          summary.log(),
+          summary.time(),
+          summary.batches().last(),
+          summary.nextMessage());
+      if (log != null) {
+        log.onDisk.addAll(summary.batches());
+        log.topic.expose(summary.lastOrder());
+        update(log, false, () -> log.stored.addAll(summary.batches()));
+      }
+    }
+    inventory.refused().forEach(batch -> remember(batch, 0));
+  }
+
+  // Lookups.
+
+  @Nullable
+  BatchStore disk() {
+    return disk;
+  }
+
+  ReadCache cache() {
+    return cache;
+  }
+
+  boolean isOwn(LogIndex log) {
+    return log.id.author().equals(self);
+  }
+
+  @Nullable
+  TopicIndex findTopic(String name) {
+    return topics.get(name);
+  }
+
+  TopicIndex topic(String name) {
+    return topics.computeIfAbsent(name, TopicIndex::new);
+  }
+
+  /** A copy of the list of a topic's logs. */
+  List<LogIndex> logs(String name) {
+    TopicIndex topic = topics.get(name);
+    return topic == null ? List.of() : List.copyOf(topic.logs.values());
+  }
+
+  /** A copy of the list of all logs. */
+  List<LogIndex> logs() {
+    return topics.values().stream()
+        .flatMap(topic -> topic.logs.values().stream())
+        .toList();
+  }
+
+  /** Finds or creates a log. */
+  LogIndex log(String name, LogId id, long time) {
+    TopicIndex topic = topic(name);
+    LogIndex log = topic.logs.get(id);
+    if (log == null) {
+      log = new LogIndex(topic, id, time, clock.tick());
+      topic.logs.put(id, log);
+      unstoredLogs++;
+    }
+    return log;
+  }
+
+  /** A log of which a signed batch was here, or null. */
+  @Nullable
+  LogIndex signedLog(LogId id) {
+    return signed.get(id);
+  }
+
+  /** How many logs are in the index without a stored batch. */
+  int unstoredLogs() {
+    return unstoredLogs;
+  }
+
+  /** Up to this batch, a log has expired here. */
+  long floor(LogIndex log) {
+    return disk == null ? log.evicted : disk.floor(log.id);
+  }
+
+  /** The first batch from this one on that is on disk; {@link Ranges#NONE} if there is none. */
+  public long nextOnDisk(LogId id, long from) {
+    LogIndex log = signed.get(id);
+    return log == null ? Ranges.NONE : log.onDisk.next(from);
+  }
+
+  /** The numbers of an own log's messages in memory. It has no holes there. */
+  Ranges messagesInMemory(LogId id) {
+    Ranges numbers = new Ranges();
+    LogIndex log = signed.get(id);
+    StoredBatch first = gossip.heldFrom(id, 0);
+    if (log != null && first != null && first.batch().first() < log.nextMessage) {
+      numbers.add(first.batch().first(), log.nextMessage - 1);
+    }
+    return numbers;
+  }
+
+  /** The same, in memory or on disk. */
+  Ranges messages(LogId id) {
+    Ranges numbers = messagesInMemory(id);
+    if (disk != null) {
+      numbers.addAll(disk.storedMessages(id));
+    }
+    return numbers;
+  }
+
+  /** The batch with this number if it is in memory, else null. */
+  @Nullable
+  StoredBatch inMemory(LogId id, long number) {
+    StoredBatch next = gossip.heldFrom(id, number);
+    return next != null && next.batch().number() == number ? next : null;
+  }
+
+  /** Reads ranges that are on disk. What turns out to be gone has left the index by the answer. */
+  void read(
+      List<LogRange> ranges,
+      int bytesMax,
+      Consumer<List<StoredBatch>> result,
+      Consumer<String> failure) {
+    BatchStore folder = Objects.requireNonNull(disk);
+    port.readDisk(
+        () -> folder.read(ranges, bytesMax),
+        batches -> {
+          applyRemovals();
+          result.accept(batches);
+        },
+        failure);
+  }
+
+  // Changes.
+
+  /**
+   * Gossip has accepted a batch into memory. Returns its order key.
+   *
+   * @param isExposed whether an application sees it without a cursor
+   */
+  public long addLive(Batch batch, Row row, boolean isExposed) {
+    applyRemovals();
+    LogIndex log = prove(batch);
+    if (log == null) {
+      return 0;
+    }
+    long order = log.topic.nextOrder(port.wallMillis(), batch.age());
+    if (isExposed) {
+      log.topic.expose(order);
+    }
+    if (disk != null
+        && !log.onDisk.has(batch.number())
+        && disk.addLive(batch, order, row, isOwn(log))) {
+      log.onDisk.add(batch.number());
+    }
+    log.liveAt = clock.now();
+    log.holeTick = clock.tick();
+    add(log, batch);
+    return order;
+  }
+
+  private void add(LogIndex log, Batch batch) {
+    Ranges received = Objects.requireNonNullElseGet(log.received, Ranges::new);
+    log.received = received;
+    received.add(batch.first(), batch.first() + batch.count() - 1);
+    if (received.rangeCount() > RECEIVED_RANGES_MAX) {
+      received.remove(0, received.nextAbsent(received.next(0)));
+    }
+    update(log, false, () -> log.stored.add(batch.number()));
+    observer.added(log, batch);
+  }
+
+  /** Queues the batches that are only in memory, because the disk was behind when they came. */
+  void retryWrites(LogIndex log) {
+    Ranges unwritten = log.stored.minus(log.onDisk);
+    for (long number = unwritten.next(floor(log) + 1);
+        disk != null && number != Ranges.NONE;
+        number = unwritten.next(number + 1)) {
+      StoredBatch held = inMemory(log.id, number);
+      if (held == null
+          || !disk.addLive(held.batch(), held.order(), gossip.row(log.topic.name), false)) {
+        return;
+      }
+      log.onDisk.add(number);
+    }
+  }
+
+  /** Stores a validated batch if there is space, and offers it to the cursors in any case. */
+  AddResult addFetched(AgedBatch fetched) {
+    applyRemovals();
+    Batch batch = fetched.batch();
+    LogIndex log = prove(batch);
+    if (log == null || log.stored.has(batch.number())) {
+      return AddResult.STORED;
+    }
+    boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
+    long order = wasEvicted
+        ? Math.max(0, port.wallMillis() - fetched.age()) * BatchStore.ORDER_PER_MILLI
+        : log.topic.nextOrder(port.wallMillis(), fetched.age());
+    StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
+    AddResult result =
+        disk == null ? AddResult.TOO_OLD : disk.addFetched(stored, gossip.row(batch.topic()));
+    if (result == AddResult.STORED) {
+      log.onDisk.add(batch.number());
+      add(log, batch);
+      gossip.stored(log.id);
+    }
+    // What was evicted came before all that is stored.
+    StoredBatch offered = result != AddResult.STORED && wasEvicted
+        ? new StoredBatch(batch, fetched.age(), order - EVICTED_OFFSET)
+        : stored;
+    log.topic.cursors.forEach(cursor -> cursor.offer(log, offered));
+    return result;
+  }
+
+  /** Remembers the validator's verdict on a correctly signed batch. */
+  public void refuse(Batch batch) {
+    RefusedBatch refused = new RefusedBatch(
+        batch.log(), batch.topic(), batch.number(), batch.first(), batch.first() + batch.count());
+    if (remember(refused, batch.time()) && disk != null) {
+      disk.addRefused(refused);
+    }
+  }
+
+  private boolean remember(RefusedBatch batch, long time) {
+    LogIndex log = prove(batch.topic(), batch.log(), time, batch.number(), batch.nextMessage());
+    if (log == null || log.stored.has(batch.number()) || !log.addRefused(batch)) {
+      return false;
+    }
+    refusals.add(batch);
+    if (refusals.size() > REFUSED_MAX) {
+      RefusedBatch oldest = refusals.remove();
+      LogIndex itsLog = signed.get(oldest.log());
+      if (itsLog != null) {
+        itsLog.removeRefused(oldest.number());
+        raiseFloor(itsLog, oldest.number()); // else it would be fetched and refused for ever
+      }
+    }
+    touch(log);
+    return true;
+  }
+
+  /** Keeps the background from fetching what is known of a purged log. */
+  void purge(LogIndex log) {
+    cache.clear();
+    if (log.highest > 0) {
+      raiseFloor(log, log.highest);
+    }
+    List.copyOf(log.listings)
+        .forEach(listing -> log.markTooOld(listing.replica(), listing.ranges().last()));
+  }
+
+  private void raiseFloor(LogIndex log, long number) {
+    if (disk != null) {
+      disk.raiseFloor(log.id, number);
+    }
+  }
+
+  /** A batch has left memory. */
+  public void evict(LogId id, long number) {
+    LogIndex log = signed.get(id);
+    if (log != null && !log.onDisk.has(number)) {
+      remove(log, number, number);
+    }
+  }
+
+  /** Follows what has left the disk. */
+  public void applyRemovals() {
+    for (LogRange range : disk == null ? List.<LogRange>of() : disk.takeRemoved()) {
+      LogIndex log = signed.get(range.log());
+      if (log != null) {
+        log.onDisk.remove(range.from(), range.to());
+        remove(log, range.from(), range.to());
+      }
+    }
+  }
+
+  private void remove(LogIndex log, long from, long to) {
+    log.evicted = Math.max(log.evicted, to);
+    log.evictedAt = clock.now();
+    log.holeTick = clock.tick();
+    update(log, true, () -> {
+      log.stored.remove(from, to);
+      StoredBatch held = gossip.heldFrom(log.id, from);
+      while (held != null && held.batch().number() <= to) {
+        log.stored.add(held.batch().number());
+        held = gossip.heldFrom(log.id, held.batch().number() + 1);
+      }
+    });
+  }
+
+  private @Nullable LogIndex prove(Batch batch) {
+    return batch.topic().startsWith(TopicMessage.OF_NODES)
+        ? null
+        : prove(
+            batch.topic(),
+            batch.log(),
+            batch.time(),
+            batch.number(),
+            batch.first() + batch.count());
+  }
+
+  /** A signed batch shows that a log reaches this far. Null if the log has another topic. */
+  private @Nullable LogIndex prove(
+      String topic, LogId id, long time, long number, long nextMessage) {
+    LogIndex log = signed.get(id);
+    if (log == null) {
+      log = log(topic, id, time);
+      log.time = time;
+      signed.put(id, log);
+    } else if (!log.topic.name.equals(topic)) {
+      return null;
+    }
+    if (number > log.highest) {
+      log.highest = number;
+      log.nextMessage = nextMessage;
+    }
+    return log;
+  }
+
+  private void update(LogIndex log, boolean hasLost, Runnable change) {
+    unstoredLogs -= log.stored.isEmpty() ? 1 : 0;
+    change.run();
+    unstoredLogs += log.stored.isEmpty() ? 1 : 0;
+    observer.changed(log, hasLost);
+    touch(log);
+  }
+
+  /** What is stored or listed of a log has changed. */
+  void touch(LogIndex log) {
+    if (log.topic.logs.get(log.id) != log) {
+      return; // it was forgotten while a pull was in flight
+    }
+    for (StoreCursor cursor : log.topic.cursors) {
+      cursor.changed(log);
+    }
+    if (!log.stored.isEmpty() || !log.listings.isEmpty()) {
+      empty.remove(log);
+    } else if (log.highest == 0 && log.sequence == 0) {
+      forget(log);
+    } else if (empty.add(log) && empty.size() > EMPTY_MAX) {
+      forget(empty.iterator().next());
+    }
+  }
+
+  private void forget(LogIndex log) {
+    empty.remove(log);
+    if (log.topic.tables().stream().anyMatch(table -> !table.coverage(log.id).isEmpty())) {
+      return;
+    }
+    signed.remove(log.id, log);
+    log.topic.logs.remove(log.id);
+    unstoredLogs--;
+    log.topic.cursors.forEach(cursor -> cursor.forgotten(log));
+    observer.forgotten(log);
+    release(log.topic);
+  }
+
+  /** Drops a topic that has neither logs nor cursors. */
+  void release(TopicIndex topic) {
+    if (topic.logs.isEmpty() && topic.cursors.isEmpty()) {
+      topics.remove(topic.name, topic);
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.RefusedBatch;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Which batches of one log this node has, and which the replicas list. */
+final class LogIndex {
+  final TopicIndex topic;
+  final LogId id;
+
+  /** The tick at which it became known. Catalog pages follow this order. */
+  final long createdTick;
+
+  /** The author's time of the first known batch. */
+  long time;
+
+  /** The batches in memory or on disk. */
+  final Ranges stored = new Ranges();
+
+  final Ranges onDisk = new Ranges();
+
+  /** Most logs have none, and share the empty map. */
+  NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
+
+  final List<Listing> listings = new ArrayList<>(0);
+
+  /** The highest correctly signed batch that was here, and the message number after it. */
+  long highest;
+
+  long nextMessage;
+
+  /** The highest batch that has left the store since the start, and when the last one did. */
+  long evicted;
+
+  long evictedAt = TaskScheduler.NEVER;
+
+  /** The numbers of the messages that were stored since the start; null if there are none. */
+  @Nullable
+  Ranges received;
+
+  /** When gossip last brought a batch. */
+  long liveAt = TaskScheduler.NEVER;
+
+  /** The last tick at which a hole may have appeared. */
+  long holeTick;
+
+  /** The catalog's sequence number of its last change; 0 if it was never in the catalog. */
+  long sequence;
+
+  /**
+   * What one replica lists of a log. The ranges may be shared, and are never changed.
+   *
+   * @param table null for the log itself, else the table that covers the ranges
+   * @param tooOld up to this batch, the ages that it gives are too high for this node's folder
+   */
+  record Listing(
+      ReplicaState replica,
+      long epoch,
+      @Nullable String table,
+      long revision,
+      Ranges ranges,
+      long tooOld) {
+    Listing with(Ranges other) {
+      return new Listing(replica, epoch, table, revision, other, tooOld);
+    }
+  }
+
+  LogIndex(TopicIndex topic, LogId id, long time, long tick) {
+    this.topic = topic;
+    this.id = id;
+    this.time = time;
+    this.createdTick = tick;
+    this.holeTick = tick;
+  }
+
+  /** Remembers a verdict. Returns false if the batch had one. */
+  boolean addRefused(RefusedBatch batch) {
+    if (refused.isEmpty()) {
+      refused = new TreeMap<>();
+    }
+    return refused.put(batch.number(), batch) == null;
+  }
+
+  void removeRefused(long number) {
+    if (!refused.isEmpty()) {
+      refused.remove(number);
+    }
+  }
+
+  /** The first batch from this one on that is stored or was refused. */
+  long nextLocal(long from) {
+    Long verdict = refused.ceilingKey(from);
+    return Math.min(stored.next(from), verdict == null ? Ranges.NONE : verdict);
+  }
+
+  /** The first batch from this one on that is neither stored nor refused. */
+  long nextLacking(long from) {
+    long number = stored.nextAbsent(from);
+    while (refused.containsKey(number)) {
+      number = stored.nextAbsent(number + 1);
+    }
+    return number;
+  }
+
+  /** The first batch from this one on in the log of a replica that counts. */
+  long nextListed(long from) {
+    long first = Ranges.NONE;
+    for (Listing listing : listings) {
+      if (listing.table == null && listing.replica.counts(id.author())) {
+        first = Math.min(first, listing.ranges.next(from));
+      }
+    }
+    return first;
+  }
+
+  /** All batches in the logs of replicas that count. */
+  Ranges listed() {
+    Ranges all = new Ranges();
+    for (Listing listing : listings) {
+      if (listing.table == null && listing.replica.counts(id.author())) {
+        all.addAll(listing.ranges);
+      }
+    }
+    return all;
+  }
+
+  /** The batches before the last known one that are neither stored nor listed. */
+  Ranges holes() {
+    Ranges holes = new Ranges();
+    holes.add(0, lastKnown());
+    holes.removeAll(stored);
+    holes.removeAll(listed());
+    return holes;
+  }
+
+  /** The last batch that was here, or that a replica lists in a log or a table. */
+  long lastKnown() {
+    long last = highest;
+    for (Listing listing : listings) {
+      last = Math.max(last, listing.ranges.last());
+    }
+    return last;
+  }
+
+  /** How many listed batches from this one on are neither stored nor refused. */
+  long missingFrom(long from) {
+    Ranges missing = listed();
+    missing.remove(0, from - 1);
+    missing.removeAll(stored);
+    refused.keySet().forEach(number -> missing.remove(number, number));
+    return missing.count();
+  }
+
+  /** Whether this batch follows live traffic, so that gossip should bring it in a moment. */
+  boolean isInFlight(long number, long now) {
+    return number > highest && now - liveAt < 1_000;
+  }
+
+  /** Replaces what a replica lists. Replicas in sync share one set of ranges. */
+  void list(Listing listing) {
+    long tooOld = 0;
+    Ranges shared = listing.ranges;
+    for (Iterator<Listing> all = listings.iterator(); all.hasNext(); ) {
+      Listing old = all.next();
+      if (old.replica == listing.replica && Objects.equals(old.table, listing.table)) {
+        tooOld = old.tooOld;
+        old.replica.listedRanges -= old.ranges.rangeCount();
+        all.remove();
+      } else if (old.ranges.last() == shared.last() && old.ranges.all().equals(shared.all())) {
+        shared = old.ranges;
+      }
+    }
+    if (!shared.isEmpty()) {
+      listing.replica.listedRanges += shared.rangeCount();
+      listings.add(new Listing(
+          listing.replica, listing.epoch, listing.table, listing.revision, shared, tooOld));
+    }
+  }
+
+  /** Ages are unsigned, so one replica's word raises no floor. */
+  void markTooOld(ReplicaState replica, long number) {
+    listings.replaceAll(one -> one.replica != replica
+        ? one
+        : new Listing(
+            replica, one.epoch, one.table, one.revision, one.ranges, Math.max(number, one.tooOld)));
+  }
+
+  /** A replica does not have this range after all. */
+  void unlist(ReplicaState replica, @Nullable String table, LogRange range) {
+    for (Listing old : List.copyOf(listings)) {
+      if (old.replica == replica && Objects.equals(old.table, table)) {
+        Ranges left = old.ranges.copy();
+        left.remove(range.from(), range.to());
+        list(old.with(left));
+      }
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+
+/** Converts sets of message numbers to and from the lists in acknowledgements. */
+final class MessageRanges {
+  private MessageRanges() {}
+
+  static Ranges toSet(List<LogRange> ranges) {
+    Ranges numbers = new Ranges();
+    ranges.forEach(range -> numbers.add(range.from(), range.to()));
+    return numbers;
+  }
+
+  /** The first ranges that reach up to {@code first}, as many as a message may have. */
+  static List<LogRange> toList(LogId log, Ranges numbers, long first) {
+    return numbers.all().entrySet().stream()
+        .filter(range -> range.getValue() >= first)
+        .limit(AckRequest.RANGES_MAX)
+        .map(range ->
+            new LogRange(log, range.getKey(), Math.min(range.getValue(), LogRange.NUMBER_MAX)))
+        .toList();
+  }
+}

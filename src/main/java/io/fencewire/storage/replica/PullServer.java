@@ -1,0 +1,170 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.Budget;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Answers the pulls of other stores in their order, within {@code gossip.give}. */
+final class PullServer {
+  /** Up to this length the queue takes a peer's first pull. Refusals make a replica a suspect. */
+  private static final int PEERS_MAX = 1_024;
+
+  private static final int QUEUED_MAX = 128;
+  private static final int QUEUED_PER_PEER = 8;
+  private static final int READS_MAX = 2;
+  private static final long MILLI = 1_000_000;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicationPort port;
+  private final long bytesPerSecond;
+  private final Budget rate;
+  private final TaskScheduler.Task task;
+  private final ArrayDeque<QueuedPull> queue = new ArrayDeque<>();
+  private int reads;
+
+  private record QueuedPull(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {}
+
+  PullServer(TaskScheduler clock, LocalStore store, ReplicationPort port, long bytesPerSecond) {
+    this.clock = clock;
+    this.store = store;
+    this.port = port;
+    this.bytesPerSecond = bytesPerSecond;
+    this.rate = new Budget(bytesPerSecond, 1);
+    this.task = clock.task(this::run);
+  }
+
+  void serve(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {
+    long queued = queue.stream().filter(pull -> pull.from.equals(from)).count();
+    if (queue.size() >= (queued == 0 ? PEERS_MAX : QUEUED_MAX) || queued >= QUEUED_PER_PEER) {
+      reply.accept(new SyncFailure(FailureKind.TEMPORARY, "too many pulls are waiting"));
+    } else {
+      queue.add(new QueuedPull(from, request, reply));
+      task.soon();
+    }
+  }
+
+  private void run() {
+    while (!queue.isEmpty() && reads < READS_MAX) {
+      if (rate.isOver(clock.now() * MILLI)) {
+        task.at(rate.freeAt() / MILLI + 1);
+        return;
+      }
+      // Replies shrink as the queue grows, so that each peer gets one before its timeout.
+      long share = Math.min(SyncMessage.PULL_BYTES, bytesPerSecond / Math.max(4, queue.size()));
+      QueuedPull pull = queue.remove();
+      PullRequest asked = pull.request;
+      PullRequest request = new PullRequest(
+          asked.ranges(),
+          (int) Math.max(1, Math.min(share, asked.bytesMax())),
+          asked.ageMax(),
+          asked.table());
+      reads++;
+      if (request.table() == null) {
+        readLogs(request, reply -> finish(pull, reply));
+      } else {
+        port.readTable(request, reply -> finish(pull, reply));
+      }
+    }
+  }
+
+  private void finish(QueuedPull pull, SyncReply reply) {
+    if (reply instanceof PullReply given && pull.from.jvm().isEmpty()) {
+      rate.take(
+          given.batches().stream().mapToLong(one -> one.batch().size()).sum(), clock.now() * MILLI);
+    }
+    reads--;
+    pull.reply.accept(reply);
+    task.soon();
+  }
+
+  private void readLogs(PullRequest request, Consumer<SyncReply> reply) {
+    List<LogRange> onDisk = request.ranges().stream()
+        .filter(range -> {
+          long first = firstStored(range);
+          return first <= range.to() && store.inMemory(range.log(), first) == null;
+        })
+        .toList();
+    if (onDisk.isEmpty()) {
+      reply.accept(assemble(request, List.of()));
+    } else {
+      int bytes = (int) Math.max(
+          1, (long) request.bytesMax() * onDisk.size() / request.ranges().size());
+      store.read(
+          onDisk,
+          bytes,
+          read -> reply.accept(assemble(request, read)),
+          cause ->
+              reply.accept(new SyncFailure(FailureKind.READ_ERROR, "it could not read its disk")));
+    }
+  }
+
+  private long firstStored(LogRange range) {
+    LogIndex log = store.signedLog(range.log());
+    return log == null ? Ranges.NONE : log.stored.next(range.from());
+  }
+
+  private PullReply assemble(PullRequest request, List<StoredBatch> fromDisk) {
+    Map<LogId, Map<Long, StoredBatch>> read = new HashMap<>();
+    fromDisk.forEach(one -> read.computeIfAbsent(one.batch().log(), none -> new HashMap<>())
+        .put(one.batch().number(), one));
+    PullReply reply = new PullReply(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), null);
+    long share = Math.max(1, request.bytesMax() / Math.max(1, request.ranges().size()));
+    long bytes = 0;
+    for (LogRange range : request.ranges()) {
+      if (bytes < request.bytesMax()) {
+        bytes += append(
+            range,
+            Math.min(share, request.bytesMax() - bytes),
+            request.ageMax(),
+            read.getOrDefault(range.log(), Map.of()),
+            reply);
+      }
+    }
+    return reply;
+  }
+
+  /** Accounts for a prefix of a range: what is absent, then what is too old, then batches. */
+  private long append(
+      LogRange range, long bytesMax, long ageMax, Map<Long, StoredBatch> read, PullReply reply) {
+    long first = firstStored(range);
+    if (first > range.from()) {
+      reply.absent().add(new LogRange(range.log(), range.from(), Math.min(range.to(), first - 1)));
+    }
+    long afterOld = first;
+    long bytes = 0;
+    for (long number = first; number <= range.to() && bytes < bytesMax; number++) {
+      StoredBatch next =
+          read.containsKey(number) ? read.get(number) : store.inMemory(range.log(), number);
+      if (next == null) {
+        break;
+      }
+      bytes += next.batch().size();
+      if (number == afterOld && next.age() > ageMax) {
+        afterOld++;
+      } else {
+        reply.batches().add(new AgedBatch(next.batch(), next.age()));
+      }
+    }
+    if (afterOld > first) {
+      reply.omitted().add(new LogRange(range.log(), first, afterOld - 1));
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,311 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.CursorEvent.FromSnapshot;
+import io.fencewire.bus.message.CursorEvent.RangesCovered;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.Compaction;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.TableName;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.AddResult;
+import io.fencewire.storage.journal.Row;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One pull: its request, the checks of its reply, and what the reply says about the replica. */
+final class PullTransfer {
+  /** What a listed batch that does not come costs its replica at least. */
+  private static final long MISS_MILLIS = 100;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final GossipView gossip;
+  private final ReplicationPort port;
+  private final ReplicaState replica;
+  private final List<LogRange> ranges = new ArrayList<>();
+  private final Map<LogId, AskedLog> asked = new LinkedHashMap<>();
+  private final Set<LogId> timedOut = new HashSet<>();
+  private final Set<LogId> lackedSpace = new HashSet<>();
+  private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
+  private final Map<Row, Long> ageLimits = new HashMap<>();
+  private @Nullable Row row;
+  private @Nullable TableCursor table;
+  private String topic = "";
+  private long sentAt;
+  private long millis;
+  private long bytes;
+  private int answers;
+
+  private record AskedLog(LogIndex log, LogIndex.Listing listing, Ranges numbers) {}
+
+  PullTransfer(
+      TaskScheduler clock,
+      LocalStore store,
+      GossipView gossip,
+      ReplicationPort port,
+      ReplicaState replica) {
+    this.clock = clock;
+    this.store = store;
+    this.gossip = gossip;
+    this.port = port;
+    this.replica = replica;
+  }
+
+  /**
+   * Adds ranges of a log. Returns false if they need a request of their own.
+   *
+   * @param forRow the retention class of a background pull; null for a cursor
+   * @param forTable the table that wants a snapshot; null for the log
+   */
+  boolean add(
+      LogIndex log,
+      LogIndex.Listing listing,
+      List<LogRange> wanted,
+      @Nullable Row forRow,
+      @Nullable TableCursor forTable) {
+    boolean fits = row == forRow
+        && table == forTable
+        && !asked.containsKey(log.id)
+        && ranges.size() + wanted.size() <= SyncMessage.RANGES_MAX
+        && (replica.kind != StoreKind.RELEASED || topic.equals(log.topic.name));
+    if (!ranges.isEmpty() && !fits) {
+      return false;
+    }
+    row = forRow;
+    table = forTable;
+    topic = log.topic.name;
+    Ranges numbers = new Ranges();
+    wanted.forEach(range -> numbers.add(range.from(), range.to()));
+    asked.put(log.id, new AskedLog(log, listing, numbers));
+    ranges.addAll(wanted);
+    return true;
+  }
+
+  /** The folder takes batches of this class up to this age. */
+  void acceptAge(Row of, long ageMax) {
+    ageLimits.put(of, ageMax);
+  }
+
+  int size() {
+    return ranges.size();
+  }
+
+  List<LogIndex> logs() {
+    return asked.values().stream().map(AskedLog::log).toList();
+  }
+
+  /** How long the reply took. */
+  long millis() {
+    return millis;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** The number of batches and ranges in the reply. */
+  int answers() {
+    return answers;
+  }
+
+  boolean hasTimedOut(LogIndex log) {
+    return timedOut.contains(log.id);
+  }
+
+  boolean lackedSpace(LogIndex log) {
+    return lackedSpace.contains(log.id);
+  }
+
+  void send(int window, Runnable done) {
+    sentAt = clock.now();
+    long ageMax = row == null ? Long.MAX_VALUE : ageLimits.getOrDefault(row, Long.MAX_VALUE);
+    PullRequest request = new PullRequest(
+        ranges, window, ageMax, table == null ? null : new TableName(topic, table.name()));
+    port.send(
+        new SendRequest(replica.address, replica.store, request, List.of(topic), List.of()),
+        answer -> {
+          millis = clock.now() - sentAt;
+          if (answer instanceof PullReply reply && isAnswer(request, reply)) {
+            answers =
+                reply.batches().size() + reply.absent().size() + reply.omitted().size();
+            noteMasks(reply);
+            new BatchValidation(
+                    gossip, replica.address.peer(), reply.batches(), this::take, isWhole -> {
+                      if (isWhole) {
+                        takeRanges(reply);
+                      }
+                      done.run();
+                    })
+                .start();
+          } else {
+            failed(
+                answer instanceof SyncFailure failure
+                    ? failure
+                    : new SyncFailure(
+                        FailureKind.TEMPORARY, "its reply does not match the request"));
+            done.run();
+          }
+        });
+  }
+
+  private void noteMasks(PullReply reply) {
+    Compaction compaction = reply.compaction();
+    for (int i = 0; compaction != null && i < reply.batches().size(); i++) {
+      masks.put(
+          rangeOf(reply.batches().get(i)),
+          new FromSnapshot(compaction.horizon(), compaction.masks().get(i)));
+    }
+  }
+
+  /** Whether all of it was asked for, once, and the first batch is accounted for. */
+  private boolean isAnswer(PullRequest request, PullReply reply) {
+    List<LogRange> named =
+        Stream.concat(reply.absent().stream(), reply.omitted().stream()).toList();
+    boolean mayOmit = table != null || request.ageMax() != Long.MAX_VALUE;
+    if (!named.stream().allMatch(this::isAsked) || (!mayOmit && !reply.omitted().isEmpty())) {
+      return false;
+    }
+    Map<LogId, Long> last = new HashMap<>();
+    for (AgedBatch one : reply.batches()) {
+      Batch batch = one.batch();
+      Long before = last.put(batch.log(), batch.number());
+      if (!isAsked(rangeOf(one)) || (before != null && before >= batch.number())) {
+        return false;
+      }
+    }
+    return Stream.concat(named.stream(), reply.batches().stream().map(PullTransfer::rangeOf))
+        .anyMatch(this::isFirst);
+  }
+
+  private static LogRange rangeOf(AgedBatch one) {
+    return new LogRange(one.batch().log(), one.batch().number(), one.batch().number());
+  }
+
+  private boolean isAsked(LogRange range) {
+    AskedLog known = asked.get(range.log());
+    return known != null && known.numbers.nextAbsent(range.from()) > range.to();
+  }
+
+  private boolean isFirst(LogRange range) {
+    return range.log().equals(ranges.get(0).log())
+        && range.from() == ranges.get(0).from();
+  }
+
+  private AskedLog asked(LogId id) {
+    return Objects.requireNonNull(asked.get(id));
+  }
+
+  /** Takes one validated batch. Returns false if the rest of the reply is dropped. */
+  private boolean take(AgedBatch one, GossipView.Validity validity) {
+    Batch batch = one.batch();
+    LogIndex log = asked(batch.log()).log;
+    LogIndex bound = store.signedLog(log.id);
+    if (validity == GossipView.Validity.FORGED
+        || !batch.topic().equals(log.topic.name)
+        || (bound != null && !bound.topic.name.equals(batch.topic()))) {
+      unlist(new LogRange(log.id, 1, Math.max(batch.number(), log.lastKnown())));
+      replica.score.waste(ReplicaScore.WASTE_MAX, clock.now());
+      replica.failed(FailureKind.TEMPORARY, sentAt);
+      port.report(
+          "fetch messages",
+          replica.address.peer() + " sent a batch with a wrong signature or topic");
+      return false;
+    }
+    if (validity == GossipView.Validity.TIMED_OUT) {
+      timedOut.add(log.id);
+      port.report("validate a fetched batch", "the validator of '" + batch.topic() + "' timed out");
+      log.topic.report("the validator did not answer in time, and is asked again");
+      return false;
+    }
+    bytes += batch.size();
+    replica.score.delivered(log.id.author());
+    if (validity == GossipView.Validity.REFUSED) {
+      store.refuse(batch);
+    } else if (table != null) {
+      table.merge(log, batch, masks.getOrDefault(rangeOf(one), FromSnapshot.WHOLE));
+    } else {
+      AddResult result = store.addFetched(one);
+      if (result == AddResult.LATER) {
+        lackedSpace.add(log.id);
+      } else if (result == AddResult.TOO_OLD) {
+        log.markTooOld(replica, batch.number());
+      }
+    }
+    return true;
+  }
+
+  private void takeRanges(PullReply reply) {
+    if (!replica.isDown()) {
+      replica.up();
+    }
+    for (LogRange range : reply.absent()) {
+      AskedLog known = asked(range.log());
+      if (table == null || !table.rememberHole(known.log, known.listing, range)) {
+        unlist(range);
+      }
+    }
+    // An honest replica may have evicted the start of a range, but then it sends what follows.
+    LogId first = ranges.get(0).log();
+    if (reply.absent().stream().anyMatch(this::isFirst)
+        && reply.batches().stream().noneMatch(one -> one.batch().log().equals(first))) {
+      replica.score.waste(Math.max(MISS_MILLIS, millis), clock.now());
+    }
+    TableCursor cursor = table;
+    for (LogRange range : reply.omitted()) {
+      AskedLog known = asked(range.log());
+      if (cursor == null) {
+        known.log.markTooOld(replica, range.to());
+      } else {
+        cursor.cover(known.log, known.listing, range);
+      }
+    }
+    if (cursor != null && !reply.omitted().isEmpty()) {
+      Compaction compaction = reply.compaction();
+      cursor.send(new RangesCovered(
+          reply.omitted(), compaction == null ? Compaction.NO_HORIZON : compaction.horizon()));
+    }
+  }
+
+  private void unlist(LogRange range) {
+    LogIndex log = asked(range.log()).log;
+    log.unlist(replica, table == null ? null : table.name(), range);
+    log.holeTick = clock.tick();
+  }
+
+  private void failed(SyncFailure failure) {
+    TableCursor cursor = table;
+    if (cursor != null && failure.kind() == FailureKind.NOT_SERVED) {
+      asked.values().forEach(one -> cursor.markNotServed(one.log, one.listing));
+      replica.score.waste(Math.max(MISS_MILLIS, millis), clock.now());
+      return;
+    }
+    replica.failed(failure.kind(), sentAt);
+    if (replica.isDown()) {
+      replica.listAt = 0; // it has something that we lack, so it is tried again
+      if (!replica.score.hasDelivered(ranges.get(0).log().author())) {
+        replica.score.waste(millis + ReplicaState.GRACE_MILLIS / 3, clock.now());
+      }
+    } else if (failure.kind() == FailureKind.READ_ERROR || !replica.isTrusted()) {
+      String cause = "peer " + replica.address.peer() + " lists messages, but " + failure.cause();
+      port.report("fetch messages", cause);
+      logs().stream().map(log -> log.topic).distinct().forEach(one -> one.report(cause));
+    }
+  }
+}

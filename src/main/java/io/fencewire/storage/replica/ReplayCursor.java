@@ -1,0 +1,329 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.CursorEvent.BatchesMissed;
+import io.fencewire.bus.message.CursorEvent.PublishTime;
+import io.fencewire.bus.message.CursorEvent.StartMoved;
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Run;
+import io.fencewire.storage.journal.BatchStore.RefusedBatch;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The cursor of a replay or a named reader: each author in order, and a gap for what is lost. */
+final class ReplayCursor extends StoreCursor {
+  /** Offsets that are kept of logs that have left the index. */
+  private static final int FORGOTTEN_MAX = 131_072;
+
+  private final Map<LogId, LogOffset> offsets = new HashMap<>();
+  private final Map<LogId, LogOffset> forgotten = new BoundedMap<>(FORGOTTEN_MAX);
+
+  /** In a log that has not begun, what was published before this time is skipped. */
+  private long since = TaskScheduler.NEVER;
+
+  private boolean isPositioned;
+  private boolean isPositioning;
+  private long deliveredMessages;
+  private long newestDelivered = TaskScheduler.NEVER;
+
+  ReplayCursor(CursorContext node, Subscribe asked) {
+    super(node, asked);
+    CursorOptions options = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
+    options.starts().forEach(start -> offset(start.log()).moveTo(start));
+    for (Position position : asked.positions()) {
+      offset(position.log()).moveTo(position);
+      offset(position.log()).hasBegun = true;
+    }
+    long begunAt = node.clock().toMillis(asked.begunAt(node.clock().nanos()));
+    if (options.ageMax() >= 0) {
+      since = begunAt - options.ageMax();
+    } else if (asked.newest() > 0 && !offsets.isEmpty()) {
+      since = begunAt;
+    }
+    isPositioned = (asked.newest() == 0 && asked.after() == null) || !offsets.isEmpty();
+  }
+
+  private LogOffset offset(LogId id) {
+    return offsets.computeIfAbsent(
+        id, none -> Objects.requireNonNullElseGet(forgotten.remove(id), LogOffset::new));
+  }
+
+  @Override
+  void forgotten(LogIndex log) {
+    LogOffset offset = offset(log.id);
+    if (offset.hasBegun) {
+      reportGap(log, offset, log.highest + 1, log.nextMessage);
+      offset.pass(log.highest, log.nextMessage);
+    }
+    offsets.remove(log.id);
+    if (offset.batch > 1 || offset.message > 1) {
+      forgotten.put(log.id, offset);
+    }
+    super.forgotten(log);
+  }
+
+  // The start.
+
+  @Override
+  SyncRound.Purpose purpose() {
+    if (asked.newest() == 0) {
+      return SyncRound.Purpose.START;
+    }
+    return ReplayStart.storedMessages(topic) >= asked.newest()
+        ? SyncRound.Purpose.LOCAL
+        : SyncRound.Purpose.LAST;
+  }
+
+  @Override
+  boolean isPositioned(boolean isCompared) {
+    MessageId after = asked.after();
+    if (isPositioned || isPositioning) {
+      return isPositioned;
+    }
+    if (after != null && (isCompared || !node.replicas().hasLinks())) {
+      isPositioning = true;
+      ReplayStart.after(
+          node,
+          topic,
+          after,
+          this::report,
+          starts -> {
+            starts.forEach(this::moveStart);
+            isPositioned = true;
+            recheck.soon();
+          },
+          this::isClosed);
+    } else if (after == null && isCompared) {
+      for (LogIndex log : topic.logs.values()) {
+        offset(log.id).listedEnd = log.listed().last();
+        offset(log.id).isInRunOrder = true;
+      }
+      isPositioned = true;
+    }
+    return isPositioned;
+  }
+
+  private void moveStart(Position start) {
+    offset(start.log()).moveTo(start);
+    buffer.release(start.log(), start.batch() - 1);
+    send(new StartMoved(start));
+  }
+
+  /** Skips what is before the subscriber's start. Returns false while it waits for a batch. */
+  private boolean findStart(LogTrack track, LogOffset offset) {
+    LogIndex log = track.log;
+    if (offset.listedEnd >= 0) {
+      long end = offset.listedEnd;
+      if (end > log.highest && nextAvailable(log, end) == end) {
+        obtain(track, end, end); // a listing alone must not move the start
+        return false;
+      }
+      offset.listedEnd = -1;
+      moveStart(ReplayStart.last(log, asked.newest()));
+    }
+    if (asked.newest() > 0 && isCaughtUp() && deliveredMessages >= asked.newest()) {
+      since =
+          Math.max(since, Math.min(newestDelivered, openedAt)); // backfill is not among the last
+    }
+    boolean isSearched = since != TaskScheduler.NEVER
+        || (offset.batch == 1 && offset.message > 1)
+        || offset.searchEnd != Ranges.NONE;
+    return !isSearched || bisect(track, offset);
+  }
+
+  /** Finds the last old batch without reading those before it. Most logs are old to their end. */
+  private boolean bisect(LogTrack track, LogOffset offset) {
+    LogIndex log = track.log;
+    while (offset.batch < offset.searchEnd) {
+      boolean isAtEnd = offset.searchEnd == Ranges.NONE;
+      long middle = isAtEnd
+          ? Math.max(log.stored.last(), log.listed().last())
+          : (offset.batch + offset.searchEnd) / 2;
+      if (middle < offset.batch) {
+        return true;
+      }
+      long probe = nextAvailable(log, middle);
+      if (probe >= offset.searchEnd || log.refused.containsKey(probe)) {
+        offset.searchEnd = middle;
+        continue;
+      }
+      StoredBatch stored = obtain(track, probe, probe);
+      if (stored == null) {
+        return false;
+      }
+      if (!skipIfOld(offset, stored)) {
+        offset.searchEnd = middle;
+      }
+    }
+    return true;
+  }
+
+  private boolean skipIfOld(LogOffset offset, StoredBatch stored) {
+    Batch batch = stored.batch();
+    long next = batch.first() + batch.count();
+    boolean isOld = !offset.hasBegun
+        && (next <= offset.message
+            || (since != TaskScheduler.NEVER && stored.age() > node.clock().now() - since));
+    if (isOld) {
+      moveStart(new Position(batch.log(), batch.number() + 1, Math.max(next, offset.message)));
+    }
+    return isOld;
+  }
+
+  // Reading.
+
+  @Override
+  boolean needs(LogIndex log, long number) {
+    return number >= offset(log.id).batch;
+  }
+
+  @Override
+  @Nullable
+  StoredBatch next(LogTrack track) {
+    LogIndex log = track.log;
+    LogOffset offset = offset(log.id);
+    if (!offset.hasBegun && !findStart(track, offset)) {
+      if (track.demand != null && asked.after() != null) {
+        awaitInOrder(track, offset.batch);
+      }
+      return null;
+    }
+    while (true) {
+      if (offset.message >= log.nextMessage) { // a reader's offset names the batch that it was in
+        offset.pass(log.highest, log.nextMessage);
+      }
+      long number = nextAvailable(log, offset.batch);
+      boolean isTried = number != offset.batch && trySuspects(track, offset.batch);
+      if (number == Ranges.NONE && offset.batch > log.highest) {
+        rest(track, isTried);
+        return null;
+      }
+      if (!isInRunOrder(track, offset)) {
+        return null;
+      }
+      if (number == offset.batch) {
+        track.hole = 0;
+      } else if (!GapPolicy.isGap(node, track, offset, recheck)) {
+        awaitInOrder(track, offset.batch);
+        return null;
+      } else if (offset.message == 0 && !findMessage(track, offset)) {
+        return null;
+      }
+      RefusedBatch refused = log.stored.has(number) ? null : log.refused.get(number);
+      if (number == Ranges.NONE) {
+        reportGap(log, offset, log.highest + 1, log.nextMessage);
+        offset.pass(log.highest, log.nextMessage);
+      } else if (refused != null) {
+        reportGap(log, offset, number, refused.firstMessage());
+        offset.pass(number, refused.nextMessage());
+      } else {
+        return obtainWithLaterRuns(track, number);
+      }
+    }
+  }
+
+  /** A gap needs its first message. Returns false while the batch before it is being read. */
+  private boolean findMessage(LogTrack track, LogOffset offset) {
+    long before = offset.batch - 1;
+    if (!track.log.stored.has(before)) {
+      offset.message = offset.batch; // a lower bound: each batch has a message
+      return true;
+    }
+    StoredBatch stored = obtain(track, before, before);
+    if (stored != null) {
+      offset.message = stored.batch().first() + stored.batch().count();
+    }
+    return stored != null;
+  }
+
+  /** Short runs share a pull. Otherwise each would cost a round trip. */
+  private @Nullable StoredBatch obtainWithLaterRuns(LogTrack track, long number) {
+    StoredBatch stored = obtain(track, number, Ranges.NONE);
+    if (track.demand != null && number <= node.store().floor(track.log)) {
+      awaitInOrder(track, number);
+    }
+    LogTrack later = track.demand == null ? null : laterRun(track);
+    for (int i = 0; later != null && i < PREFETCH_LOGS; i++) {
+      demandAhead(later, offset(later.log.id).batch);
+      later = laterRun(later);
+    }
+    return stored;
+  }
+
+  /** Whether nothing is still to come that the author wrote before this log. */
+  private boolean isInRunOrder(LogTrack track, LogOffset offset) {
+    LogIndex log = track.log;
+    LogTrack earlier = earlierRun(track);
+    if (offset.hasBegun) { // JVMs of one node write side by side, and a hint must not stop a log
+      return earlier == null
+          || !Run.isEarlier(earlier.log.id, log.id)
+          || !needs(earlier.log, earlier.log.highest);
+    }
+    if (earlier == null && !offset.isInRunOrder && !Run.isFirst(log.id)) {
+      if (track.orderRound == null) {
+        track.orderRound =
+            node.rounds().after(log.createdTick, SyncRound.Purpose.RUN_ORDER, topic.name);
+      }
+      boolean needsGossip = track.orderRound.isPartial() || node.replicas().hasGossipOnlyPeer();
+      if (!track.orderRound.await(recheck)
+          || (needsGossip && node.gossip().awaitsEarlierRun(log.id))) {
+        awaitInOrder(track, offset.batch);
+        return false;
+      }
+      offset.isInRunOrder = true;
+    }
+    return earlier == null;
+  }
+
+  @Override
+  void deliver(LogTrack track, StoredBatch stored) {
+    LogOffset offset = offset(track.log.id);
+    Batch batch = stored.batch();
+    long next = batch.first() + batch.count();
+    if (!skipIfOld(offset, stored) && next > offset.message) {
+      long publishedAt = node.clock().now() - stored.age();
+      reportGap(track.log, offset, batch.number(), batch.first());
+      if (!node.gossip().isRepeat(batch)) {
+        send(new Delivery.Part(
+            batch, null, null, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
+      }
+      offset.hasBegun = true;
+      if (!isCaughtUp()) {
+        deliveredMessages += batch.count();
+        newestDelivered = Math.max(newestDelivered, publishedAt);
+      }
+    }
+    offset.pass(batch.number(), next);
+  }
+
+  /** A signed batch shows that the messages from the offset up to this one have existed. */
+  private void reportGap(LogIndex log, LogOffset offset, long nextBatch, long nextMessage) {
+    if (offset.message != 0 && nextMessage > offset.message) {
+      boolean wasHere = offset.batch <= log.evicted && log.evictedAt >= openedAt;
+      send(new Delivery.Part(
+          null,
+          new Gap(
+              log.id,
+              offset.message,
+              nextMessage - 1,
+              wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST),
+          null,
+          asked.cursor() == null || nextBatch <= offset.batch
+              ? null
+              : new BatchesMissed(new LogRange(log.id, offset.batch, nextBatch - 1))));
+      offset.hasBegun = true;
+    }
+  }
+}

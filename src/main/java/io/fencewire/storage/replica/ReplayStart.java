@@ -1,0 +1,206 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Run;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.BatchStore.BatchMark;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the offsets at which {@code From.last}, {@code From.after} and a seek to a message start. */
+final class ReplayStart {
+  private static final long RETRY_MILLIS = 500;
+
+  private ReplayStart() {}
+
+  /** The batch of the named message, and for other logs the last batch that came before it. */
+  private record ArrivalCut(@Nullable BatchMark named, Map<LogId, BatchMark> before) {}
+
+  /** About how many messages of a topic are stored. */
+  static long storedMessages(TopicIndex topic) {
+    return Math.round(topic.logs.values().stream()
+        .filter(log -> log.highest > 0)
+        .mapToDouble(log -> (double) log.stored.count() / log.highest * (log.nextMessage - 1))
+        .sum());
+  }
+
+  /** An offset from which a log has at least so many messages, or all that is left of it. */
+  static Position last(LogIndex log, long messages) {
+    Ranges available = log.listed();
+    available.remove(log.highest + 1, Ranges.NONE - 1);
+    log.refused.keySet().forEach(number -> available.remove(number, number));
+    available.addAll(log.stored);
+    if (available.isEmpty()) {
+      return end(log);
+    }
+    long left = messages;
+    long start = 1;
+    for (Map.Entry<Long, Long> run : available.all().descendingMap().entrySet()) {
+      if (left > 0) {
+        start = Math.max(run.getKey(), run.getValue() - left + 1);
+        left -= run.getValue() - start + 1;
+      }
+    }
+    return new Position(log.id, start, 0);
+  }
+
+  private static Position end(LogIndex log) {
+    return new Position(log.id, log.highest + 1, Math.max(1, log.nextMessage));
+  }
+
+  /** Finds the offsets after a message in the arrival order. A read error is reported and retried. */
+  static void after(
+      CursorContext node,
+      TopicIndex topic,
+      MessageId id,
+      Consumer<String> errors,
+      Consumer<List<Position>> result,
+      BooleanSupplier isCancelled) {
+    if (!isCancelled.getAsBoolean()) {
+      cut(node, topic, id, cut -> result.accept(offsets(node.store(), topic, id, cut)), cause -> {
+        errors.accept(cause);
+        node.clock()
+            .task(() -> after(node, topic, id, errors, result, isCancelled))
+            .after(RETRY_MILLIS);
+      });
+    }
+  }
+
+  /** Finds the offsets at a message in the arrival order; none if it is not stored. */
+  static void at(
+      CursorContext node,
+      String name,
+      MessageId id,
+      Consumer<List<Position>> result,
+      Consumer<String> failure) {
+    TopicIndex topic = node.store().findTopic(name);
+    if (topic == null) {
+      result.accept(List.of());
+      return;
+    }
+    Consumer<ArrivalCut> found = cut -> {
+      List<Position> starts = new ArrayList<>();
+      if (cut.named != null) {
+        starts.addAll(offsets(node.store(), topic, id, cut));
+        starts.set(0, new Position(id.log(), cut.named.number(), id.number()));
+      }
+      result.accept(starts);
+    };
+    cut(node, topic, id, found, failure);
+  }
+
+  private static void cut(
+      CursorContext node,
+      TopicIndex topic,
+      MessageId id,
+      Consumer<ArrivalCut> result,
+      Consumer<String> failure) {
+    BatchStore disk = node.store().disk();
+    List<LogId> logs = List.copyOf(topic.logs.keySet());
+    if (disk == null) {
+      result.accept(cutInMemory(node.gossip(), logs, id));
+    } else {
+      node.port().readDisk(() -> cutOnDisk(disk, logs, id), result, failure);
+    }
+  }
+
+  private static ArrivalCut cutOnDisk(BatchStore disk, List<LogId> logs, MessageId id)
+      throws IOException {
+    BatchMark named = logs.contains(id.log()) ? disk.find(id) : null;
+    Map<LogId, BatchMark> before = new HashMap<>();
+    for (LogId log : logs) {
+      BatchMark last = named == null ? null : disk.lastBefore(log, bound(log, id, named));
+      if (last != null) {
+        before.put(log, last);
+      }
+    }
+    return new ArrivalCut(named, before);
+  }
+
+  /** Equal order keys are sorted by log, as in {@link LogTrack#BY_ARRIVAL}. */
+  private static long bound(LogId log, MessageId id, BatchMark named) {
+    return named.order() + (log.compareTo(id.log()) < 0 ? 1 : 0);
+  }
+
+  private static ArrivalCut cutInMemory(GossipView gossip, List<LogId> logs, MessageId id) {
+    BatchMark named = scan(gossip, id.log(), one -> one.batch().first() <= id.number());
+    if (named == null || named.nextMessage() <= id.number() || !logs.contains(id.log())) {
+      return new ArrivalCut(null, Map.of());
+    }
+    Map<LogId, BatchMark> before = new HashMap<>();
+    logs.forEach(log -> before.compute(
+        log, (same, none) -> scan(gossip, log, one -> one.order() < bound(log, id, named))));
+    return new ArrivalCut(named, before);
+  }
+
+  /** The end of the longest prefix of a log in memory that passes a test, with its highest key. */
+  private static @Nullable BatchMark scan(
+      GossipView gossip, LogId log, Predicate<StoredBatch> test) {
+    BatchMark last = null;
+    StoredBatch next = gossip.heldFrom(log, 1);
+    while (next != null && test.test(next)) {
+      Batch batch = next.batch();
+      last = new BatchMark(
+          batch.number(),
+          batch.first() + batch.count(),
+          Math.max(next.order(), last == null ? 0 : last.order()));
+      next = gossip.heldFrom(log, batch.number() + 1);
+    }
+    return last;
+  }
+
+  /** In doubt a batch is delivered: once a run has something left, so have its author's later runs. */
+  private static List<Position> offsets(
+      LocalStore store, TopicIndex topic, MessageId id, ArrivalCut cut) {
+    List<Position> starts = new ArrayList<>();
+    starts.add(new Position(id.log(), cut.named == null ? 1 : cut.named.number(), id.number() + 1));
+    Set<PeerId> unfinished = new HashSet<>();
+    for (LogTrack track :
+        topic.logs.values().stream().map(LogTrack::new).sorted(LogTrack.BY_RUN).toList()) {
+      LogIndex log = track.log;
+      if (log.id.equals(id.log())) {
+        unfinished.add(log.id.author());
+      } else if (Run.isEarlier(log.id, id.log())) {
+        starts.add(new Position(log.id, Ranges.NONE / 2, Ranges.NONE / 2));
+      } else if (cut.named != null && !unfinished.contains(log.id.author())) {
+        Position start = offset(log, store.floor(log), cut.before.get(log.id));
+        starts.add(start);
+        if (Math.min(log.stored.next(start.batch()), log.nextListed(start.batch()))
+            != Ranges.NONE) {
+          unfinished.add(log.id.author());
+        }
+      }
+    }
+    return starts;
+  }
+
+  /** What was evicted came before the named message. What is only listed has yet to come. */
+  private static Position offset(LogIndex log, long floor, @Nullable BatchMark last) {
+    long afterEvicted = Math.min(floor + 1, log.stored.next(1));
+    Position start = last != null
+        ? new Position(log.id, last.number() + 1, last.nextMessage())
+        : floor == log.highest && log.stored.isEmpty()
+            ? end(log)
+            : new Position(log.id, afterEvicted, afterEvicted == 1 ? 1 : 0);
+    long listed = log.nextListed(floor + 1);
+    while (listed < start.batch() && log.nextLacking(listed) != listed) {
+      listed = log.nextListed(log.nextLacking(listed));
+    }
+    return listed < start.batch() ? new Position(log.id, listed, 0) : start;
+  }
+}

@@ -1,0 +1,308 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.common.Ranges;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
+final class ReplicaSet {
+  /** Replicas without a connection that are remembered. */
+  private static final int FAR_MAX = 64;
+
+  /** So many of them take part in a round. The others wait for the rotation. */
+  static final int PARTNERS_MAX = 16;
+
+  // Listed ranges in the index: of one replica at least and at most, and of all.
+  private static final int RANGES_MIN = 8_192;
+  private static final int RANGES_MAX = 524_288;
+  private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
+
+  /** A peer that has disconnected is not dialled for its store sooner than this. */
+  private static final long REDIAL_MILLIS = 10_000;
+
+  /** How long a node that has just started may need for its first peer. */
+  static final long FIRST_PEER_MILLIS = 15_000;
+
+  private static final long GATHER_MILLIS = 1_000;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicaScore total = new ReplicaScore();
+  private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
+  private final List<ReplicaState> all = new ArrayList<>();
+  private final List<TaskScheduler.Task> listeners = new ArrayList<>();
+  private int links;
+  private long aloneSince;
+  private long firstLinkAt;
+  private long lastLinkAt;
+  private boolean isActive;
+
+  ReplicaSet(TaskScheduler clock, LocalStore store) {
+    this.clock = clock;
+    this.store = store;
+  }
+
+  /** Runs a task after each change of a replica's state. */
+  TaskScheduler.Task onChange(Runnable action) {
+    TaskScheduler.Task task = clock.task(action);
+    listeners.add(task);
+    return task;
+  }
+
+  void changed() {
+    listeners.forEach(TaskScheduler.Task::soon);
+  }
+
+  /** Whether the node stores or reads history. If not, it only answers. */
+  boolean isActive() {
+    return isActive;
+  }
+
+  void setActive(boolean active) {
+    if (isActive != active) {
+      isActive = active;
+      changed();
+    }
+  }
+
+  List<ReplicaState> all() {
+    return all;
+  }
+
+  boolean hasLinks() {
+    return links > 0;
+  }
+
+  boolean hasSiblings() {
+    return all.stream().anyMatch(one -> one.isConnected() && !one.address.jvm().isEmpty());
+  }
+
+  boolean isConnected(ReplicaAddress address) {
+    ReplicaState known = byAddress.get(address);
+    return known != null && known.isConnected();
+  }
+
+  /** Whether the first peers are still connecting. They may know more than the very first. */
+  boolean isGathering() {
+    return links > 0
+        && clock.now() < Math.min(firstLinkAt + 3 * GATHER_MILLIS, lastLinkAt + GATHER_MILLIS);
+  }
+
+  /** When the last link ended; 0 if there never was one. */
+  long aloneSince() {
+    return aloneSince;
+  }
+
+  /** Whether the node has been without a peer for so short a time that one may be about to come. */
+  boolean isBrieflyAlone() {
+    return links == 0
+        && clock.now()
+            < Math.max(
+                clock.resumedAt() + FIRST_PEER_MILLIS,
+                aloneSince == 0 ? 0 : aloneSince + ReplicaState.GRACE_MILLIS);
+  }
+
+  /** Whether a request may be sent to it, once its backoff is over. */
+  boolean mayAsk(ReplicaState replica) {
+    return isActive
+        && !replica.isUnsupported
+        && !replica.isReplaced
+        && !replica.isRemoved
+        && (replica.isConnected()
+            || (links > 0 && replica.isDurable() && replica.address.jvm().isEmpty()));
+  }
+
+  /** Whether the first catalog of a reachable replica is still to come. */
+  boolean hasUnlisted() {
+    return all.stream().anyMatch(one -> !one.isListed && !one.isDown() && one.isTrusted());
+  }
+
+  /** Whether a peer is connected whose memory only gossip can tell. */
+  boolean hasGossipOnlyPeer() {
+    return all.stream()
+        .anyMatch(one -> one.isConnected() && (!one.isTrusted() || one.kind == StoreKind.RELEASED));
+  }
+
+  void connected(ReplicaAddress address, boolean canSync) {
+    ReplicaState replica = obtain(address);
+    firstLinkAt = links == 0 ? clock.now() : firstLinkAt;
+    lastLinkAt = clock.now();
+    links++;
+    replica.links++;
+    replica.isUnsupported = !canSync;
+    replica.mergedTopics.clear();
+    meet(replica);
+  }
+
+  void disconnected(ReplicaAddress address) {
+    ReplicaState replica = obtain(address);
+    links--;
+    replica.links--;
+    if (!replica.isConnected()) {
+      replica.down();
+      replica.retryAt = clock.now() + REDIAL_MILLIS;
+    }
+    if (links == 0) {
+      aloneSince = Math.max(1, clock.now());
+      all.forEach(ReplicaState::down);
+    }
+    trim();
+    changed();
+  }
+
+  /** A search has named a replica, or it has announced itself. */
+  ReplicaState found(ReplicaAddress address, boolean isSearched) {
+    ReplicaState replica = obtain(address);
+    replica.isFound = true;
+    boolean hasSlot = isSearched
+        || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
+    if (links > 0 && !replica.isConnected() && hasSlot) {
+      if (replica.isDown()) {
+        meet(replica);
+      }
+      replica.listAt = 0;
+    }
+    trim();
+    changed();
+    return replica;
+  }
+
+  private void meet(ReplicaState replica) {
+    replica.up();
+    replica.isListed = false;
+    replica.connectedTick = clock.tick();
+    replica.listAt = 0;
+    changed();
+  }
+
+  /** The sender of a change notice. Another JVM of this node may hold its connection. */
+  ReplicaState noticed(ReplicaAddress address) {
+    ReplicaState replica = obtain(address);
+    replica.isFound |= !replica.isConnected() && hasSiblings();
+    trim();
+    return replica;
+  }
+
+  private ReplicaState obtain(ReplicaAddress address) {
+    ReplicaState known = byAddress.get(address);
+    return known != null ? known : add(new ReplicaState(address, new ReplicaScore(total), clock));
+  }
+
+  private ReplicaState add(ReplicaState replica) {
+    byAddress.put(replica.address, replica);
+    all.add(replica);
+    return replica;
+  }
+
+  /** Another store answers at a replica's address. What the old one listed keeps its grace period. */
+  void retireListings(ReplicaState replica) {
+    ReplicaState old = new ReplicaState(replica.address, replica.score, clock);
+    old.up();
+    old.down();
+    old.isReplaced = true;
+    old.listedRanges = replica.listedRanges;
+    replica.listedRanges = 0;
+    all.add(old);
+    for (LogIndex log : store.logs()) {
+      log.listings.replaceAll(one -> one.replica() != replica
+          ? one
+          : new LogIndex.Listing(
+              old, one.epoch(), one.table(), one.revision(), one.ranges(), one.tooOld()));
+    }
+    trim();
+  }
+
+  /** The stores of this node's other JVMs. */
+  List<Long> siblingStores() {
+    return all.stream()
+        .filter(one -> one.isConnected() && !one.address.jvm().isEmpty() && one.store != 0)
+        .map(one -> one.store)
+        .limit(CatalogPage.SIBLINGS_MAX)
+        .toList();
+  }
+
+  /** A replica's catalog names the stores of its node's other JVMs. Each is a replica, too. */
+  void setSecondaries(ReplicaState primary, List<Long> stores) {
+    for (ReplicaState old : List.copyOf(primary.secondaries.values())) {
+      if (!stores.contains(old.store)) {
+        detach(old);
+        trim();
+      }
+    }
+    for (long number : stores) {
+      if (number != 0 && number != primary.store && !primary.isRemoved) {
+        ReplicaState secondary =
+            primary.secondaries.computeIfAbsent(number, none -> addSecondary(primary, number));
+        if (secondary.isDown()) {
+          meet(secondary);
+        }
+        trim();
+      }
+    }
+  }
+
+  private ReplicaState addSecondary(ReplicaState primary, long number) {
+    ReplicaState secondary = new ReplicaState(primary.address, primary.score, clock);
+    secondary.primary = primary;
+    secondary.store = number;
+    secondary.isFound = true;
+    all.add(secondary);
+    return secondary;
+  }
+
+  /** It is asked no more. What it listed keeps its grace period. */
+  private static void detach(ReplicaState replica) {
+    if (replica.primary != null) {
+      replica.primary.secondaries.remove(replica.store);
+    }
+    replica.primary = null;
+    replica.isReplaced = true;
+    replica.down();
+  }
+
+  /** Forgets the least useful replica beyond the limit. */
+  private void trim() {
+    List<ReplicaState> far = all.stream().filter(one -> !one.isConnected()).toList();
+    if (far.size() > FAR_MAX) {
+      ReplicaState worst = Collections.min(
+          far,
+          Comparator.comparing((ReplicaState one) -> one.wasUpWithin(ReplicaState.GRACE_MILLIS))
+              .thenComparing(ReplicaState::isDurable)
+              .thenComparing(one -> one.listedRanges > 0));
+      List.copyOf(worst.secondaries.values()).forEach(ReplicaSet::detach);
+      detach(worst);
+      worst.isRemoved = true;
+      all.remove(worst);
+      byAddress.remove(worst.address, worst);
+      dropListings(worst, 0);
+      trim(); // a disconnect adds all stores of a node
+    }
+  }
+
+  /** Drops what a replica listed in any other epoch than this. */
+  void dropListings(ReplicaState replica, long epoch) {
+    for (LogIndex log : replica.listedRanges > 0 ? store.logs() : List.<LogIndex>of()) {
+      for (LogIndex.Listing listing : List.copyOf(log.listings)) {
+        if (listing.replica() == replica && listing.epoch() != epoch) {
+          log.list(listing.with(new Ranges()));
+          log.holeTick = clock.tick();
+          store.touch(log);
+        }
+      }
+    }
+  }
+
+  /** How many ranges a replica may list. Many large catalogs don't crowd out a small one. */
+  long rangesMax(ReplicaState replica) {
+    long free =
+        TOTAL_RANGES_MAX - all.stream().mapToLong(one -> one.listedRanges).sum();
+    return Math.max(RANGES_MIN, Math.min(RANGES_MAX, replica.listedRanges + free));
+  }
+}

@@ -1,0 +1,393 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.CursorEvent.FromSnapshot;
+import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.AskEnds;
+import io.fencewire.bus.message.SyncMessage.AskOffsets;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.CatalogRequest;
+import io.fencewire.bus.message.SyncMessage.ChangeNotice;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.ListTopic;
+import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.MergeSnapshot;
+import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
+import io.fencewire.bus.message.SyncMessage.ServeRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.BatchStore.Inventory;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates in the background, and reads locally:
+ *
+ * <ol>
+ *   <li>{@link LocalStore} indexes what the node has. {@link StoreCatalog} and {@link PullServer}
+ *       offer it to others.
+ *   <li>{@link CatalogFetcher} reads what the replicas have, and {@link PullScheduler} fetches the
+ *       difference. A failed transfer leaves a difference, so it is retried.
+ *   <li>A {@link StoreCursor} reads the store for a replay, a reader or a table. A {@link
+ *       SyncRound} tells it when it is caught up, and when a hole is a gap.
+ * </ol>
+ */
+public final class ReplicationEngine {
+  private final TaskScheduler clock;
+  private final ReplicationPort port;
+  private final GossipView gossip;
+  private final LocalStore store;
+  private final StoreCatalog catalog;
+  private final ReplicaSet replicas;
+  private final ChangeNotifier notifier;
+  private final PullServer server;
+  private final PullScheduler pulls;
+  private final CatalogFetcher catalogs;
+  private final RoundScheduler rounds;
+  private final CursorContext context;
+  private final StatusMonitor status;
+  private final CopyTracker copies;
+  private final AckServer acks;
+  private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
+
+  /** Whether the application has waited for copies at any node. Those have to be found. */
+  private boolean needsReplicas;
+
+  /**
+   * An empty store without a folder.
+   *
+   * @param epoch differs between all starts, and is not 0
+   * @param givePerSecond how many bytes other nodes may pull in a second
+   */
+  public ReplicationEngine(
+      PeerId self,
+      long epoch,
+      long givePerSecond,
+      GossipView gossip,
+      ReplicationPort port,
+      long nowNanos) {
+    this.clock = new TaskScheduler(nowNanos);
+    this.port = port;
+    this.gossip = gossip;
+    this.store = new LocalStore(clock, port, gossip, self, new StoreObserver());
+    this.catalog = new StoreCatalog(epoch);
+    this.replicas = new ReplicaSet(clock, store);
+    this.notifier = new ChangeNotifier(clock, replicas, port);
+    this.server = new PullServer(clock, store, port, givePerSecond);
+    this.pulls = new PullScheduler(clock, store, replicas, gossip, port);
+    this.rounds = new RoundScheduler(clock, store, replicas, port);
+    this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
+    this.status = new StatusMonitor(context, cursors.values());
+    this.copies = new CopyTracker(self, context);
+    this.catalogs = new CatalogFetcher(clock, store, replicas, pulls, port, copies.client());
+    this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
+  }
+
+  /** An author waits for messages to arrive here that gossip does not bring. */
+  private void fetchFrom(ReplicaAddress author) {
+    if (store.disk() != null) {
+      catalogs.noticed(
+          replicas.isConnected(author) ? replicas.noticed(author) : replicas.found(author, true));
+    }
+  }
+
+  private final class StoreObserver implements LocalStore.Observer {
+    @Override
+    public void changed(LogIndex log, boolean hasLost) {
+      list(log);
+      if (hasLost) {
+        pulls.check(log);
+        copies.evicted(log);
+      }
+    }
+
+    @Override
+    public void added(LogIndex log, Batch batch) {
+      if (store.isOwn(log)) {
+        copies.added(log, batch);
+      } else {
+        acks.added(log);
+      }
+    }
+
+    @Override
+    public void forgotten(LogIndex log) {
+      catalog.remove(log);
+      pulls.forget(log);
+    }
+  }
+
+  private void list(LogIndex log) {
+    if (catalog.changed(log)) {
+      notifier.changed();
+    }
+  }
+
+  /** The node has a folder. To be called before any batch is added. */
+  public void open(BatchStore disk, Inventory inventory) {
+    catalog.setFolder(inventory.store());
+    store.open(disk, inventory);
+    replicas.setActive(true);
+  }
+
+  /** The index that gossip reports its batches to. */
+  public LocalStore store() {
+    return store;
+  }
+
+  /** What other nodes have of the own messages. */
+  public CopyTracker copies() {
+    return copies;
+  }
+
+  /** A topic has come into use, so copies of it count from now on. */
+  public void retained() {
+    notifier.changed();
+  }
+
+  /** A buffer through which a plain subscriber reads the disk. */
+  public ReadBuffer newBuffer(Consumer<LogId> loaded, Consumer<String> errors) {
+    return new ReadBuffer(clock, store, loaded, errors);
+  }
+
+  // Time.
+
+  /** A turn begins. */
+  public void setTime(long nowNanos) {
+    clock.setNanos(nowNanos);
+  }
+
+  /** A turn ends: does what follows from it. */
+  public void run() {
+    clock.run();
+  }
+
+  /** When it needs the next turn, in nanoseconds; null if it needs none. */
+  public @Nullable Long deadline() {
+    return clock.deadlineNanos();
+  }
+
+  // Other stores.
+
+  /** Gossip has a new link. */
+  public void connected(ReplicaAddress address, boolean canSync) {
+    boolean hadLinks = replicas.hasLinks();
+    replicas.connected(address, canSync);
+    rounds.linksChanged(hadLinks);
+    if (canSync && address.jvm().isEmpty()) {
+      copies.client().connected(address.peer());
+    }
+  }
+
+  /** A link has ended. */
+  public void disconnected(ReplicaAddress address) {
+    replicas.disconnected(address);
+    rounds.linksChanged(true);
+  }
+
+  /** Handles a message from the bus. */
+  public void handle(SyncMessage message, Consumer<SyncMessage> reply) {
+    store.applyRemovals();
+    if (message instanceof ServeRequest request) {
+      serve(request.from(), request.request(), reply::accept);
+    } else if (message instanceof AwaitCopies command) {
+      needsReplicas |= command.replicas().isEmpty();
+      updateActive();
+      copies.await(command, reply::accept);
+    } else if (message instanceof ReplicaFound found) {
+      replicas.found(new ReplicaAddress(found.peer(), ""), false);
+    } else if (message instanceof ListTopic list) {
+      reply.accept(catalog.list(store.logs(list.topic())));
+    } else if (message instanceof MergeSnapshot snapshot) {
+      merge(snapshot, reply);
+    } else if (message instanceof AskOffsets ask) {
+      ReplayStart.at(
+          context,
+          ask.topic(),
+          ask.id(),
+          offsets -> reply.accept(new LogEnds(offsets)),
+          cause -> reply.accept(new SyncFailure(FailureKind.TEMPORARY, cause)));
+    } else if (message instanceof AskEnds ask) {
+      reply.accept(new LogEnds(store.logs(ask.topic()).stream()
+          .filter(log -> log.highest > 0)
+          .map(log -> new Position(log.id, log.highest + 1, log.nextMessage))
+          .toList()));
+    }
+  }
+
+  private void serve(
+      ReplicaAddress from, SyncMessage.SyncRequest request, Consumer<SyncReply> reply) {
+    if (from.jvm().isEmpty()
+        && (request instanceof CatalogRequest || request instanceof ChangeNotice)) {
+      copies.client().sawStore(from.peer());
+    }
+    if (request instanceof PullRequest pull) {
+      server.serve(from, pull, reply);
+    } else if (request instanceof AckRequest ack) {
+      if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
+        notifier.watch(from);
+        catalog.markListed();
+      }
+      acks.serve(from, ack, reply);
+    } else if (request instanceof CatalogRequest list) {
+      CatalogPage page = catalog.page(list);
+      if (page.next() == 0) {
+        notifier.watch(from);
+      }
+      reply.accept(page.withSiblings(replicas.siblingStores()));
+    } else {
+      catalogs.noticed(replicas.noticed(from));
+      reply.accept(new NoticeReceipt());
+    }
+  }
+
+  /** A released node's table has no name. Its batches are merged, and cover nothing else. */
+  private void merge(MergeSnapshot snapshot, Consumer<SyncMessage> reply) {
+    TopicIndex topic = store.findTopic(snapshot.topic());
+    List<TableCursor> tables = topic == null ? List.of() : topic.tables();
+    if (!tables.stream().allMatch(StoreCursor::hasCredit)) {
+      clock.task(() -> merge(snapshot, reply)).after(100);
+      return;
+    }
+    List<AgedBatch> batches = snapshot.batches().stream()
+        .filter(batch -> batch.topic().equals(snapshot.topic()) && !tables.isEmpty())
+        .map(batch -> new AgedBatch(batch, 0))
+        .toList();
+    new BatchValidation(
+            gossip,
+            snapshot.from(),
+            batches,
+            (one, validity) -> {
+              Batch batch = one.batch();
+              if (validity == GossipView.Validity.ACCEPTED) {
+                LogIndex log = store.log(batch.topic(), batch.log(), batch.time());
+                log.topic.tables().forEach(table -> table.merge(log, batch, FromSnapshot.WHOLE));
+                store.touch(log);
+              }
+              return validity == GossipView.Validity.ACCEPTED
+                  || validity == GossipView.Validity.REFUSED;
+            },
+            isWhole -> reply.accept(
+                isWhole
+                    ? new NoticeReceipt()
+                    : new SyncFailure(
+                        FailureKind.TEMPORARY, "a wrong signature, or the validator timed out")))
+        .start();
+  }
+
+  // Cursors.
+
+  /** Opens the cursor of a replay, a reader or a table, or replaces it with a later attempt. */
+  public void subscribe(Subscribe asked) {
+    StoreCursor known = cursors.get(asked.id());
+    if (known != null && known.asked.attempt() >= asked.attempt()) {
+      return;
+    }
+    store.applyRemovals();
+    gossip.use(asked.topic());
+    TableState table = asked.cursor() == null ? null : asked.cursor().table();
+    List<LogRange> late = asked.cursor() == null ? List.of() : asked.cursor().late();
+    StoreCursor cursor = table != null
+        ? new TableCursor(context, asked, table, this::list)
+        : late.isEmpty() ? new ReplayCursor(context, asked) : new LateCursor(context, asked, late);
+    if (cursor.topic.cursors.isEmpty()) {
+      port.topicUse(new TopicUse(asked.topic(), true));
+    }
+    cursor.topic.cursors.add(cursor);
+    unsubscribe(asked.id());
+    cursors.put(asked.id(), cursor);
+    replicas.setActive(true);
+    notifier.flush();
+    catalogs.use(asked.topic(), table != null);
+    cursor.open();
+    cursor.setNodeStatus(status.ofReplicas());
+  }
+
+  /** A subscriber has taken some; false if it has no cursor. */
+  public boolean taken(Took took) {
+    StoreCursor cursor = cursors.get(took.id());
+    if (cursor == null || cursor.asked.attempt() != took.attempt()) {
+      return false;
+    }
+    cursor.taken(took.bytes());
+    return true;
+  }
+
+  /** Closes a cursor, if there is one. */
+  public void unsubscribe(long id) {
+    StoreCursor cursor = cursors.remove(id);
+    if (cursor == null) {
+      return;
+    }
+    TopicIndex topic = cursor.topic;
+    cursor.close();
+    topic.cursors.remove(cursor);
+    if (cursor instanceof TableCursor) {
+      store.logs(topic.name).forEach(store::touch); // it may have been all that kept them
+    }
+    if (topic.cursors.isEmpty()) {
+      catalogs.release(topic.name);
+      rounds.release(topic.name);
+      store.release(topic);
+      port.topicUse(new TopicUse(topic.name, false));
+    }
+    updateActive();
+  }
+
+  private void updateActive() {
+    replicas.setActive(store.disk() != null || !cursors.isEmpty() || needsReplicas);
+  }
+
+  /** Closes the cursors of all other JVMs than these. */
+  public void unsubscribeAllBut(Collection<String> jvms) {
+    cursors.values().stream()
+        .filter(one -> !jvms.contains(one.asked.jvm()))
+        .toList()
+        .forEach(one -> unsubscribe(one.asked.id()));
+  }
+
+  /** A topic is purged. The background does not fetch it again, and read-ahead is dropped. */
+  public void forget(String name) {
+    copies.forget(name);
+    for (LogIndex log : store.logs(name)) {
+      store.purge(log);
+      log.topic.cursors.forEach(cursor -> cursor.buffer.clear());
+    }
+  }
+
+  /** The number of open cursors. */
+  public int cursors() {
+    return cursors.size();
+  }
+
+  /** The number of cursors that wait for a replica. */
+  public long waitingCursors() {
+    return cursors.values().stream().filter(StoreCursor::isFetching).count();
+  }
+
+  /** The status of the whole store. */
+  public SyncStatus status() {
+    return status.ofNode();
+  }
+}

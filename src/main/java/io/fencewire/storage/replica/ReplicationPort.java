@@ -1,0 +1,52 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.SyncMessage.FindReplicas;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SearchResult;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.peer.SyncStatus;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The I/O of replication. Each callback is called once, in a turn of its own. */
+public interface ReplicationPort {
+  /** Sends a request to a replica. */
+  void send(SendRequest request, Consumer<SyncReply> reply);
+
+  /** Searches for replicas. The result is null if the search failed. */
+  void search(FindReplicas request, Consumer<@Nullable SearchResult> result);
+
+  /** Reads an open table for another node. */
+  void readTable(PullRequest request, Consumer<SyncReply> reply);
+
+  /** Runs a task that reads files. A failure is also logged. */
+  <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure);
+
+  /** Fsyncs what waits for the disk. The callback also follows a failure. */
+  void fsync(Runnable done);
+
+  /** Replaces the file of acknowledgements. A failure is logged. */
+  void saveCopies(byte[] content);
+
+  /** Gives a subscriber its next parts. */
+  void deliver(String jvm, Delivery delivery);
+
+  /** A topic has got its first cursor, or lost its last. */
+  void topicUse(TopicUse use);
+
+  /** The node's state or replica count has changed. */
+  void statusChanged(SyncStatus status);
+
+  /** Logs own messages that were evicted before they had a copy. */
+  void reportLoss(String messages);
+
+  /** Logs and counts a failure. */
+  void report(String action, String cause);
+
+  /** The wall clock, in milliseconds since 1970. */
+  long wallMillis();
+}

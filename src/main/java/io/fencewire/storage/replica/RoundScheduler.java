@@ -1,0 +1,208 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.FindReplicas;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SearchResult;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.common.BoundedMap;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Runs replica searches and rounds. All cursors that wait at the same time share one. */
+final class RoundScheduler {
+  /** For so long a finished round may justify a gap. */
+  static final long VALID_MILLIS = 10_000;
+
+  private static final long POLL_MILLIS = 250;
+  private static final long RETRY_MILLIS = 1_000;
+
+  /** After so many failed searches in a row, the waiting cursors are told. */
+  private static final int QUIET_FAILURES = 3;
+
+  private static final int TOPICS_MAX = 10_000;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicaSet replicas;
+  private final ReplicationPort port;
+  private final TaskScheduler.Task task;
+  private final Map<SyncRound.Purpose, SyncRound> waiting = new EnumMap<>(SyncRound.Purpose.class);
+  private final List<SyncRound> running = new ArrayList<>();
+  private final Map<RoundKey, SyncRound> latest = new BoundedMap<>(TOPICS_MAX);
+  private final Set<String> searchedTopics = new HashSet<>();
+
+  // The last search since the node got its first link or lost its last; null if there is none.
+  private @Nullable SearchResult discovery;
+  private @Nullable SyncRound searchingRound;
+  private long linkChanges;
+  private boolean isSearching;
+  private long retryAt;
+  private int failures;
+
+  private record RoundKey(SyncRound.Purpose purpose, String topic) {}
+
+  RoundScheduler(TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
+    this.clock = clock;
+    this.store = store;
+    this.replicas = replicas;
+    this.port = port;
+    this.task = replicas.onChange(this::run);
+  }
+
+  /** A round that begins after this tick. It may be finished already. */
+  SyncRound after(long tick, SyncRound.Purpose purpose, String topic) {
+    RoundKey key = new RoundKey(purpose, topic);
+    SyncRound round = latest.get(key);
+    if (round == null
+        || round.begunTick < tick
+        || round.wasDoneBefore(clock.now() - VALID_MILLIS)) {
+      round = waiting.computeIfAbsent(purpose, SyncRound::new);
+      round.topics.add(topic);
+      latest.put(key, round);
+      if (discovery != null && !discovery.hasPeers() && purpose == SyncRound.Purpose.START) {
+        discovery = null; // the node may have learned an address since
+      }
+      task.soon();
+    }
+    return round;
+  }
+
+  /** A link has begun or ended. The first and the last make the previous search worthless. */
+  void linksChanged(boolean hadLinks) {
+    if (hadLinks != replicas.hasLinks() || (discovery != null && !discovery.hasPeers())) {
+      discovery = null;
+      searchedTopics.clear();
+      linkChanges++;
+      retryAt = 0;
+    }
+  }
+
+  /** A topic's last cursor has closed. */
+  void release(String topic) {
+    if (searchedTopics.size() > TOPICS_MAX) {
+      searchedTopics.remove(topic);
+    }
+  }
+
+  boolean hasSearched() {
+    return discovery != null;
+  }
+
+  private void run() {
+    if (replicas.isActive()) {
+      search();
+      waiting
+          .values()
+          .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
+    }
+    running.removeIf(round -> round.tryFinish(replicas.hasLinks(), clock.now()));
+    if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty())) {
+      task.after(POLL_MILLIS);
+    }
+  }
+
+  private boolean tryBegin(SyncRound round) {
+    boolean needsSearch = round.purpose != SyncRound.Purpose.LOCAL
+        && (round.purpose != SyncRound.Purpose.RUN_ORDER || failures == 0);
+    if (needsSearch && (awaitsPeers(round) || !unsearched(round).isEmpty())) {
+      return false;
+    }
+    begin(round);
+    return true;
+  }
+
+  private void begin(SyncRound round) {
+    round.begin(replicas.all(), clock.tick());
+    running.add(round);
+    replicas.changed();
+  }
+
+  private boolean awaitsPeers(SyncRound round) {
+    return awaitsPeers(round.purpose);
+  }
+
+  /** Whether a round of this purpose would wait for the first peers. */
+  boolean awaitsPeers(SyncRound.Purpose purpose) {
+    return discovery == null
+        || replicas.isGathering()
+        || (!discovery.hasPeers()
+            && discovery.isDialing()
+            && clock.now() < replicas.aloneSince() + purpose.peerMillis);
+  }
+
+  /** Released nodes are found by topic. That takes long, so it is awaited only if there are any. */
+  private List<String> unsearched(SyncRound round) {
+    return replicas.all().stream().anyMatch(one -> one.kind == StoreKind.RELEASED && !one.isDown())
+        ? round.topics.stream().filter(topic -> !searchedTopics.contains(topic)).toList()
+        : List.of();
+  }
+
+  private void search() {
+    if (isSearching) {
+      return;
+    }
+    if (clock.now() < retryAt) {
+      task.at(retryAt);
+      return;
+    }
+    SyncRound hole = waiting.get(SyncRound.Purpose.HOLE);
+    if (searchingRound == null && hole != null && !awaitsPeers(hole)) {
+      searchingRound = waiting.remove(SyncRound.Purpose.HOLE);
+      hole.begunTick = clock.tick();
+    }
+    Set<String> topics =
+        new LinkedHashSet<>(searchingRound == null ? List.of() : searchingRound.topics);
+    waiting.values().forEach(round -> topics.addAll(unsearched(round)));
+    if (discovery == null || !topics.isEmpty()) {
+      isSearching = true;
+      long changes = linkChanges;
+      port.search(new FindReplicas(List.copyOf(topics)), result -> {
+        isSearching = false;
+        if (changes == linkChanges) {
+          searched(result, topics);
+        }
+        replicas.changed();
+      });
+    }
+  }
+
+  private void searched(@Nullable SearchResult result, Set<String> topics) {
+    if (result == null) {
+      failed(topics);
+      return;
+    }
+    failures = 0;
+    discovery = result;
+    searchedTopics.addAll(topics);
+    List<ReplicaState> found = result.replicas().stream()
+        .map(peer -> replicas.found(new ReplicaAddress(peer, ""), true))
+        .toList();
+    SyncRound hole = searchingRound;
+    if (hole != null) {
+      searchingRound = null;
+      hole.members.addAll(found);
+      begin(hole);
+    }
+  }
+
+  private void failed(Set<String> topics) {
+    retryAt = clock.now() + RETRY_MILLIS * Math.min(++failures, 10);
+    if (failures > QUIET_FAILURES) {
+      String cause = "the search for replicas has failed " + failures + " times, and is retried";
+      port.report("find replicas", cause);
+      waiting.values().forEach(round -> topics.addAll(round.topics));
+      for (String name : topics) {
+        TopicIndex topic = store.findTopic(name);
+        if (topic != null) {
+          topic.report(cause);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.peer.SyncStatus;
+import java.util.Collection;
+
+/** Derives the sync status, and reports its changes to the cursors and to the application. */
+final class StatusMonitor {
+  private static final long POLL_MILLIS = 1_000;
+
+  private final CursorContext node;
+  private final Collection<StoreCursor> cursors;
+  private final TaskScheduler.Task task;
+  private SyncStatus toCursors = SyncStatus.ALONE;
+  private SyncStatus toNode = SyncStatus.ALONE;
+
+  StatusMonitor(CursorContext node, Collection<StoreCursor> cursors) {
+    this.node = node;
+    this.cursors = cursors;
+    this.task = node.replicas().onChange(this::update);
+  }
+
+  /** Whether the catalogs are known, whatever is missing. */
+  SyncStatus ofReplicas() {
+    ReplicaSet replicas = node.replicas();
+    if (!replicas.hasLinks()) {
+      return SyncStatus.ALONE;
+    }
+    boolean isComparing =
+        replicas.isActive() && (!node.rounds().hasSearched() || replicas.hasUnlisted());
+    long count = replicas.all().stream()
+        .filter(one -> one.isListed && !one.isDown() && one.isTrusted() && !one.isTruncated)
+        .filter(one -> one.kind != StoreKind.MEMORY && one.isDurable())
+        .count();
+    return new SyncStatus(
+        isComparing ? SyncStatus.State.SYNCING : SyncStatus.State.IN_SYNC,
+        replicas.isActive() ? (int) count : 0,
+        0);
+  }
+
+  SyncStatus ofNode() {
+    SyncStatus known = ofReplicas();
+    double background = node.pulls().missing().asDoubleStream().sum();
+    double demanded =
+        cursors.stream().mapToLong(StoreCursor::missingBatches).asDoubleStream().sum();
+    return new SyncStatus(state(known), known.replicas(), (long) Math.max(background, demanded));
+  }
+
+  private SyncStatus.State state(SyncStatus known) {
+    return known.state() == SyncStatus.State.IN_SYNC
+            && (cursors.stream().anyMatch(StoreCursor::isFetching)
+                || node.pulls().missing().anyMatch(count -> count > 0))
+        ? SyncStatus.State.SYNCING
+        : known.state();
+  }
+
+  private void update() {
+    SyncStatus known = ofReplicas();
+    if (!known.equals(toCursors)) {
+      toCursors = known;
+      cursors.forEach(cursor -> cursor.setNodeStatus(known));
+    }
+    if (state(known) != toNode.state() || known.replicas() != toNode.replicas()) {
+      toNode = ofNode();
+      node.port().statusChanged(toNode);
+    }
+    if (toNode.state() == SyncStatus.State.SYNCING) {
+      task.after(POLL_MILLIS); // grace periods end without an event
+    }
+  }
+}

@@ -1,0 +1,551 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.CursorEvent;
+import io.fencewire.bus.message.CursorEvent.StatusChanged;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one topic from the local store for one subscriber. It merges the logs in arrival order,
+ * has missing batches fetched, and reports "caught up" and the status. A subclass says which batch
+ * of a log is next.
+ */
+abstract class StoreCursor {
+  private static final long POLL_MILLIS = 200;
+
+  /** For so long after its start, old messages wait for older ones that are being fetched. */
+  private static final long MERGE_MILLIS = 5_000;
+
+  /** A waiting log holds back the others for no longer without progress. */
+  private static final long HOLD_MILLIS = 45_000;
+
+  private static final long ERROR_INTERVAL_MILLIS = 400;
+  static final int PREFETCH_LOGS = 64;
+
+  final CursorContext node;
+  final Subscribe asked;
+  final TopicIndex topic;
+  final ReadBuffer buffer;
+  final long openedAt;
+
+  /** Looks at all waiting logs again. */
+  final TaskScheduler.Task recheck;
+
+  private final DeliveryQueue out;
+  private final TaskScheduler.Task task;
+  private final boolean wasEmpty;
+  private final Map<LogId, LogTrack> tracks = new LinkedHashMap<>();
+  private final TreeSet<LogTrack> byRun = new TreeSet<>(LogTrack.BY_RUN);
+
+  // A track is in at most one of these. In none, it waits for an earlier run.
+  private final Set<LogTrack> changed = new LinkedHashSet<>();
+  private final TreeSet<LogTrack> ready = new TreeSet<>(LogTrack.BY_ARRIVAL);
+  private final Set<LogTrack> loading = new HashSet<>();
+  private final Set<LogTrack> waiting = new LinkedHashSet<>();
+
+  // Waiting logs that hold back the others, and until when.
+  private final Set<LogTrack> holding = new HashSet<>();
+  private long holdUntil = Long.MAX_VALUE;
+
+  // The batch that a log has to pass: before "caught up", and before "in sync".
+  private final Map<LogTrack, Long> targets = new HashMap<>();
+  private final Map<LogTrack, Long> missing = new HashMap<>();
+
+  private @Nullable SyncRound startRound;
+  private long comparedAt = -1;
+  private boolean isCaughtUp;
+  private boolean wasCatchingUp;
+  private boolean isClosed;
+  private boolean isThrottled;
+  private long errorAt = TaskScheduler.NEVER;
+  private SyncStatus nodeStatus = SyncStatus.ALONE;
+  private @Nullable SyncStatus reported;
+
+  StoreCursor(CursorContext node, Subscribe asked) {
+    this.node = node;
+    this.asked = asked;
+    this.topic = node.store().topic(asked.topic());
+    this.openedAt = node.clock().now();
+    this.wasEmpty = topic.logs.values().stream().allMatch(log -> log.stored.isEmpty());
+    this.out = new DeliveryQueue(asked, node.port()::deliver);
+    this.buffer = new ReadBuffer(node.clock(), node.store(), this::loaded, this::report);
+    this.task = node.clock().task(this::advance);
+    this.recheck = node.clock().task(this::recheckWaiting);
+  }
+
+  // What a subclass decides.
+
+  /** The round that "caught up" waits for. */
+  abstract SyncRound.Purpose purpose();
+
+  /** Whether it knows where to start. */
+  abstract boolean isPositioned(boolean isCompared);
+
+  /** The next batch of a log. Null after {@link #obtain}, {@link #await} or {@link #rest}. */
+  abstract @Nullable StoredBatch next(LogTrack track);
+
+  /** Delivers what {@link #next} has returned. */
+  abstract void deliver(LogTrack track, StoredBatch stored);
+
+  /** Whether the subscriber has yet to get this batch. */
+  abstract boolean needs(LogIndex log, long number);
+
+  /** Whether it lacks batches that are listed, but can't be fetched now. */
+  boolean lacksUnreachable() {
+    return false;
+  }
+
+  /** How many of those only a table with stale keys covers. */
+  double unservedBatches() {
+    return 0;
+  }
+
+  // Events.
+
+  void open() {
+    startRound = node.rounds().after(node.clock().tick(), purpose(), topic.name);
+    topic.logs.values().forEach(this::changed);
+    task.soon();
+  }
+
+  void close() {
+    isClosed = true;
+    buffer.close();
+    recheck.cancel();
+  }
+
+  void taken(long bytes) {
+    out.taken(bytes);
+    task.soon();
+  }
+
+  void setNodeStatus(SyncStatus status) {
+    nodeStatus = status;
+    recheck.soon();
+  }
+
+  /** What is stored or listed of a log has changed. */
+  void changed(LogIndex log) {
+    LogTrack track = tracks.get(log.id);
+    if (track == null) {
+      track = new LogTrack(log);
+      tracks.put(log.id, track);
+    }
+    byRun.add(track);
+    unqueue(track);
+    changed.add(track);
+    task.soon();
+  }
+
+  /** A log has left the index. */
+  void forgotten(LogIndex log) {
+    LogTrack track = tracks.get(log.id);
+    if (track != null) {
+      finish(track);
+    }
+  }
+
+  /** Keeps a fetched batch if it continues what the cursor has. The store may have no space for it. */
+  void offer(LogIndex log, StoredBatch stored) {
+    changed(log);
+    long number = stored.batch().number();
+    LogRange demand = Objects.requireNonNull(tracks.get(log.id)).demand;
+    boolean follows = (demand != null && demand.from() == number)
+        || !needs(log, number - 1)
+        || buffer.next(log.id, number - 1) == number - 1
+        || log.refused.containsKey(number - 1);
+    if (follows && needs(log, number)) {
+      buffer.put(stored);
+    }
+  }
+
+  /** What it wants now of the batches that a replica lists. */
+  List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
+    if (isBacklogged() && !(hasCredit() && holding.contains(tracks.get(log.id)))) {
+      isThrottled = true;
+      return List.of();
+    }
+    LogTrack track = tracks.get(log.id);
+    LogRange demand =
+        track == null || listing.table() != null || !waiting.contains(track) ? null : track.demand;
+    return demand == null || !listing.ranges().has(demand.from())
+        ? List.of()
+        : List.of(new LogRange(
+            log.id,
+            demand.from(),
+            Math.min(demand.to(), listing.ranges().nextAbsent(demand.from()) - 1)));
+  }
+
+  /** Whether more batches would only evict those that wait for the subscriber. */
+  private boolean isBacklogged() {
+    return !ready.isEmpty() && buffer.isHalfFull();
+  }
+
+  /** Tells the subscriber of a failure that is retried. */
+  void report(String error) {
+    if (node.clock().now() - errorAt >= ERROR_INTERVAL_MILLIS) {
+      errorAt = node.clock().now();
+      send(new Delivery.Part(null, null, error));
+    }
+  }
+
+  private void loaded(LogId id) {
+    LogTrack track = tracks.get(id);
+    if (track != null) {
+      changed(track.log);
+    }
+  }
+
+  private void recheckWaiting() {
+    changed.addAll(waiting);
+    waiting.clear();
+    task.soon();
+  }
+
+  // For subclasses.
+
+  boolean hasCredit() {
+    return out.hasCredit();
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  boolean isCaughtUp() {
+    return isCaughtUp;
+  }
+
+  /** Whether it waits for batches that a replica lists. */
+  boolean isFetching() {
+    return !missing.isEmpty();
+  }
+
+  void send(Delivery.Part part) {
+    out.add(part);
+    task.soon();
+  }
+
+  void send(CursorEvent event) {
+    if (asked.cursor() != null) {
+      send(new Delivery.Part(null, null, null, event));
+    }
+  }
+
+  /** The first batch from this one on that is here, was refused, or is listed. */
+  long nextAvailable(LogIndex log, long from) {
+    long local = Math.min(log.nextLocal(from), buffer.next(log.id, from));
+    return local == from || node.gossip().isMuted(log.id)
+        ? local
+        : Math.min(local, log.nextListed(from));
+  }
+
+  /** Returns the first batch of a range, or has the range read or fetched and returns null. */
+  @Nullable
+  StoredBatch obtain(LogTrack track, long from, long to) {
+    LogIndex log = track.log;
+    StoredBatch stored = log.highest == 0 ? null : buffer.get(log.id, from);
+    if (stored == null && log.onDisk.has(from)) {
+      buffer.load(new LogRange(log.id, from, Math.min(to, log.onDisk.nextAbsent(from) - 1)));
+      loading.add(track);
+    } else if (stored == null) {
+      demand(track, from, to);
+      if (!log.isInFlight(from, node.clock().now())) {
+        markMissing(track);
+      }
+    }
+    return stored;
+  }
+
+  private void demand(LogTrack track, long from, long to) {
+    LogIndex log = track.log;
+    long here = Math.min(log.nextLocal(from + 1), buffer.next(log.id, from + 1));
+    track.demand = new LogRange(
+        log.id, from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
+    node.pulls().demand(log);
+    await(track);
+  }
+
+  /** Fetches the start of a run that waits for an earlier one. */
+  void demandAhead(LogTrack track, long from) {
+    LogIndex log = track.log;
+    if (track.demand == null
+        && !changed.contains(track)
+        && !ready.contains(track)
+        && !loading.contains(track)
+        && !buffer.isHalfFull()
+        && Math.min(log.nextLocal(from), buffer.next(log.id, from)) != from
+        && nextAvailable(log, from) == from) {
+      demand(track, from, Ranges.NONE);
+    }
+  }
+
+  /** Asks for a batch that only a suspect lists. Returns false if there is none that does. */
+  boolean trySuspects(LogTrack track, long number) {
+    for (LogIndex.Listing listing : track.log.listings) {
+      if (listing.table() == null
+          && !listing.replica().isDown()
+          && listing.ranges().has(number)
+          && !node.gossip().isMuted(track.log.id)) {
+        demand(track, number, Ranges.NONE);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void markMissing(LogTrack track) {
+    missing.put(track, track.log.lastKnown());
+  }
+
+  /** The log is looked at again when it changes, and after a while. */
+  void await(LogTrack track) {
+    waiting.add(track);
+  }
+
+  /**
+   * A log waits. In a new replay its stored and evicted batches keep their place in the arrival
+   * order. Otherwise {@code From.after} a message that overtook them would skip them.
+   */
+  void awaitInOrder(LogTrack track, long from) {
+    await(track);
+    if (!isCaughtUp
+        && asked.positions().isEmpty()
+        && (track.log.stored.next(from) != Ranges.NONE
+            || laterRun(track) != null
+            || track.log.nextListed(from) <= node.store().floor(track.log))) {
+      holding.add(track);
+    }
+  }
+
+  /** The next run of the same author that has something left, or null. */
+  @Nullable
+  LogTrack laterRun(LogTrack track) {
+    return sameAuthor(track, byRun.higher(track));
+  }
+
+  /** An earlier run of the same author that has something left, or null. */
+  @Nullable
+  LogTrack earlierRun(LogTrack track) {
+    return sameAuthor(track, byRun.lower(track));
+  }
+
+  private static @Nullable LogTrack sameAuthor(LogTrack track, @Nullable LogTrack other) {
+    return other != null && other.log.id.author().equals(track.log.id.author()) ? other : null;
+  }
+
+  /** Nothing waits for this log any more. The cursor may still be asking for a part of it. */
+  void rest(LogTrack track, boolean isAsking) {
+    if (isAsking) {
+      settle(track);
+      await(track);
+    } else {
+      finish(track);
+    }
+  }
+
+  private void settle(LogTrack track) {
+    targets.remove(track);
+    missing.remove(track);
+    LogTrack later = byRun.remove(track) ? laterRun(track) : null;
+    if (later != null) {
+      changed(later.log);
+    }
+  }
+
+  private void finish(LogTrack track) {
+    settle(track);
+    unqueue(track);
+    changed.remove(track);
+    tracks.remove(track.log.id);
+    buffer.release(track.log.id, Ranges.NONE);
+  }
+
+  private void unqueue(LogTrack track) {
+    ready.remove(track);
+    loading.remove(track);
+    waiting.remove(track);
+    holding.remove(track);
+  }
+
+  // A turn.
+
+  private void advance() {
+    if (isClosed) {
+      return;
+    }
+    SyncRound round = Objects.requireNonNull(startRound);
+    if (comparedAt < 0 && round.await(recheck)) {
+      comparedAt = node.clock().now();
+      byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
+    }
+    boolean isReached =
+        isPositioned(comparedAt >= 0) && merge() && !isCaughtUp && hasReached(round);
+    isCaughtUp |= isReached;
+    reportStatus();
+    if (isReached) {
+      out.add(new Delivery.Part(null, null));
+    }
+    if (isThrottled && !isBacklogged()) {
+      isThrottled = false;
+      recheck.soon();
+    } else if (!waiting.isEmpty()) {
+      recheck.after(POLL_MILLIS + waiting.size() / 10);
+    }
+    out.flush();
+  }
+
+  /** Delivers while the oldest batch is known. Returns whether all targets are passed. */
+  private boolean merge() {
+    while (true) {
+      while (!changed.isEmpty()) {
+        LogTrack track = changed.iterator().next();
+        changed.remove(track);
+        enqueue(track, look(track));
+      }
+      if (isHeld()
+          || ready.isEmpty()
+          || !loading.isEmpty()
+          || !out.hasCredit()
+          || !deliverOldest()) {
+        return targets.isEmpty();
+      }
+    }
+  }
+
+  private boolean isHeld() {
+    long now = node.clock().now();
+    holdUntil = holding.isEmpty() ? Long.MAX_VALUE : Math.min(holdUntil, now + HOLD_MILLIS);
+    if (holding.isEmpty() || ready.isEmpty() || now >= holdUntil) {
+      return false;
+    }
+    boolean isStored = ready.first().log.stored.has(ready.first().number);
+    if (!isStored) {
+      holdUntil = Long.MAX_VALUE; // From.after such a batch skips nothing of other authors
+    }
+    return isStored;
+  }
+
+  private @Nullable StoredBatch look(LogTrack track) {
+    track.demand = null;
+    holding.remove(track);
+    return next(track);
+  }
+
+  private void enqueue(LogTrack track, @Nullable StoredBatch head) {
+    if (head != null) {
+      unqueue(track);
+      track.number = head.batch().number();
+      track.order = head.order();
+      ready.add(track);
+      byRun.add(track);
+    }
+  }
+
+  private boolean deliverOldest() {
+    LogTrack track = Objects.requireNonNull(ready.pollFirst());
+    StoredBatch head = look(track); // it may have been evicted while it was queued
+    if (head == null) {
+      prefetch();
+    } else if (awaitsOlder(head)) {
+      enqueue(track, head);
+      recheck.after(POLL_MILLIS);
+      return false;
+    } else {
+      long number = head.batch().number();
+      if (!track.isOvertaking) {
+        targets.computeIfPresent(track, (same, last) -> number >= last ? null : last);
+        missing.computeIfPresent(track, (same, last) -> number >= last ? null : last);
+      }
+      topic.expose(head.order());
+      node.gossip().use(topic.name);
+      deliver(track, head);
+      buffer.release(track.log.id, number);
+      unqueue(track);
+      changed.add(track);
+    }
+    return true;
+  }
+
+  /** With more logs than the buffer holds, one read gets the next batches of several. */
+  private void prefetch() {
+    ready.stream()
+        .limit(PREFETCH_LOGS)
+        .filter(track ->
+            track.log.onDisk.has(track.number) && buffer.get(track.log.id, track.number) == null)
+        .forEach(track -> buffer.load(new LogRange(track.log.id, track.number, track.number)));
+  }
+
+  /** A new node gets a short history in the order of its publishing. */
+  private boolean awaitsOlder(StoredBatch head) {
+    long elapsed = node.clock().now() - openedAt;
+    return !isCaughtUp
+        && elapsed < MERGE_MILLIS
+        && head.age() > elapsed
+        && !buffer.isHalfFull()
+        && wasEmpty
+        && (comparedAt < 0 || !waiting.isEmpty());
+  }
+
+  private boolean hasReached(SyncRound round) {
+    if (comparedAt < 0) {
+      return false;
+    }
+    boolean needsGossip = round.purpose != SyncRound.Purpose.LOCAL
+        && (round.isPartial() || node.replicas().hasGossipOnlyPeer());
+    if (needsGossip && node.gossip().isCatchingUp(node.clock().now() - comparedAt)) {
+      wasCatchingUp = true;
+      recheck.after(POLL_MILLIS);
+      return false;
+    }
+    if (wasCatchingUp) { // what gossip has brought meanwhile is history too
+      wasCatchingUp = false;
+      byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
+    }
+    return targets.isEmpty();
+  }
+
+  private void reportStatus() {
+    boolean lacks = !missing.isEmpty() || lacksUnreachable();
+    SyncStatus.State state =
+        nodeStatus.state() == SyncStatus.State.IN_SYNC && (lacks || !isCaughtUp)
+            ? SyncStatus.State.SYNCING
+            : nodeStatus.state();
+    SyncStatus last = reported;
+    if (last == null
+        || last.state() != state
+        || last.replicas() != nodeStatus.replicas()
+        || (last.missingBatches() > 0) != lacks) {
+      SyncStatus status = new SyncStatus(
+          state,
+          nodeStatus.replicas(),
+          lacks ? (long) Math.max(1, missingBatches() + unservedBatches()) : 0);
+      reported = status;
+      send(new StatusChanged(status));
+      node.replicas().changed();
+    }
+  }
+
+  /** How many listed batches it is waiting for. */
+  long missingBatches() {
+    return (long) missing.keySet().stream()
+        .mapToDouble(track -> (double)
+            track.log.missingFrom(track.demand == null ? track.number : track.demand.from()))
+        .sum();
+  }
+}

@@ -1,0 +1,404 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.CursorEvent.FromSnapshot;
+import io.fencewire.bus.message.CursorEvent.RangeRefused;
+import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.common.Ranges;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cursor of a last-value table. It delivers each batch once, also late. What no log has any
+ * more, it takes from the tables of the same name at all replicas.
+ */
+final class TableCursor extends StoreCursor {
+  private final String name;
+  private final boolean isListed;
+  private final boolean isStale;
+  private final Consumer<LogIndex> catalog;
+  private final Map<LogId, LogCoverage> logs = new LinkedHashMap<>();
+  private final Set<LogId> unreachable = new HashSet<>();
+
+  /** For each log, how many batches it lacks that only tables with stale keys cover. */
+  private final Map<LogId, Long> unserved = new HashMap<>();
+
+  /** What the table has of one log. */
+  private static final class LogCoverage {
+    private final Ranges applied = new Ranges();
+
+    /** Applied, or stood in for by a snapshot. */
+    private final Ranges covered = new Ranges();
+
+    /** Counted as applied, but not listed. */
+    private final Ranges ignored = new Ranges();
+
+    /** Pulled from each replica's table in any case. */
+    private final Ranges suspects = new Ranges();
+
+    /** For each replica, the ranges that its table was asked for. */
+    private final Map<ReplicaState, LogIndex.Listing> merged = new HashMap<>();
+
+    private long revision;
+
+    /** Whether it ever had more ranges than a catalog entry names. */
+    private boolean wasFragmented;
+  }
+
+  /** The catalog is told of each log whose coverage has changed. */
+  TableCursor(CursorContext node, Subscribe asked, TableState state, Consumer<LogIndex> catalog) {
+    super(node, asked);
+    this.name = state.name();
+    this.isListed = state.isListed();
+    this.isStale = state.isStale();
+    this.catalog = isListed ? catalog : log -> {};
+    state.ignored().forEach(range -> of(range.log()).ignored.add(range.from(), range.to()));
+    state.suspects().forEach(range -> of(range.log()).suspects.add(range.from(), range.to()));
+    state.covered().forEach(range -> of(range.log()).covered.add(range.from(), range.to()));
+    Stream.concat(state.applied().stream(), state.ignored().stream()).forEach(range -> {
+      of(range.log()).applied.add(range.from(), range.to());
+      of(range.log()).covered.add(range.from(), range.to());
+    });
+  }
+
+  private LogCoverage of(LogId id) {
+    return logs.computeIfAbsent(id, none -> new LogCoverage());
+  }
+
+  @Override
+  void open() {
+    logs.forEach((id, coverage) -> {
+      coverage.revision = node.clock().tick();
+      catalog.accept(node.store().log(topic.name, id, 0));
+    });
+    // Replaces the entries of an earlier table of this name.
+    topic.logs.values().stream().filter(log -> log.sequence != 0).forEach(catalog);
+    super.open();
+  }
+
+  @Override
+  void forgotten(LogIndex log) {
+    logs.remove(log.id);
+    unreachable.remove(log.id);
+    unserved.remove(log.id);
+    super.forgotten(log);
+  }
+
+  String name() {
+    return name;
+  }
+
+  boolean isListed() {
+    return isListed;
+  }
+
+  boolean isStale() {
+    return isStale;
+  }
+
+  Ranges coverage(LogId id) {
+    Ranges listed = of(id).covered.copy();
+    listed.removeAll(of(id).ignored);
+    return listed;
+  }
+
+  long revision(LogId id) {
+    return of(id).revision;
+  }
+
+  @Override
+  SyncRound.Purpose purpose() {
+    return SyncRound.Purpose.START;
+  }
+
+  @Override
+  boolean isPositioned(boolean isCompared) {
+    return true;
+  }
+
+  @Override
+  boolean needs(LogIndex log, long number) {
+    return number >= 1 && !of(log.id).applied.has(number);
+  }
+
+  @Override
+  boolean lacksUnreachable() {
+    return !unreachable.isEmpty() || !unserved.isEmpty();
+  }
+
+  @Override
+  double unservedBatches() {
+    return unserved.values().stream().mapToDouble(Long::doubleValue).sum();
+  }
+
+  // Logs.
+
+  @Override
+  @Nullable
+  StoredBatch next(LogTrack track) {
+    LogIndex log = track.log;
+    LogCoverage has = of(log.id);
+    long number = nextNeeded(log);
+    long frontier = has.covered.last() + 1;
+    boolean wantsSnapshot = false;
+    boolean awaitsSnapshot = false;
+    for (LogIndex.Listing listing : log.listings) {
+      if (!snapshotRanges(log, listing, has.applied, 1).isEmpty()) {
+        wantsSnapshot |= !listing.replica().isDown();
+        awaitsSnapshot |= listing.replica().counts(log.id.author())
+            && !snapshotRanges(log, listing, has.covered, 1).isEmpty();
+      }
+    }
+    if (wantsSnapshot) {
+      node.pulls().demand(log);
+    }
+    boolean lacksUnserved = noteUnserved(log);
+    track.isOvertaking = true;
+    if (awaitsSnapshot) {
+      markMissing(track);
+      await(track);
+    } else if (number == Ranges.NONE) {
+      noteUnreachable(log);
+      rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot || lacksUnserved);
+      return null;
+    } else if (number > frontier && node.gossip().isPending(log.id, frontier)) {
+      await(track);
+    } else {
+      StoredBatch stored = obtain(track, number, Ranges.NONE);
+      if (track.demand == null) {
+        track.isOvertaking = false;
+        return stored;
+      }
+    }
+    // Live updates don't wait for a range that comes late.
+    return log.stored.has(frontier) ? buffer.get(log.id, frontier) : null;
+  }
+
+  /** The first available batch that is not applied. Refused ones are passed on the way. */
+  private long nextNeeded(LogIndex log) {
+    Ranges applied = of(log.id).applied;
+    long number = nextAvailable(log, applied.nextAbsent(1));
+    while (number != Ranges.NONE) {
+      if (!applied.has(number)) {
+        if (log.stored.has(number) || !log.refused.containsKey(number)) {
+          break;
+        }
+        markApplied(log, number);
+        send(new RangeRefused(new LogRange(log.id, number, number)));
+      }
+      number = nextAvailable(log, applied.nextAbsent(number));
+    }
+    return number;
+  }
+
+  /**
+   * What only stale tables cover makes this one incomplete. "Caught up" does not wait for it: they may
+   * stay stale for ever. Returns whether to poll the log, since grace periods end without an event.
+   */
+  private boolean noteUnserved(LogIndex log) {
+    unserved.remove(log.id);
+    Ranges lacking = null;
+    for (LogIndex.Listing listing : log.listings) {
+      if (isServed(listing)) {
+        continue;
+      }
+      for (LogRange range : tableRanges(log, listing, of(log.id).covered, SyncMessage.RANGES_MAX)) {
+        lacking = lacking == null ? new Ranges() : lacking;
+        if (listing.replica().counts(log.id.author())) {
+          lacking.add(range.from(), range.to());
+        }
+      }
+    }
+    if (lacking != null && !lacking.isEmpty()) {
+      unserved.put(log.id, lacking.count());
+    }
+    return lacking != null;
+  }
+
+  private static boolean isServed(LogIndex.Listing listing) {
+    return listing.revision() != SyncMessage.CatalogEntry.NOT_SERVED;
+  }
+
+  /** A transfer that was cut leaves the table incomplete, also after the grace period. */
+  private void noteUnreachable(LogIndex log) {
+    Ranges covered = of(log.id).covered;
+    unreachable.remove(log.id);
+    for (LogIndex.Listing listing : log.listings) {
+      ReplicaState replica = listing.replica();
+      if (replica.isDown()
+          && !replica.isReplaced
+          && replica.score.hasDelivered(log.id.author())
+          && (listing.table() == null || !tableRanges(log, listing, covered, 1).isEmpty())
+          && listing.ranges().all().entrySet().stream()
+              .anyMatch(run -> covered.nextAbsent(run.getKey()) <= run.getValue())) {
+        unreachable.add(log.id);
+      }
+    }
+  }
+
+  @Override
+  void deliver(LogTrack track, StoredBatch stored) {
+    markApplied(track.log, stored.batch().number());
+    send(new Delivery.Part(stored.batch(), null));
+  }
+
+  private void markApplied(LogIndex log, long number) {
+    LogCoverage has = of(log.id);
+    if (has.covered.has(number)) {
+      has.revision = node.clock().tick();
+    }
+    has.applied.add(number);
+    markCovered(log, number, number);
+  }
+
+  private void markCovered(LogIndex log, long from, long to) {
+    LogCoverage has = of(log.id);
+    has.wasFragmented |= has.covered.all().size() >= SyncMessage.RANGES_MAX;
+    if (has.wasFragmented && has.covered.nextAbsent(from) <= Math.min(to, has.covered.last())) {
+      has.revision = node.clock().tick(); // replicas may remember this hole
+    }
+    has.covered.add(from, to);
+    catalog.accept(log);
+  }
+
+  // Snapshots.
+
+  @Override
+  List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
+    if (listing.table() == null) {
+      return super.wanted(log, listing);
+    }
+    return hasCredit()
+        ? snapshotRanges(log, listing, of(log.id).applied, SyncMessage.RANGES_MAX)
+        : List.of();
+  }
+
+  /** Those of {@link #tableRanges} that can be pulled. */
+  private List<LogRange> snapshotRanges(
+      LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
+    return isServed(listing) ? tableRanges(log, listing, except, max) : List.of();
+  }
+
+  /** What a replica's table covers beyond these batches, that no log has and it was not asked for. */
+  private List<LogRange> tableRanges(
+      LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
+    if (!name.equals(listing.table())
+        || (except.nextAbsent(1) > listing.ranges().last()
+            && of(log.id).suspects.isEmpty())
+        || node.gossip().isMuted(log.id)) {
+      return List.of();
+    }
+    Ranges merged = merged(log, listing);
+    Ranges inLogs = log.listed();
+    List<LogRange> ranges = new ArrayList<>(0);
+    long from = listing.ranges().next(1);
+    while (from != Ranges.NONE && ranges.size() < max) {
+      long next = inLogs.nextAbsent(log.nextLacking(except.nextAbsent(merged.nextAbsent(from))));
+      if (next == from) {
+        next = LongStream.of(
+                listing.ranges().nextAbsent(from),
+                merged.next(from),
+                except.next(from),
+                log.nextLocal(from),
+                inLogs.next(from))
+            .min()
+            .orElseThrow();
+        ranges.add(new LogRange(log.id, from, next - 1));
+      }
+      from = listing.ranges().next(next);
+    }
+    return ranges.isEmpty() ? suspectRanges(log, listing, max) : ranges;
+  }
+
+  private List<LogRange> suspectRanges(LogIndex log, LogIndex.Listing listing, int max) {
+    Ranges unlisted = of(log.id).suspects.copy();
+    unlisted.removeAll(listing.ranges());
+    Ranges wanted = of(log.id).suspects.copy();
+    wanted.removeAll(unlisted);
+    wanted.removeAll(merged(log, listing));
+    return wanted.all().entrySet().stream()
+        .limit(max)
+        .map(run -> new LogRange(log.id, run.getKey(), run.getValue()))
+        .toList();
+  }
+
+  private Ranges merged(LogIndex log, LogIndex.Listing listing) {
+    Map<ReplicaState, LogIndex.Listing> all = of(log.id).merged;
+    LogIndex.Listing known = all.get(listing.replica());
+    if (known == null
+        || known.epoch() != listing.epoch()
+        || known.revision() != listing.revision()) {
+      known = listing.with(new Ranges());
+      all.keySet().removeIf(replica -> replica.isRemoved);
+      all.put(listing.replica(), known);
+    }
+    return known.ranges();
+  }
+
+  /** Takes a validated batch from another node's table. */
+  void merge(LogIndex log, Batch batch, FromSnapshot source) {
+    if (needs(log, batch.number()) || of(log.id).suspects.has(batch.number())) {
+      markApplied(log, batch.number());
+      send(new Delivery.Part(batch, null, null, source));
+      changed(log);
+    }
+  }
+
+  /** A replica's table has refused a pull. That holds for the listing that was asked, not for a later one. */
+  void markNotServed(LogIndex log, LogIndex.Listing refused) {
+    for (LogIndex.Listing one : List.copyOf(log.listings)) {
+      if (one.replica() == refused.replica()
+          && name.equals(one.table())
+          && one.epoch() == refused.epoch()
+          && one.revision() == refused.revision()) {
+        log.list(new LogIndex.Listing(
+            one.replica(),
+            one.epoch(),
+            name,
+            SyncMessage.CatalogEntry.NOT_SERVED,
+            one.ranges(),
+            0));
+      }
+    }
+  }
+
+  /** A replica's table has given all that it holds of a range. */
+  void cover(LogIndex log, LogIndex.Listing listing, LogRange range) {
+    LogCoverage has = of(log.id);
+    // Applied batches on either side join it, so that the merged ranges stay few.
+    merged(log, listing)
+        .add(
+            range.from(),
+            Math.min(has.applied.nextAbsent(range.to() + 1), has.suspects.next(range.to() + 1))
+                - 1);
+    markCovered(log, range.from(), range.to());
+  }
+
+  /**
+   * A full catalog entry hides the holes in its last range, each time it is sent. They are asked for
+   * once per revision. Returns false if this absent range is no such hole.
+   */
+  boolean rememberHole(LogIndex log, LogIndex.Listing listing, LogRange absent) {
+    boolean isHidden = listing.ranges().all().size() >= SyncMessage.RANGES_MAX
+        && absent.to() < listing.ranges().last();
+    if (isHidden) {
+      merged(log, listing).add(absent.from(), absent.to());
+    }
+    return isHidden;
+  }
+}

@@ -1,0 +1,56 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.peer.LogId;
+import io.fencewire.storage.journal.BatchStore;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The logs and cursors of one topic, and its arrival order. */
+final class TopicIndex {
+  final String name;
+  final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
+  final List<StoreCursor> cursors = new ArrayList<>(0);
+
+  private long highestOrder;
+  private long exposedOrder;
+
+  TopicIndex(String name) {
+    this.name = name;
+  }
+
+  /**
+   * The order key of a new batch. Backfill sorts by its publish time, but after everything that an
+   * application has seen. Otherwise {@code From.after} would skip it.
+   */
+  long nextOrder(long wallMillis, long age) {
+    long order = Math.max(0, wallMillis - age) * BatchStore.ORDER_PER_MILLI;
+    if (age == 0) {
+      order = Math.max(order, highestOrder + 1);
+    } else if (order <= exposedOrder) {
+      order = ++exposedOrder;
+    }
+    highestOrder = Math.max(highestOrder, order);
+    return order;
+  }
+
+  /** An application may have seen the batch with this key. */
+  void expose(long order) {
+    exposedOrder = Math.max(exposedOrder, order);
+    highestOrder = Math.max(highestOrder, order);
+  }
+
+  /** The open tables. */
+  List<TableCursor> tables() {
+    return cursors.stream()
+        .filter(TableCursor.class::isInstance)
+        .map(TableCursor.class::cast)
+        .toList();
+  }
+
+  /** Tells the cursors of a failure that is retried. */
+  void report(String error) {
+    cursors.forEach(cursor -> cursor.report(error));
+  }
+}

@@ -1,8 +1,0 @@
-package io.fencewire.wire;
-
-/** Asks for addresses of other peers. The protocol calls it PeerRequest. */
-public record AddressRequest() implements Message {
-  /** Appends nothing: the message has no body. */
-  @Override
-  public void encode(ByteWriter out) {}
-}

@@ -1,8 +1,0 @@
-package io.fencewire.wire;
-
-/** Asks for the puzzle of the epoch. */
-public record PuzzleRequest() implements Message {
-  /** Appends nothing: the message has no body. */
-  @Override
-  public void encode(ByteWriter out) {}
-}

@@ -1,0 +1,110 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.NodeVerticle;
+import io.fencewire.TwoNodes;
+import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.options.Quantity;
+import io.fencewire.released.Nobody;
+import io.fencewire.released.Released;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** Scripts that were written for the release still work. */
+class ReleasedCommandsTest {
+  /** Where there is no bound. */
+  private static final int MANY = 9;
+
+  @TempDir
+  private Path folder;
+
+  @Test
+  void everyCommandHasItsFlagsAndItsArguments() throws Exception {
+    var around = new Surroundings(Map.of(), Map.of(), NodeVerticle.class.getName());
+    Set<String> now = new TreeSet<>();
+    describe("fencewire", Commands.commandLine(around, launch -> 0), now);
+
+    new Released("commands.txt").mustBeAmong(now);
+  }
+
+  /** What there was to type is in the list itself. */
+  @Test
+  void whatWasTypedForTheReleaseEndsWithTheSameCode() throws Exception {
+    Released released = new Released("exit-codes.txt");
+    List<String> now = new ArrayList<>();
+    Files.createFile(folder.resolve("taken"));
+    try (TwoNodes nodes = new TwoNodes();
+        Nobody nobody = new Nobody()) {
+      Map<String, String> places = Map.of(
+          "{folder}", folder.toString(),
+          "{beta}", nodes.betaAddress(),
+          "{peer}", nodes.betaId().toString(),
+          "{stranger}", "0".repeat(64),
+          "{nobody}", nobody.address(),
+          "{admin}", nodes.openAdmin(new JsonObject()).toString());
+      for (String line : released.lines()) {
+        String typed = line.split(" ", 2)[1];
+        String filled = typed;
+        for (var place : places.entrySet()) {
+          filled = filled.replace(place.getKey(), place.getValue());
+        }
+        now.add(CommandRun.of(Map.of(), filled.split(" ")).code() + " " + typed);
+      }
+    }
+
+    released.mustBeAmong(now);
+  }
+
+  private static void describe(String name, CommandLine line, Set<String> now) {
+    CommandSpec command = line.getCommandSpec();
+    now.add(name + " is a command");
+    for (OptionSpec option : command.options()) {
+      for (String flag : option.names()) {
+        now.add(name + " " + flag + value(option));
+      }
+    }
+    if (command.options().stream().noneMatch(OptionSpec::required)) {
+      now.add(name + " needs no option");
+    }
+    int least = 0;
+    int most = 0;
+    for (PositionalParamSpec parameter : command.positionalParameters()) {
+      least += parameter.arity().min();
+      most += Math.min(MANY, parameter.arity().max());
+    }
+    for (int count = least; count <= most; count++) {
+      now.add(name + " takes arguments: " + count);
+    }
+    line.getSubcommands().forEach((word, further) -> describe(name + " " + word, further, now));
+  }
+
+  private static String value(OptionSpec option) {
+    if (option.arity().max() == 0) {
+      return "";
+    }
+    String value = option.defaultValueString();
+    boolean isKnown = option.showDefaultValue() != Visibility.NEVER // drawn
+        && value != null
+        && !value.isEmpty()
+        && !value.equals("null");
+    return " takes " + (option.arity().max() == 1 ? "a value" : "values")
+        + (isKnown ? ", or is " + readable(value) : "");
+  }
+
+  private static String readable(String value) {
+    return value.startsWith("PT") ? Quantity.text(Duration.parse(value)) : value;
+  }
+}

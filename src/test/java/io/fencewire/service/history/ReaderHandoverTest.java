@@ -1,0 +1,78 @@
+package io.fencewire.service.history;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.TestCluster;
+import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.KnownReader;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.peer.Gap;
+import io.fencewire.protocol.wire.Batches;
+import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** A named reader moves between the JVMs of a node. */
+class ReaderHandoverTest {
+  private static final Position START = new Position(Batches.LOG, 3, 3);
+
+  private static Readers start(Vertx vertx, Position end) throws IOException {
+    Readers readers = new Readers(
+        vertx,
+        new NodeBus(vertx, "shop"),
+        null,
+        new FailureLog("shop", () -> 0),
+        topic -> Future.succeededFuture(List.of(end)));
+    await(readers.start());
+    return readers;
+  }
+
+  private static Bookmark open(Readers readers, String name) {
+    return Objects.requireNonNull(await(readers.open("t", name, true, 10_000)));
+  }
+
+  private static List<Gap> gaps(Readers readers) {
+    ReaderCall call = new ReaderCall("t", "billing", new ReaderCommand.ListGaps());
+    return ((GapList) await(readers.call(call))).gaps();
+  }
+
+  @Test
+  void aJvmThatJoinsLaterGetsStartsOffsetsGapsAndDeletions() throws IOException {
+    try (TestCluster cluster = new TestCluster()) {
+      Readers first = start(cluster.join(), START);
+      await(open(first, "audit").close());
+      Bookmark before = open(first, "billing");
+      before.skip(new Gap(Batches.LOG, 3, 4, Gap.Reason.LOST), null);
+      before.put(new Position(Batches.LOG, 3, 5));
+      first.everySecond();
+      await(before.close());
+
+      Readers second = start(cluster.join(), new Position(Batches.LOG, 50, 50));
+      Bookmark after = open(second, "billing");
+      assertThat(after.position().start().starts()).containsExactly(START);
+      assertThat(after.position().offsets()).containsExactly(new Position(Batches.LOG, 3, 5));
+      after.skip(new Gap(Batches.LOG, 5, 6, Gap.Reason.LOST), null);
+      after.put(new Position(Batches.LOG, 3, 7));
+      List<Gap> merged = List.of(new Gap(Batches.LOG, 3, 6, Gap.Reason.LOST));
+      assertThat(gaps(second)).isEqualTo(merged);
+      second.everySecond();
+      Patience.until(
+          () -> gaps(first).equals(merged) && await(second.list()).size() == 2,
+          () -> "the JVMs differ");
+
+      await(after.close());
+      await(second.call(new ReaderCall("t", "billing", new ReaderCommand.Delete())));
+      assertThat(await(first.list())).extracting(KnownReader::name).containsExactly("audit");
+    }
+  }
+}

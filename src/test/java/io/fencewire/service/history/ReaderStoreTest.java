@@ -1,0 +1,272 @@
+package io.fencewire.service.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderCommand.AddLetter;
+import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
+import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
+import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batches;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.Disk;
+import io.fencewire.storage.journal.FailureLog;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A reader's start, gaps and dead letters are saved and passed on with its offsets. */
+class ReaderStoreTest {
+  private static final long NOW = 1_800_000_000_000L;
+  private static final LogId LOG = Batches.LOG;
+
+  private final FailureLog failures = new FailureLog("test", () -> 0);
+
+  @TempDir
+  private Path folder;
+
+  private Disk disk;
+  private long origins;
+
+  /** Files with this ending can't be written. */
+  private String full = "none";
+
+  @BeforeEach
+  void open() throws IOException {
+    Disk real = Disk.folder(folder);
+    disk = (Disk) Proxy.newProxyInstance(
+        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+          if (method.getName().matches("replace|update")
+              && ((String) arguments[0]).endsWith(full)) {
+            throw new IOException("No space left on device");
+          }
+          try {
+            return method.invoke(real, arguments);
+          } catch (InvocationTargetException thrown) {
+            throw thrown.getTargetException();
+          }
+        });
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    disk.close();
+  }
+
+  private ReaderStore create(@Nullable Disk on) throws IOException {
+    ReaderProgress first = ReaderProgress.startingAt(
+        "t", "billing", 0, new ReaderStart(NOW, 0), List.of(new Position(LOG, 3, 3)));
+    return ReaderStore.create(on, first, ++origins, NOW, failures);
+  }
+
+  private String file(String ending) throws IOException {
+    return disk.names().stream().filter(name -> name.endsWith(ending)).findAny().orElseThrow();
+  }
+
+  private ReaderStore load() throws IOException, WireException {
+    return ReaderStore.load(disk, file(".reader"), ++origins, failures);
+  }
+
+  private ReaderProgress afterCrash() throws IOException, WireException {
+    ReaderStore loaded = load();
+    loaded.close(false);
+    return loaded.progress(NOW);
+  }
+
+  private static Gap lost(long from, long to) {
+    return new Gap(LOG, from, to, Gap.Reason.LOST);
+  }
+
+  /** The reader gives a message up, and passes it. */
+  private static void giveUp(ReaderStore store, long number) {
+    store.add(new AddLetter(
+        new MessageId(LOG, number),
+        NOW,
+        Bytes.wrap(new byte[1_000]),
+        new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false)));
+    store.put(0, new Position(LOG, number, number + 1));
+  }
+
+  private static void discard(ReaderStore store, long number) {
+    int count = store.withLetters(letters -> letters.discard(new MessageId(LOG, number)));
+    assertThat(count).isEqualTo(1);
+  }
+
+  private static List<Long> letters(ReaderProgress progress) {
+    return progress.letters().letters().stream().map(one -> one.id().number()).toList();
+  }
+
+  private static ReaderChanges changes(ReaderStore store) {
+    return Objects.requireNonNull(store.takeChanges("a", false, NOW));
+  }
+
+  @Test
+  void anOffsetIsNotSavedBeforeTheGapThatItPasses() throws Exception {
+    ReaderStore store = create(disk);
+    store.put(0, new Position(LOG, 3, 4));
+    store.skip(0, List.of(lost(4, 8)), List.of(new LogRange(LOG, 4, 8)));
+    store.put(0, new Position(LOG, 9, 10));
+    assertThat(afterCrash().offsets()).containsExactly(new Position(LOG, 3, 4));
+    store.save();
+    assertThat(afterCrash()).isEqualTo(store.progress(NOW));
+    store.close(true);
+  }
+
+  @Test
+  void anOffsetIsNotSavedBeforeTheDeadLetterThatItPassesAlsoOnAFullDisk() throws Exception {
+    ReaderStore store = create(disk);
+    for (long number = 3; number <= 4; number++) { // the first creates the file, the second appends
+      ReaderProgress before = afterCrash();
+      giveUp(store, number);
+      full = ".letters";
+      assertThatThrownBy(store::save).hasMessageContaining("No space");
+      assertThat(afterCrash()).isEqualTo(before);
+      full = "none";
+      store.save();
+      assertThat(afterCrash()).isEqualTo(store.progress(NOW));
+    }
+    store.close(true);
+  }
+
+  @Test
+  void aCrashBetweenTheTwoFilesOfASeekDoesNotBringTheOldOffsetsBack() throws Exception {
+    ReaderStore store = create(disk);
+    store.put(0, new Position(LOG, 9, 10));
+    store.seek(null, List.of(), NOW);
+    store.put(0, new Position(LOG, 10, 11)); // the old reader's last message
+    full = ".reader";
+    assertThatThrownBy(store::save).hasMessageContaining("No space");
+    store.close(false);
+    full = "none";
+
+    store = load();
+    assertThat(store.progress(NOW).offsets()).isEmpty();
+    store.put(NOW, new Position(LOG, 1, 2));
+    store.close(true);
+    assertThat(afterCrash().offsets()).containsExactly(new Position(LOG, 1, 2));
+  }
+
+  @Test
+  void aDamagedRecordAndAnIncompleteEndCostOnlyTheirOwnLetters() throws Exception {
+    ReaderStore store = create(disk);
+    List.of(3L, 4L, 5L).forEach(number -> giveUp(store, number));
+    store.close(true);
+    Path file = folder.resolve(file(".letters"));
+    byte[] content = Files.readAllBytes(file);
+    content[500] ^= 1;
+    Files.write(file, Arrays.copyOf(content, content.length - 10));
+
+    ReaderStore again = load();
+    giveUp(again, 6);
+    again.close(true);
+    assertThat(letters(afterCrash())).containsExactly(4L, 6L);
+  }
+
+  @Test
+  void theFileOfDeadLettersStaysSmall() throws Exception {
+    ReaderStore store = create(disk);
+    giveUp(store, 3);
+    for (long number = 4; number < 1_000; number++) {
+      giveUp(store, number);
+      if (number % 20 == 0) {
+        store.save();
+        store.withLetters(letters -> letters.discard(null));
+      }
+    }
+    store.close(true);
+    assertThat(Files.size(folder.resolve(file(".letters")))).isLessThan(150_000);
+    assertThat(afterCrash().letters()).isEqualTo(store.progress(NOW).letters());
+  }
+
+  @Test
+  void aStaleJvmBringsNeitherADiscardedLetterNorAnOldOffsetBack() throws IOException {
+    ReaderStore store = create(null);
+    ReaderStore stale = create(null);
+    giveUp(store, 3);
+    giveUp(store, 4);
+    stale.merge(store.progress(NOW), NOW);
+    stale.withLetters(letters -> letters.retry(null));
+    discard(store, 3);
+    store.seek(null, List.of(), NOW);
+
+    store.merge(stale.progress(NOW), NOW);
+    stale.merge(store.progress(NOW), NOW);
+    assertThat(letters(store.progress(NOW))).containsExactly(4L);
+    assertThat(store.progress(NOW).offsets()).isEmpty();
+    assertThat(stale.progress(NOW)).isEqualTo(store.progress(NOW));
+  }
+
+  @Test
+  void twoJvmsThatGiveUpOneMessageKeepOneLetter() throws IOException {
+    ReaderStore one = create(null);
+    ReaderStore other = create(null);
+    giveUp(one, 3);
+    giveUp(other, 3);
+    ReaderProgress ofOne = one.progress(NOW);
+    one.merge(other.progress(NOW), NOW);
+    other.merge(ofOne, NOW);
+    assertThat(letters(one.progress(NOW))).containsExactly(3L);
+    assertThat(one.progress(NOW)).isEqualTo(other.progress(NOW));
+  }
+
+  @Test
+  void anOffsetOfAnotherJvmDoesNotPassALetterThatWasLostOnItsWay() throws IOException {
+    ReaderStore store = create(null);
+    ReaderStore other = create(null);
+    giveUp(store, 3);
+    assertThat(other.merge(changes(store), NOW)).isTrue();
+    giveUp(store, 4);
+    changes(store);
+    store.put(0, new Position(LOG, 5, 6));
+    assertThat(other.merge(changes(store), NOW)).isFalse();
+    assertThat(other.progress(NOW).offsets()).containsExactly(new Position(LOG, 3, 4));
+  }
+
+  @Test
+  void aJvmWhoseClockIsBehindGetsTheGapsAndNoLaterStart() throws IOException {
+    ReaderStore store = create(null);
+    store.skip(0, List.of(lost(4, 8)), List.of());
+    store.put(0, new Position(LOG, 3, 9));
+    ReaderProgress sent =
+        Objects.requireNonNull(store.takeChanges("a", false, NOW + 500)).changes();
+    ReaderProgress there = ReaderStore.create(null, sent, 9, 1_000, failures).progress(1_000);
+    assertThat(there.skipped()).containsExactly(lost(4, 8));
+    assertThat(there.starts()).containsExactly(new Position(LOG, 3, 3));
+    assertThat(Objects.requireNonNull(there.start()).age()).isBetween(500L, 502L);
+    assertThat(store.takeChanges("a", false, NOW)).isNull();
+  }
+
+  @Test
+  void aClockThatWentBackSkipsNothingForItsAge() {
+    ReaderState state = new ReaderState(0, new ReaderStart(NOW, 0), NOW);
+    assertThat(state.position(NOW - 1).start().ageMax()).isNegative();
+  }
+
+  @Test
+  void gapsAreMergedAndTheOldestGoesAtTheLimit() {
+    SkippedRanges skipped = new SkippedRanges();
+    List.of(lost(1, 2), lost(6, 7), lost(3, 5), lost(2, 6)).forEach(skipped::add);
+    assertThat(skipped.all()).containsExactly(lost(1, 7));
+    for (long i = 1; i <= SkippedRanges.MAX; i++) {
+      skipped.add(lost(10 * i, 10 * i));
+    }
+    assertThat(skipped.all()).hasSize(SkippedRanges.MAX).startsWith(lost(10, 10));
+  }
+}

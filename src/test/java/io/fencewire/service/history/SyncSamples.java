@@ -1,0 +1,72 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.CatalogEntry;
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Run;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** Peers, logs and batches for tests of the sync protocols. */
+final class SyncSamples {
+  static final String TOPIC = "orders";
+  static final LogId LOG = log(1, 0);
+
+  private SyncSamples() {}
+
+  static PeerId peer(int number) {
+    return PeerId.of(ByteBuffer.allocate(PeerId.SIZE).putInt(number).array());
+  }
+
+  static LogId log(int author, int start) {
+    return new LogId(peer(author), Run.of(start, 7));
+  }
+
+  static AgedBatch batch(LogId log, long number, int size, long age) {
+    byte[] body = new byte[size];
+    new Random(number).nextBytes(body);
+    return new AgedBatch(
+        Batch.signed(
+            Bytes.EMPTY,
+            log,
+            number,
+            number,
+            5,
+            TOPIC,
+            List.of(Bytes.wrap(body)),
+            digest -> Bytes.wrap(new byte[64])),
+        age);
+  }
+
+  static List<AgedBatch> batches(int count, int size) {
+    return IntStream.rangeClosed(1, count).mapToObj(i -> batch(LOG, i, size, 0)).toList();
+  }
+
+  static PullRequest pull(long from, long to, int bytesMax) {
+    return new PullRequest(List.of(new LogRange(LOG, from, to)), bytesMax, Long.MAX_VALUE, null);
+  }
+
+  static PullReply reply(List<AgedBatch> batches, LogRange... absent) {
+    return new PullReply(batches, List.of(absent), List.of(), null);
+  }
+
+  static CatalogPage page(long store, LogRange... ranges) {
+    return new CatalogPage(
+        store,
+        2,
+        3,
+        0,
+        StoreKind.FOLDER,
+        List.of(new CatalogEntry(TOPIC, LOG, 5, null, 0, List.of(ranges))));
+  }
+}

@@ -1,0 +1,60 @@
+package io.fencewire.service.history;
+
+import static io.fencewire.service.history.SyncSamples.LOG;
+import static io.fencewire.service.history.SyncSamples.TOPIC;
+import static io.fencewire.service.history.SyncSamples.batch;
+import static io.fencewire.service.history.SyncSamples.log;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.bus.Tables.Coverage;
+import io.fencewire.bus.Tables.Kept;
+import io.fencewire.bus.Tables.Mark;
+import io.fencewire.bus.Tables.Saved;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.ForgetfulDisk;
+import io.fencewire.storage.journal.NetworkFilter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** The sample of a table file with a trailer opens whole. */
+class TableFileTest {
+  private static final Path SAMPLE =
+      Path.of("src/test/resources/released/files/table/bb5392d85a72b95c20b848b2404b1cbc.table");
+
+  static final Bytes NETWORK = Bytes.parse("5a".repeat(32));
+
+  /** No two fields are equal, so a change of their order shows. */
+  static final Saved CONTENT = new Saved(
+      List.of(
+          new Kept(batch(LOG, 1, 8, 0).batch(), List.of(new Mark(0, "café", false))),
+          new Kept(batch(LOG, 2, 3, 0).batch(), List.of(new Mark(0, "tea", true)))),
+      new Coverage(
+          List.of(new LogRange(LOG, 1, 2), new LogRange(log(2, 1), 4, 6)),
+          List.of(new LogRange(LOG, 3, 20)),
+          List.of(new LogRange(LOG, 21, 22)),
+          List.of(new LogRange(log(2, 1), 1, 3)),
+          List.of(new LogRange(LOG, 5, 9)),
+          Map.of(LOG, 1_800_000_000_001L),
+          1_800_000_000_002L,
+          1_800_000_000_003L,
+          List.of("café")));
+
+  @Test
+  void theSampleOpensWithItsValuesItsNetworkAndItsCoverage() throws IOException {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
+    // No signature passes, so only the trailer can say that the batches are of this network.
+    TableStore store = new TableStore(disk, new NetworkFilter(NETWORK, batch -> false));
+
+    Saved opened = Objects.requireNonNull(store.load(TOPIC, "open"));
+
+    assertThat(opened.coverage()).isEqualTo(CONTENT.coverage());
+    assertThat(opened.batches()).isEqualTo(CONTENT.batches());
+  }
+}

@@ -1,0 +1,89 @@
+package io.fencewire.service.reach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.fuzz.Allocation;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Any bytes as a question, an answer, a card or an offer: they are refused, or survive a round trip. */
+@Timeout(10)
+class ReachFuzzTest {
+  @MethodSource("seeds")
+  @FuzzTest
+  void body(byte[] input) throws Exception {
+    check(input, bytes -> Questions.read(Buffer.buffer(bytes)), ReachFuzzTest::encode);
+    check(input, bytes -> Card.decode(afterKind(bytes)), Card::encode);
+    check(input, bytes -> Wanted.read(afterKind(bytes)), Wanted::encode);
+    check(
+        input,
+        bytes -> {
+          ByteReader in = afterKind(bytes);
+          return Map.entry(Wanted.readService(in), Card.decode(in));
+        },
+        offer -> Wanted.offer(offer.getKey(), offer.getValue()));
+    check(
+        input,
+        bytes -> Optional.ofNullable(Questions.address(Buffer.buffer(bytes)))
+            .filter(one -> one.port() != 0),
+        address -> Questions.answer(address.orElse(null)).getBytes());
+  }
+
+  private static byte[] encode(Questions.Asked asked) {
+    PeerId peer = asked.peer();
+    Wanted wanted = asked.wanted();
+    return (peer != null
+            ? asked.kind().of(peer)
+            : wanted != null ? asked.kind().of(wanted) : asked.kind().alone())
+        .getBytes();
+  }
+
+  private static ByteReader afterKind(byte[] bytes) {
+    return new ByteReader(bytes, Math.min(1, bytes.length), bytes.length);
+  }
+
+  private interface Decoder<T> {
+    T decode(byte[] bytes) throws WireException;
+  }
+
+  private static <T> void check(byte[] body, Decoder<T> decoder, Function<T, byte[]> encoder)
+      throws Exception {
+    Optional<T> value = Allocation.held(65_536 + 1_024L * body.length, () -> {
+      try {
+        return Optional.of(decoder.decode(body));
+      } catch (WireException refused) {
+        return Optional.empty();
+      }
+    });
+    if (value.isPresent()) {
+      assertThat(decoder.decode(encoder.apply(value.get()))).isEqualTo(value.get());
+    }
+  }
+
+  static Stream<byte[]> seeds() {
+    PeerId peer = PeerId.of(new byte[PeerId.SIZE]);
+    ListenAddress address = new ListenAddress("127.0.0.1", 4130);
+    Card card =
+        new Card(List.of(new Way(null, address), new Way(peer, new ListenAddress("::1", 1))));
+    Wanted wanted = new Wanted(new Service("resize", false), 5);
+    return Stream.of(
+        card.encode(),
+        Card.question(peer),
+        wanted.encode(),
+        Wanted.offer(wanted.service(), card),
+        Questions.DO_YOU.of(wanted).getBytes(),
+        Questions.answer(address).getBytes());
+  }
+}

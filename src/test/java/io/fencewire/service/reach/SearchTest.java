@@ -1,0 +1,180 @@
+package io.fencewire.service.reach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The way to a peer, on a clock of the test. */
+class SearchTest {
+  private static final PeerId ANN = peer(1);
+  private static final PeerId BEN = peer(2);
+  private static final Way THROUGH_ANN = new Way(ANN, null);
+  private static final Way THROUGH_BEN = new Way(BEN, null);
+  private static final Way OWN = new Way(null, new ListenAddress("203.0.113.7", 4130));
+
+  private final List<String> events = new ArrayList<>();
+  private final Set<PeerId> doubtful = new java.util.HashSet<>();
+  private long now = Long.MAX_VALUE - 1_000_000; // the clock of the JVM may overflow
+
+  private static PeerId peer(int number) {
+    byte[] bytes = new byte[PeerId.SIZE];
+    bytes[0] = (byte) number;
+    return PeerId.of(bytes);
+  }
+
+  private final Search.Port port = new Search.Port() {
+    @Override
+    public void ask(PeerId neighbour) {
+      events.add("ask " + neighbour.toBytes()[0]);
+    }
+
+    @Override
+    public void askNetwork(PeerId neighbour) {
+      events.add("publish " + neighbour.toBytes()[0]);
+    }
+
+    @Override
+    public void take(Way way) {
+      events.add(way.relay() == null ? "dial" : "through " + way.relay().toBytes()[0]);
+    }
+
+    @Override
+    public void end(boolean connected, String why) {
+      events.add(connected ? "found" : why);
+    }
+  };
+
+  private Search search(PeerId... neighbours) {
+    return new Search(List.of(neighbours), List.of(neighbours), doubtful::contains, port, now);
+  }
+
+  /** Goes on to the next time for which the search waits. */
+  private void later(Search search) {
+    now = search.deadline(now).orElseThrow();
+    search.wake(now);
+  }
+
+  @Test
+  void theFirstNeighbourThatKnowsThePeerPassesTheRequestOn() {
+    Search search = search(ANN, BEN);
+    search.answered(BEN, true, now);
+    search.found();
+    search.answered(ANN, true, now);
+
+    assertThat(events).containsExactly("ask 1", "ask 2", "through 2", "found");
+    assertThat(search.deadline(now)).isEmpty();
+  }
+
+  @Test
+  void whereThePeerWasLatelyIsTriedOnceBeforeTheNetworkIsAsked() {
+    Search search = search(ANN);
+    search.remember(OWN);
+    search.answered(ANN, false, now);
+    assertThat(events).containsExactly("ask 1", "dial");
+    search.lost(OWN, now);
+    search.told(new Card(List.of(OWN, THROUGH_BEN)), now);
+
+    assertThat(events).containsExactly("ask 1", "dial", "publish 1", "through 2");
+  }
+
+  @Test
+  void aNeighbourThatKnowsThePeerIsBetterThanMemory() {
+    Search search = search(ANN);
+    search.remember(OWN);
+    search.answered(ANN, true, now);
+    assertThat(events).containsExactly("ask 1", "through 1");
+  }
+
+  @Test
+  void aWayThatBringsNothingGetsCompany() {
+    Search search = search(ANN, BEN);
+    search.answered(ANN, true, now);
+    search.answered(BEN, true, now);
+    assertThat(events).doesNotContain("through 2");
+    long begun = now;
+    later(search);
+    assertThat(now - begun).as("within a second").isLessThan(1_000_000_000L);
+
+    assertThat(events).containsExactly("ask 1", "ask 2", "through 1", "through 2");
+  }
+
+  @Test
+  void aSlowRelayIsTriedAgainOnlyAfterItHasFailed() {
+    Search search = search(ANN);
+    search.answered(ANN, true, now);
+    later(search);
+    search.told(new Card(List.of(new Way(ANN, OWN.address()))), now);
+    assertThat(events).containsExactly("ask 1", "through 1", "publish 1");
+
+    search.lost(THROUGH_ANN, now);
+
+    assertThat(events).endsWith("publish 1", "through 1");
+  }
+
+  @Test
+  void aNeighbourWhosePromisesLedNowhereIsTriedLast() {
+    doubtful.add(ANN);
+    Search search = search(ANN, BEN, peer(3));
+    search.answered(BEN, true, now);
+    search.answered(peer(3), true, now);
+    search.answered(ANN, true, now);
+    search.lost(THROUGH_BEN, now);
+    search.lost(new Way(peer(3), null), now);
+
+    assertThat(events).endsWith("through 2", "through 3", "through 1");
+  }
+
+  @Test
+  void aSilentRelayDoesNotKeepTheNetworkFromBeingAsked() {
+    Search search = search(ANN, BEN);
+    search.answered(ANN, true, now);
+    search.answered(BEN, false, now);
+    later(search);
+
+    assertThat(events).endsWith("through 1", "publish 1");
+  }
+
+  @Test
+  void theNetworkIsAskedOnceNoNeighbourKnowsThePeer() {
+    Search search = search(ANN, BEN);
+    search.answered(ANN, false, now);
+    assertThat(events).containsExactly("ask 1", "ask 2");
+    search.answered(BEN, false, now);
+    search.told(new Card(List.of(OWN)), now);
+    search.lost(OWN, now);
+
+    assertThat(events).containsExactly("ask 1", "ask 2", "publish 1", "dial", "publish 2");
+  }
+
+  @Test
+  void aSlowNeighbourIsNotWaitedForButHeard() {
+    Search search = search(ANN, BEN);
+    later(search);
+    assertThat(events).endsWith("publish 1");
+    search.answered(BEN, true, now);
+
+    assertThat(events).endsWith("publish 1", "through 2");
+  }
+
+  @Test
+  void itEndsOnceNothingIsLeftToWaitFor() {
+    Search search = search(ANN);
+    search.answered(ANN, true, now);
+    search.lost(THROUGH_ANN, now);
+    later(search);
+
+    assertThat(events).containsExactly("ask 1", "through 1", "publish 1", "no way was found to it");
+  }
+
+  @Test
+  void aNodeWithoutNeighboursFindsNobody() {
+    search();
+
+    assertThat(events).containsExactly("no way was found to it");
+  }
+}

@@ -1,0 +1,164 @@
+package io.fencewire.storage.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.Row;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** An author whose only replica answers when the test says so. */
+class CopyTrackerTest {
+  private static final PeerId SELF = peer(1);
+  private static final PeerId HUB = peer(2);
+  private static final ReplicaAddress ADDRESS = new ReplicaAddress(HUB, "");
+
+  private record Call(AckRequest request, Consumer<SyncReply> reply) {}
+
+  private final ArrayDeque<Call> calls = new ArrayDeque<>();
+  private final List<CopyResult> results = new ArrayList<>();
+  private final ReplicationEngine engine =
+      new ReplicationEngine(SELF, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), 0);
+  private long millis;
+  private int topics;
+
+  @Test
+  void aFlushDoesNotCountAReconnectedReplicaThatHasLostItsFolder() {
+    reconnectAndFlush();
+    assertThat(results).isEmpty();
+    calls.remove().reply.accept(new AckReply(8, StoreKind.FOLDER, List.of()));
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::missing).containsExactly(1L);
+  }
+
+  @Test
+  void aFailedCheckOfTheFolderIsRetried() {
+    reconnectAndFlush();
+    calls.remove().reply.accept(new SyncFailure(FailureKind.TEMPORARY, "timeout"));
+    pass(100);
+    assertThat(results).isEmpty();
+    acknowledgeAll();
+    assertThat(results).extracting(CopyResult::problem).containsExactly("");
+  }
+
+  @Test
+  void theCopiesOfAReplicaThatIsAwayAgainCount() {
+    reconnectAndFlush();
+    assertThat(results).isEmpty();
+    engine.disconnected(ADDRESS);
+    calls.remove().reply.accept(new SyncFailure(FailureKind.TEMPORARY, "closed"));
+    assertThat(results).extracting(CopyResult::problem).containsExactly("");
+  }
+
+  @Test
+  void aTimeoutDuringTheCheckAbandonsNoEvictedMessageThatHadACopy() {
+    reconnectAndFlush();
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::abandoned).containsExactly(0L);
+    assertThat(results.get(0).problem()).contains("it has not answered");
+  }
+
+  @Test
+  void aWaitingPublishCostsNoMoreWhenManyTopicsWait() {
+    engine.connected(ADDRESS, true);
+    long first = bytesAllocatedByPublishes(500);
+    bytesAllocatedByPublishes(2_000);
+    assertThat(bytesAllocatedByPublishes(500)).isLessThan(3 * first);
+    acknowledgeAll();
+    assertThat(results).hasSize(3_000).allMatch(result -> result.problem().isEmpty());
+  }
+
+  private long bytesAllocatedByPublishes(int count) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int i = 0; i < count; i++) {
+      publish();
+    }
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  private void reconnectAndFlush() {
+    engine.connected(ADDRESS, true);
+    publish();
+    acknowledgeAll();
+    assertThat(results).extracting(CopyResult::problem).containsExactly("");
+    results.clear();
+    engine.disconnected(ADDRESS);
+    engine.connected(ADDRESS, true);
+    await(null);
+  }
+
+  /** One message on a new topic. It is evicted at once: this store holds nothing. */
+  private void publish() {
+    LogId log = new LogId(SELF, ++topics);
+    Bytes filler = Bytes.wrap(new byte[64]);
+    Batch batch = Batch.signed(filler, log, 1, 1, 0, "t" + topics, List.of(filler), any -> filler);
+    engine.store().addLive(batch, Row.OTHERS, false);
+    await(new LogRange(log, 1, 1));
+  }
+
+  private void await(@Nullable LogRange messages) {
+    engine.copies().await(new AwaitCopies(messages, null, 1, List.of(HUB), 20_000), results::add);
+    pass(1);
+  }
+
+  private void acknowledgeAll() {
+    for (Call call = calls.poll(); call != null; call = calls.poll()) {
+      List<LogAck> acks = call.request.logs().stream()
+          .map(one -> new LogAck(true, true, one.messages(), one.messages()))
+          .toList();
+      call.reply.accept(new AckReply(7, StoreKind.FOLDER, acks));
+      pass(1);
+    }
+  }
+
+  private void pass(long time) {
+    engine.run();
+    millis += time;
+    engine.setTime(millis * 1_000_000);
+    engine.run();
+  }
+
+  /** It records requests for acknowledgements, and answers all else with nothing. */
+  @SuppressWarnings("unchecked")
+  private <T> T fake(Class<T> type) {
+    InvocationHandler handler = (proxy, method, arguments) -> {
+      if (method.getName().equals("send")
+          && ((SendRequest) arguments[0]).request() instanceof AckRequest request) {
+        calls.add(new Call(request, (Consumer<SyncReply>) arguments[1]));
+      }
+      Class<?> result = method.getReturnType();
+      return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
+    };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static PeerId peer(int number) {
+    byte[] bytes = new byte[PeerId.SIZE];
+    bytes[0] = (byte) number;
+    return PeerId.of(bytes);
+  }
+}
