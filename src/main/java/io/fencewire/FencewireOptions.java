@@ -2,7 +2,7 @@ package io.fencewire;
 
 import io.fencewire.api.Discovery;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.Settings;
+import io.fencewire.options.NodeSettings;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class FencewireOptions {
   private final String drawn;
   private JsonObject keys;
-  private Settings settings;
+  private NodeSettings settings;
   private Discovery discovery = () -> Future.succeededFuture(List.of());
 
   /** The defaults. */
@@ -32,7 +32,7 @@ public final class FencewireOptions {
         .put("node", drawn)
         .put("listen", new JsonObject().put("port", 0))
         .put("peers", new JsonObject().put("book", ""));
-    settings = Settings.read(keys);
+    settings = NodeSettings.read(keys);
   }
 
   /** The defaults, with these keys of the configuration instead of theirs. */
@@ -115,7 +115,7 @@ public final class FencewireOptions {
   }
 
   private void take(JsonObject wished) {
-    settings = Settings.read(wished);
+    settings = NodeSettings.read(wished);
     keys = wished;
   }
 

@@ -4,35 +4,35 @@ import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
 import io.fencewire.api.JsonGateway;
 import io.fencewire.bus.DrainVerticle;
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.common.Letters;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
+import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.Settings;
-import io.fencewire.options.StartRefused;
+import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.identity.Identity;
 import io.fencewire.protocol.identity.KeyFile;
-import io.fencewire.protocol.identity.Starts;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.identity.StartCounter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.refresh.RefreshVerticle;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
-import io.fencewire.storage.journal.Disk;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storage.journal.TableRule;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -66,14 +66,14 @@ public final class NodeVerticle extends VerticleBase {
   private final @Nullable NodeOptions options;
   private final Discovery discovery;
   private final boolean mayRename;
-  private @Nullable Identity identity;
+  private @Nullable SigningIdentity identity;
   private long startNumber;
   private LongConsumer startSaver = number -> {};
-  private @Nullable Reservations reservations;
+  private @Nullable NodeReservations reservations;
   private @Nullable Closeable keyLock;
   private @Nullable DiskJournal journal;
   private @Nullable JobRegistry jobs;
-  private UnaryOperator<Disk> diskWrapper = UnaryOperator.identity();
+  private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
 
   /** A node that takes its options from the verticle's configuration. */
@@ -87,10 +87,10 @@ public final class NodeVerticle extends VerticleBase {
    * @param options null for those in the verticle's configuration
    * @param identity null for the one in the key file
    */
-  public NodeVerticle(@Nullable NodeOptions options, @Nullable Identity identity) {
+  public NodeVerticle(@Nullable NodeOptions options, @Nullable SigningIdentity identity) {
     this.options = options;
     this.identity = identity;
-    this.startNumber = Starts.byClock(System.currentTimeMillis());
+    this.startNumber = StartCounter.byClock(System.currentTimeMillis());
     this.discovery = () -> Future.succeededFuture(List.of());
     this.mayRename = false;
   }
@@ -109,7 +109,7 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   /** Wraps the disk of {@code gossip.folder}, to inject faults. Call it before the start. */
-  void wrapDisk(UnaryOperator<Disk> wrapper) {
+  void wrapDisk(UnaryOperator<StorageDirectory> wrapper) {
     diskWrapper = wrapper;
   }
 
@@ -138,7 +138,7 @@ public final class NodeVerticle extends VerticleBase {
     NodeOptions wished = options != null ? options : configured();
     wished.rolesMustSuit(vertx.isClustered());
     warnOfName(wished.server().profile().network());
-    Reservations made = new Reservations(vertx, wished.node());
+    NodeReservations made = new NodeReservations(vertx, wished.node());
     reservations = made;
     return Future.succeededFuture()
         .compose(begun -> {
@@ -151,16 +151,16 @@ public final class NodeVerticle extends VerticleBase {
 
   /** Nodes with another network name can't connect, and a copied name may look the same. */
   private static void warnOfName(String network) {
-    String unmeant = Letters.unmeant(network);
+    String unmeant = InvisibleCharacters.unmeant(network);
     if (!unmeant.isEmpty()) {
       LOG.warn(
           "network.name = {} has {}: only nodes whose name has that too are in this network",
-          Letters.quoted(network),
+          InvisibleCharacters.quoted(network),
           unmeant);
     }
   }
 
-  private Future<?> begin(NodeOptions chosen, Reservations made) {
+  private Future<?> begin(NodeOptions chosen, NodeReservations made) {
     return identity(chosen).compose(known -> {
       identity = known;
       made.identity(known.peerId());
@@ -196,28 +196,28 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   private NodeOptions configured() {
-    Settings settings = Settings.read(config());
+    NodeSettings settings = NodeSettings.read(config());
     if (settings.admin().enabled()) {
-      throw new StartRefused(
+      throw new ConfigurationException(
           "admin.enabled = true is wrong: only fencewire.jar, the program, has an"
               + " admin port; a node inside of another program is asked through PeerNetwork");
     }
     return NodeOptions.of(settings);
   }
 
-  private Future<Identity> identity(NodeOptions chosen) {
+  private Future<SigningIdentity> identity(NodeOptions chosen) {
     if (identity != null) {
       return Future.succeededFuture(identity);
     }
     return vertx.executeBlocking(() -> {
       chosen.mustSuit(vertx.isClustered());
       boolean isNew = Files.notExists(chosen.key());
-      Identity kept = KeyFile.loadOrCreate(chosen.key(), chosen.keys(), new SecureRandom());
+      SigningIdentity kept = KeyFile.loadOrCreate(chosen.key(), chosen.keys(), new SecureRandom());
       if (!vertx.isClustered()) { // there, all JVMs of a node have the same key
         keyLock = KeyFile.lock(chosen.key(), chosen.node());
       }
       if (chosen.gossip().signs()) {
-        Starts starts = new Starts(chosen.key(), chosen.refresh().book());
+        StartCounter starts = new StartCounter(chosen.key(), chosen.refresh().book());
         startNumber = starts.next(isNew, System.currentTimeMillis());
         startSaver = starts::raise;
       }
@@ -225,18 +225,18 @@ public final class NodeVerticle extends VerticleBase {
     });
   }
 
-  private Future<?> openJournal(NodeOptions chosen, Identity known) {
+  private Future<?> openJournal(NodeOptions chosen, SigningIdentity known) {
     JournalOptions told = chosen.journal();
     return told.folder() == null || !chosen.roles().contains(Role.GOSSIP)
         ? Future.succeededFuture()
         : vertx.executeBlocking(() -> {
           try {
             journal = DiskJournal.open(
-                diskWrapper.apply(Disk.folder(Objects.requireNonNull(told.folder()))),
+                diskWrapper.apply(StorageDirectory.folder(Objects.requireNonNull(told.folder()))),
                 told,
                 journalContext(chosen.gossip(), known));
           } catch (IOException problem) {
-            throw new StartRefused("gossip.folder = " + told.folder() + " is wrong: "
+            throw new ConfigurationException("gossip.folder = " + told.folder() + " is wrong: "
                 + (problem instanceof FileSystemException
                     ? problem.toString()
                     : problem.getMessage()));
@@ -245,8 +245,8 @@ public final class NodeVerticle extends VerticleBase {
         });
   }
 
-  private JournalContext journalContext(GossipOptions gossip, Identity known) {
-    Environment environment = Environment.of(vertx);
+  private JournalContext journalContext(GossipOptions gossip, SigningIdentity known) {
+    RuntimeEnvironment environment = RuntimeEnvironment.of(vertx);
     return new JournalContext(
         networkFilter(gossip, known),
         known.peerId(),
@@ -257,7 +257,7 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   /** In a network without signatures, a batch has zeros in their place. */
-  private static NetworkFilter networkFilter(GossipOptions gossip, Identity known) {
+  private static NetworkFilter networkFilter(GossipOptions gossip, SigningIdentity known) {
     return new NetworkFilter(
         gossip.network(),
         batch -> gossip.signs()
@@ -276,13 +276,13 @@ public final class NodeVerticle extends VerticleBase {
         });
   }
 
-  private Future<Void> agreed(NodeOptions chosen, Identity known) {
+  private Future<Void> agreed(NodeOptions chosen, SigningIdentity known) {
     return vertx.isClustered()
-        ? new OneIdentity(new NodeBus(vertx, chosen.node()), known.peerId()).begin()
+        ? new ClusterIdentityCheck(new NodeBus(vertx, chosen.node()), known.peerId()).begin()
         : Future.succeededFuture();
   }
 
-  private Future<?> deployAll(NodeOptions chosen, Identity known) {
+  private Future<?> deployAll(NodeOptions chosen, SigningIdentity known) {
     String node = chosen.node();
     Set<Role> roles = chosen.roles();
     ArrayDeque<Deployable> parts = new ArrayDeque<>();
@@ -314,7 +314,7 @@ public final class NodeVerticle extends VerticleBase {
     }
     if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
       parts.add(new ReachVerticle(
-          node, known.peerId(), chosen.reach(), new GuestDoor(vertx, chosen, known)));
+          node, known.peerId(), chosen.reach(), new OnDemandServers(vertx, chosen, known)));
       parts.add(new WorkVerticle(node, known.peerId()));
     }
     parts.add(new JsonGateway(node));

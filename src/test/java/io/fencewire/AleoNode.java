@@ -8,7 +8,7 @@ import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 
@@ -16,7 +16,7 @@ import io.vertx.core.json.JsonObject;
 final class AleoNode {
   private final String name;
   private final Vertx vertx;
-  private final Identity identity = RawAleoPeer.account();
+  private final SigningIdentity identity = RawAleoPeer.account();
   private final NodeVerticle verticle;
   private final Ear events;
 
@@ -35,7 +35,7 @@ final class AleoNode {
     await(vertx.deployVerticle(verticle));
   }
 
-  Identity identity() {
+  SigningIdentity identity() {
     return identity;
   }
 

@@ -17,11 +17,11 @@ import io.fencewire.peer.Role;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.SampleChain;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -106,10 +106,10 @@ class AleoNodesTest {
     try (RawAleoPeer peer = RawAleoPeer.dial(alpha.listening(), said)) {
       peer.initiate();
       alpha.nextConnection();
-      Buffer longest = Buffer.buffer(new byte[32 + Limits.ALEO_TRANSACTION_MAX]);
+      Buffer longest = Buffer.buffer(new byte[32 + WireLimits.ALEO_TRANSACTION_MAX]);
       await(alpha.network().publish("transactions", longest));
       assertThat(peer.await(UnconfirmedTransaction.class).transaction().size())
-          .isEqualTo(Limits.ALEO_TRANSACTION_MAX);
+          .isEqualTo(WireLimits.ALEO_TRANSACTION_MAX);
     }
   }
 
@@ -188,7 +188,7 @@ class AleoNodesTest {
     await(blocks.tell(20_000, SampleChain.hashes(AleoNetwork.TESTNET.firstBlock())));
   }
 
-  private void heard(Message message) {
+  private void heard(WireMessage message) {
     if (message instanceof Disconnect goodbye) {
       goodbyes.add(goodbye);
     }

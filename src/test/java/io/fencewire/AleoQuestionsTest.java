@@ -14,13 +14,13 @@ import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.BlockRequest;
 import io.fencewire.protocol.wire.BlockResponse;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.NoBlocks.Why;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
 import io.fencewire.protocol.wire.PuzzleRequest;
 import io.fencewire.protocol.wire.PuzzleResponse;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -227,7 +227,7 @@ class AleoQuestionsTest {
 
   private static void awaitPong(RawAleoPeer peer) throws IOException {
     peer.send(new Ping(17, NodeType.CLIENT, null));
-    Message message;
+    WireMessage message;
     do {
       message = peer.next();
       assertThat(message)

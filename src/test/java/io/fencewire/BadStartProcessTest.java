@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Bad starts from a shell, each in a JVM of its own: exit code 2 and one line. The shell allows
  * each 5 s of processor time, so that a busy machine alone makes no test fail. Here is one of each
- * kind; BadStartTest and BusGuardTest try all of them.
+ * kind; BadStartTest and BusSecurityCheckTest try all of them.
  */
 @Tag("process")
 class BadStartProcessTest {

@@ -4,14 +4,14 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.RawAleoPeer.Said;
-import io.fencewire.app.cli.Crawler;
+import io.fencewire.app.cli.CrawlerNode;
 import io.fencewire.app.crawl.CrawlListener;
 import io.fencewire.app.crawl.CrawlOptions;
-import io.fencewire.app.crawl.Finding;
-import io.fencewire.app.crawl.Finding.Nobody;
-import io.fencewire.app.crawl.Finding.Node;
-import io.fencewire.app.crawl.Lead;
-import io.fencewire.app.crawl.Progress;
+import io.fencewire.app.crawl.CrawlProgress;
+import io.fencewire.app.crawl.CrawlResult;
+import io.fencewire.app.crawl.CrawlResult.Nobody;
+import io.fencewire.app.crawl.CrawlResult.Node;
+import io.fencewire.app.crawl.CrawlTarget;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -20,8 +20,8 @@ import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.AddressRequest;
 import io.fencewire.protocol.wire.BlockLocators;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -46,9 +46,9 @@ class CrawlerTest implements CrawlListener {
 
   private final Vertx vertx = Vertx.vertx();
   private final List<RawAleoHost> hosts = new ArrayList<>();
-  private final Map<Integer, List<Message>> heard = new ConcurrentHashMap<>();
+  private final Map<Integer, List<WireMessage>> heard = new ConcurrentHashMap<>();
   private final Map<Integer, List<ListenAddress>> told = new ConcurrentHashMap<>();
-  private final Map<DialTarget, Finding> found = new HashMap<>();
+  private final Map<DialTarget, CrawlResult> found = new HashMap<>();
 
   @AfterEach
   void stop() throws IOException {
@@ -69,9 +69,9 @@ class CrawlerTest implements CrawlListener {
     told.put(0, List.of(client, validator, prover, nobody, new ListenAddress("10.0.0.1", 0)));
     told.put(1, List.of(client));
 
-    Progress end = await(crawl(client));
+    CrawlProgress end = await(crawl(client));
 
-    assertThat(end).isEqualTo(new Progress(3, 1, 0, 0));
+    assertThat(end).isEqualTo(new CrawlProgress(3, 1, 0, 0));
     node(client, NodeType.CLIENT, 7L, 5);
     node(validator, NodeType.VALIDATOR, 99L, 1);
     node(prover, NodeType.PROVER, null, 0);
@@ -81,7 +81,7 @@ class CrawlerTest implements CrawlListener {
     assertThat(((Nobody) Objects.requireNonNull(found.get(nobody))).reason())
         .isEqualTo(CloseReason.DIAL_FAILED);
     assertThat(Objects.requireNonNull(found.get(prover)).lead())
-        .isEqualTo(new Lead(prover, client));
+        .isEqualTo(new CrawlTarget(prover, client));
   }
 
   /** A Ping without locators, question upon question, an end without a word: all would be rude. */
@@ -98,7 +98,7 @@ class CrawlerTest implements CrawlListener {
 
     for (int i = 0; i < 2; i++) {
       assertThat(hosts.get(i).recordings()).as("connections").hasSize(1);
-      List<Message> said = heard.get(i);
+      List<WireMessage> said = heard.get(i);
       assertThat(said).filteredOn(AddressRequest.class::isInstance).hasSizeBetween(1, 2);
       assertThat(said).filteredOn(Ping.class::isInstance).isNotEmpty().allSatisfy(ping -> {
         BlockLocators locators = Objects.requireNonNull(((Ping) ping).locators());
@@ -123,12 +123,12 @@ class CrawlerTest implements CrawlListener {
   @Test
   void aCrawlThatIsEndedWaitsForNoHandshake() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Crawler crawler = crawler(new ListenAddress("127.0.0.1", silent.getLocalPort()));
-      Future<Progress> over = crawler.run(vertx);
+      CrawlerNode crawler = crawler(new ListenAddress("127.0.0.1", silent.getLocalPort()));
+      Future<CrawlProgress> over = crawler.run(vertx);
       silent.setSoTimeout(20_000);
       try (Socket dialled = silent.accept()) {
         crawler.end();
-        assertThat(await(over)).isEqualTo(new Progress(0, 0, 0, 1));
+        assertThat(await(over)).isEqualTo(new CrawlProgress(0, 0, 0, 1));
         assertThat(dialled.getInputStream().read()).as("the handshake begun").isNotNegative();
       }
     }
@@ -144,32 +144,32 @@ class CrawlerTest implements CrawlListener {
     assertThat(node.end()).isNull();
   }
 
-  private Future<Progress> crawl(ListenAddress start) {
+  private Future<CrawlProgress> crawl(ListenAddress start) {
     return crawler(start).run(vertx);
   }
 
-  private Crawler crawler(ListenAddress start) {
+  private CrawlerNode crawler(ListenAddress start) {
     JsonObject network = new JsonObject().put("profile", "aleo-testnet");
-    return new Crawler(
-        Crawler.options(network, null),
+    return new CrawlerNode(
+        CrawlerNode.options(network, null),
         RawAleoPeer.account(),
         new CrawlOptions(List.of(start), 100, Duration.ofSeconds(15), 8, true),
         this);
   }
 
   @Override
-  public void found(Finding finding) {
+  public void found(CrawlResult finding) {
     found.put(finding.lead().address(), finding);
   }
 
   @Override
-  public void progress(Progress progress) {
+  public void progress(CrawlProgress progress) {
     assertThat(progress.underWay()).isBetween(0, 8);
   }
 
   private ListenAddress host(long version, NodeType type) throws IOException {
     int number = hosts.size();
-    List<Message> messages = new CopyOnWriteArrayList<>();
+    List<WireMessage> messages = new CopyOnWriteArrayList<>();
     heard.put(number, messages);
     hosts.add(new RawAleoHost(
         Said.usual(TESTNET).with(version, type),

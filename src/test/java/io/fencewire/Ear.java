@@ -1,7 +1,7 @@
 package io.fencewire;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.message.Announcement;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer;
@@ -41,7 +41,8 @@ public final class Ear {
   /** Listens as an instance of a role that answers nothing by itself. */
   public static Ear asSilentRole(Vertx vertx, NodeBus bus, Role role) {
     Ear ear = new Ear(role.word());
-    await(new Presence(vertx, bus, new Presence.Start(role, 1, System::nanoTime), ear.unheard::add)
+    await(new RoleAnnouncer(
+            vertx, bus, new RoleAnnouncer.Start(role, 1, System::nanoTime), ear.unheard::add)
         .begin());
     return ear;
   }
@@ -49,16 +50,18 @@ public final class Ear {
   /** Listens as a role that is prepared for every connection and takes in every message. */
   public static Ear asRole(Vertx vertx, NodeBus bus, Role role) {
     Ear ear = new Ear(role.word());
-    await(new Presence(vertx, bus, new Presence.Start(role, 1, System::nanoTime), message -> {
-          if (message.body() instanceof RoleMessage.Prepare prepare) {
-            NodeBus.answer(
-                message, new RoleAnswer.Prepared(prepare.connection().token(), prepare.lease()));
-          } else if (message.body() instanceof RoleMessage.Arrivals
-              || message.body() instanceof RoleQuestion.AskHeard) {
-            NodeBus.answer(message, new RoleAnswer.Taken());
-          }
-          ear.unheard.add(message);
-        })
+    await(new RoleAnnouncer(
+            vertx, bus, new RoleAnnouncer.Start(role, 1, System::nanoTime), message -> {
+              if (message.body() instanceof RoleMessage.Prepare prepare) {
+                NodeBus.answer(
+                    message,
+                    new RoleAnswer.Prepared(prepare.connection().token(), prepare.lease()));
+              } else if (message.body() instanceof RoleMessage.Arrivals
+                  || message.body() instanceof RoleQuestion.AskHeard) {
+                NodeBus.answer(message, new RoleAnswer.Taken());
+              }
+              ear.unheard.add(message);
+            })
         .begin());
     return ear;
   }

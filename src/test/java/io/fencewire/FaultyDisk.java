@@ -1,6 +1,6 @@
 package io.fencewire;
 
-import io.fencewire.storage.journal.Disk;
+import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -14,8 +14,8 @@ public final class FaultyDisk {
   private FaultyDisk() {}
 
   /** The predicate gets each operation that can fail, with its file's suffix: "force log". */
-  public static Disk wrap(Disk disk, Predicate<String> fails) {
-    return wrap(Disk.class, disk, "folder", fails);
+  public static StorageDirectory wrap(StorageDirectory disk, Predicate<String> fails) {
+    return wrap(StorageDirectory.class, disk, "folder", fails);
   }
 
   private static <T> T wrap(Class<T> type, Object target, String file, Predicate<String> fails) {
@@ -36,7 +36,8 @@ public final class FaultyDisk {
               throw new IOException(ERROR);
             }
             Object result = method.invoke(target, args);
-            return result instanceof Disk.Input || result instanceof Disk.Output
+            return result instanceof StorageDirectory.Input
+                    || result instanceof StorageDirectory.Output
                 ? wrap(method.getReturnType(), result, suffix, fails)
                 : result;
           } catch (InvocationTargetException problem) {

@@ -8,10 +8,10 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
-import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -103,7 +103,7 @@ class FloodTest {
     try {
       Bytes network = Bytes.wrap(MessageDigest.getInstance("SHA-256")
           .digest("fencewire".getBytes(StandardCharsets.UTF_8)));
-      Message[] some = new Message[100];
+      WireMessage[] some = new WireMessage[100];
       for (long number = 1; true; number += some.length) {
         for (int i = 0; i < some.length; i++) {
           some[i] = Batch.signed(
@@ -128,7 +128,7 @@ class FloodTest {
   private static RawPeer connect(ListenAddress address, int key) throws IOException {
     RawPeer peer = RawPeer.dial(address, key);
     peer.send(peer.challenge(2));
-    assertThat(peer.next(Verdict.class).accepted()).isTrue();
+    assertThat(peer.next(HandshakeVerdict.class).accepted()).isTrue();
     return peer;
   }
 }

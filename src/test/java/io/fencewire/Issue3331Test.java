@@ -22,9 +22,9 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.ServerOptions;
 import io.vertx.core.Vertx;
@@ -165,7 +165,7 @@ class Issue3331Test {
     }
   }
 
-  private static ServerCommand send(ConnectionToken token, Message message) {
+  private static ServerCommand send(ConnectionToken token, WireMessage message) {
     return new ServerCommand.Send(token, Lease.NONE, deadline(), message);
   }
 

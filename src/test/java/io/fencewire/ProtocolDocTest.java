@@ -11,11 +11,11 @@ import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.MessageType;
-import io.fencewire.protocol.wire.Verdict;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class ProtocolDocTest {
       Pattern.compile("^\\| (\\d+) \\| `(\\w+)` \\|.*\\| (\\d*) ?\\|$", Pattern.MULTILINE);
 
   private static String text;
-  private static List<Message> messages;
+  private static List<WireMessage> messages;
 
   @BeforeAll
   static void read() throws IOException, WireException {
@@ -71,7 +71,7 @@ class ProtocolDocTest {
     ChallengeRequest responder = (ChallengeRequest) messages.get(2);
     assertSigned((ChallengeResponse) messages.get(1), responder, initiator.nonce());
     assertSigned((ChallengeResponse) messages.get(3), initiator, responder.nonce());
-    assertThat(messages.get(4)).isEqualTo(new Verdict(true, 0));
+    assertThat(messages.get(4)).isEqualTo(new HandshakeVerdict(true, 0));
   }
 
   @Test
@@ -101,7 +101,7 @@ class ProtocolDocTest {
   void theLimitsAreThoseOfTheProfile() {
     Map<String, String> expected = new TreeMap<>();
     for (MessageType type : MessageType.values()) {
-      int max = Limits.PRIVATE.max(type);
+      int max = WireLimits.PRIVATE.max(type);
       String name = type.name().replace("_", "");
       expected.put(type.id() + " " + name, max == 0 ? "–" : String.format(Locale.ROOT, "%,d", max));
     }
@@ -164,10 +164,10 @@ class ProtocolDocTest {
     return HexFormat.of().parseHex(digits.replaceAll("\\s", ""));
   }
 
-  private static Message decoded(byte[] frame) throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+  private static WireMessage decoded(byte[] frame) throws WireException {
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(frame);
-    Message message = decoder.next();
+    WireMessage message = decoder.next();
     assertThat(decoder.buffered()).isZero();
     return Objects.requireNonNull(message, "cut off: " + HexFormat.of().formatHex(frame));
   }

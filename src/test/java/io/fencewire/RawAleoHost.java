@@ -7,11 +7,11 @@ import io.fencewire.protocol.wire.AddressResponse;
 import io.fencewire.protocol.wire.BlockRequest;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
 import io.fencewire.protocol.wire.PuzzleRequest;
 import io.fencewire.protocol.wire.SampleChain;
+import io.fencewire.protocol.wire.WireMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,12 +36,12 @@ final class RawAleoHost implements AutoCloseable {
   private final ServerSocket listener;
   private final Supplier<List<ListenAddress>> others;
   private final List<RawAleoPeer> peers = new CopyOnWriteArrayList<>();
-  private final Consumer<Message> heard;
+  private final Consumer<WireMessage> heard;
   private volatile @Nullable Ping greeting;
   private volatile boolean losing;
 
   /** Begins to listen; {@code others} is whom it names when asked for peers. */
-  RawAleoHost(Said said, Supplier<List<ListenAddress>> others, Consumer<Message> heard)
+  RawAleoHost(Said said, Supplier<List<ListenAddress>> others, Consumer<WireMessage> heard)
       throws IOException {
     this.said = said;
     this.others = others;
@@ -96,7 +96,7 @@ final class RawAleoHost implements AutoCloseable {
       if (greeting != null) {
         peer.send(greeting);
       }
-      Message message;
+      WireMessage message;
       do {
         message = peer.next();
         if (message instanceof Ping) {

@@ -13,10 +13,10 @@ import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.protocol.wire.FrameLimits;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -51,7 +51,9 @@ final class RawAleoPeer implements AutoCloseable {
   private static final class WithBlocks implements FrameLimits {
     @Override
     public int max(MessageType type) {
-      return type == MessageType.BLOCK_RESPONSE ? Limits.ALEO_BLOCKS_MAX : Limits.ALEO.max(type);
+      return type == MessageType.BLOCK_RESPONSE
+          ? WireLimits.ALEO_BLOCKS_MAX
+          : WireLimits.ALEO.max(type);
     }
 
     @Override
@@ -145,7 +147,8 @@ final class RawAleoPeer implements AutoCloseable {
 
   /** Its ChallengeRequest, with or without a revision. */
   void sendRequest() throws IOException {
-    Message request = new ChallengeRequest(said.version, listenPort, said.type, said.address, 111);
+    WireMessage request =
+        new ChallengeRequest(said.version, listenPort, said.type, said.address, 111);
     byte[] frame = Frame.encode(request);
     if (said.revision) {
       int end = frame.length;
@@ -162,7 +165,7 @@ final class RawAleoPeer implements AutoCloseable {
     return new ChallengeResponse(said.genesis, said.restrictionsId, said.signer.sign(signed), 222);
   }
 
-  void send(Message message) throws IOException {
+  void send(WireMessage message) throws IOException {
     socket.getOutputStream().write(Frame.encode(message));
   }
 
@@ -171,8 +174,8 @@ final class RawAleoPeer implements AutoCloseable {
   }
 
   /** The next message, which must be of this type. */
-  <T extends Message> T next(Class<T> type) throws IOException {
-    Message message = next();
+  <T extends WireMessage> T next(Class<T> type) throws IOException {
+    WireMessage message = next();
     if (!type.isInstance(message)) {
       throw new AssertionError("a " + type.getSimpleName() + " was expected, not " + message);
     }
@@ -180,9 +183,9 @@ final class RawAleoPeer implements AutoCloseable {
   }
 
   /** The next message of this type, passing over others. */
-  <T extends Message> T await(Class<T> type) throws IOException {
+  <T extends WireMessage> T await(Class<T> type) throws IOException {
     while (true) {
-      Message message = next();
+      WireMessage message = next();
       if (type.isInstance(message)) {
         return type.cast(message);
       }
@@ -190,10 +193,10 @@ final class RawAleoPeer implements AutoCloseable {
   }
 
   /** The next message, of whatever type. */
-  Message next() throws IOException {
+  WireMessage next() throws IOException {
     try {
       byte[] buffer = new byte[4096];
-      Message message;
+      WireMessage message;
       while ((message = decoder.next()) == null) {
         int count = socket.getInputStream().read(buffer);
         if (count < 0) {

@@ -11,9 +11,9 @@ import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -28,7 +28,7 @@ public final class RawPeer implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 20_000;
 
   private final Socket socket;
-  private final FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+  private final FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
   private final Ed25519Identity identity;
 
   private RawPeer(Socket socket, Ed25519Identity identity) {
@@ -80,9 +80,9 @@ public final class RawPeer implements AutoCloseable {
   }
 
   /** Sends messages in one write. */
-  public void send(Message... messages) throws IOException {
+  public void send(WireMessage... messages) throws IOException {
     ByteWriter out = new ByteWriter(1024);
-    for (Message message : messages) {
+    for (WireMessage message : messages) {
       out.bytes(Frame.encode(message));
     }
     socket.getOutputStream().write(out.toArray());
@@ -101,8 +101,8 @@ public final class RawPeer implements AutoCloseable {
   }
 
   /** The next message, which must be of this type. */
-  public <T extends Message> T next(Class<T> type) throws IOException {
-    Message message = next();
+  public <T extends WireMessage> T next(Class<T> type) throws IOException {
+    WireMessage message = next();
     if (!type.isInstance(message)) {
       throw new AssertionError("a " + type.getSimpleName() + " was expected, not " + message);
     }
@@ -110,9 +110,9 @@ public final class RawPeer implements AutoCloseable {
   }
 
   /** The next message of this type, passing over others. */
-  public <T extends Message> T await(Class<T> type) throws IOException {
+  public <T extends WireMessage> T await(Class<T> type) throws IOException {
     while (true) {
-      Message message = next();
+      WireMessage message = next();
       if (type.isInstance(message)) {
         return type.cast(message);
       }
@@ -129,10 +129,10 @@ public final class RawPeer implements AutoCloseable {
     socket.close();
   }
 
-  private Message next() throws IOException {
+  private WireMessage next() throws IOException {
     try {
       byte[] buffer = new byte[4096];
-      Message message;
+      WireMessage message;
       while ((message = decoder.next()) == null) {
         int count = socket.getInputStream().read(buffer);
         if (count < 0) {

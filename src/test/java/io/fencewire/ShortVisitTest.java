@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -45,15 +45,15 @@ class ShortVisitTest {
           IntStream.range(0, WORDS).mapToObj(word -> number + "." + word).toList();
       said.addAll(words);
       try (RawPeer peer = RawPeer.dial(address, 10 + visit)) {
-        Message last = peer.challenge(0);
-        Stream<Message> all = Stream.of(
+        WireMessage last = peer.challenge(0);
+        Stream<WireMessage> all = Stream.of(
                 Stream.of(last),
                 words.stream()
                     .map(word -> TopicMessage.of(
                         "transactions", Bytes.wrap(word.getBytes(StandardCharsets.UTF_8)))),
                 Stream.of(new Ping(17, NodeType.CLIENT, null)))
             .flatMap(some -> some);
-        peer.send(all.toArray(Message[]::new));
+        peer.send(all.toArray(WireMessage[]::new));
         peer.await(Pong.class);
       }
     }

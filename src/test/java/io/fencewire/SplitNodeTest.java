@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.heartbeat.HeartbeatOptions;
+import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.StartRefused;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.MessageId;
@@ -109,7 +109,7 @@ class SplitNodeTest {
     await(cluster.join().deployVerticle(node(NODE, 1, Set.of(Role.GOSSIP))));
     Vertx stranger = cluster.join();
     assertThatThrownBy(() -> await(stranger.deployVerticle(node(NODE, 3, Role.ALL))))
-        .hasRootCauseInstanceOf(StartRefused.class)
+        .hasRootCauseInstanceOf(ConfigurationException.class)
         .hasMessageContaining("all JVMs of a node need the same key");
     await(stranger.deployVerticle(node(NODE, 1, Set.of(Role.HEARTBEAT))));
   }
@@ -118,7 +118,7 @@ class SplitNodeTest {
   void aPartOfANodeAloneIsRefused() {
     NodeVerticle part = node("part", 4, Set.of(Role.SERVER));
     assertThatThrownBy(() -> await(outside.deployVerticle(part)))
-        .hasRootCauseInstanceOf(StartRefused.class)
+        .hasRootCauseInstanceOf(ConfigurationException.class)
         .hasMessageContaining("roles = [server] is wrong");
   }
 

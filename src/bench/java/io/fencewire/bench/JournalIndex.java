@@ -16,7 +16,7 @@ import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.NetworkFilter;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -66,7 +66,7 @@ public final class JournalIndex {
     NetworkFilter network =
         new NetworkFilter(NodeOptions.fromJson(new JsonObject()).gossip().network(), batch -> true);
     return DiskJournal.open(
-        io.fencewire.storage.journal.Disk.folder(folder),
+        io.fencewire.storage.journal.StorageDirectory.folder(folder),
         JournalOptions.NONE.in(folder).keeping(2 * GIB),
         new JournalContext(
             network, null, 1 << 28, System::currentTimeMillis, System::nanoTime, new Random()));
@@ -89,7 +89,7 @@ public final class JournalIndex {
             "topic " + topic,
             List.of(Bytes.wrap(new byte[size])),
             digest -> Bytes.wrap(new byte[64]));
-        journal.addLive(batch, now * BatchStore.ORDER_PER_MILLI, Row.WANTED, true);
+        journal.addLive(batch, now * BatchStore.ORDER_PER_MILLI, RetentionClass.WANTED, true);
         if (n % 10_000 == 0) {
           journal.awaitKept();
         }

@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** A set of batch numbers, by log. */
 final class BatchSet {
-  private final Map<LogId, Ranges> logs = new LinkedHashMap<>();
+  private final Map<LogId, RangeSet> logs = new LinkedHashMap<>();
   private int size;
 
   BatchSet() {}
@@ -25,14 +25,14 @@ final class BatchSet {
   }
 
   void add(LogRange range) {
-    Ranges numbers = logs.computeIfAbsent(range.log(), none -> new Ranges());
+    RangeSet numbers = logs.computeIfAbsent(range.log(), none -> new RangeSet());
     size -= numbers.all().size();
     numbers.add(range.from(), range.to());
     size += numbers.all().size();
   }
 
   void remove(LogRange range) {
-    Ranges numbers = logs.get(range.log());
+    RangeSet numbers = logs.get(range.log());
     if (numbers != null) {
       size -= numbers.all().size();
       numbers.remove(range.from(), range.to());
@@ -47,21 +47,21 @@ final class BatchSet {
     return nextAbsent(range.log(), range.from()) > range.to();
   }
 
-  /** The lowest number from this one on that is in the set; {@link Ranges#NONE} if there is none. */
+  /** The lowest number from this one on that is in the set; {@link RangeSet#NONE} if there is none. */
   long next(LogId log, long from) {
-    Ranges numbers = logs.get(log);
-    return numbers == null ? Ranges.NONE : numbers.next(from);
+    RangeSet numbers = logs.get(log);
+    return numbers == null ? RangeSet.NONE : numbers.next(from);
   }
 
   /** The lowest number from this one on that is not in the set. */
   long nextAbsent(LogId log, long from) {
-    Ranges numbers = logs.get(log);
+    RangeSet numbers = logs.get(log);
     return numbers == null ? from : numbers.nextAbsent(from);
   }
 
   /** The smallest range that has this one and all numbers of its log. */
   LogRange span(LogRange range) {
-    Ranges numbers = logs.get(range.log());
+    RangeSet numbers = logs.get(range.log());
     return numbers == null
         ? range
         : new LogRange(

@@ -36,10 +36,10 @@ public final class Blocks {
   private static final int CONSENSUS_MAX = 0xffff;
 
   private final NodeBus bus;
-  private final NodeServers servers;
+  private final ServerDirectory servers;
   private final LongSupplier nanoTime;
 
-  Blocks(NodeBus bus, NodeServers servers, LongSupplier nanoTime) {
+  Blocks(NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
     this.bus = bus;
     this.servers = servers;
     this.nanoTime = nanoTime;
@@ -142,10 +142,10 @@ public final class Blocks {
   }
 
   private Future<Outcome> answer(
-      PeerQuestion question, Supplier<? extends io.fencewire.protocol.wire.Message> answer) {
+      PeerQuestion question, Supplier<? extends io.fencewire.protocol.wire.WireMessage> answer) {
     return bus.call(() -> {
       given(question, "question");
-      io.fencewire.protocol.wire.Message message = answer.get();
+      io.fencewire.protocol.wire.WireMessage message = answer.get();
       if (nanoTime.getAsLong() - question.deadline() >= 0) {
         return Future.succeededFuture(Outcome.EXPIRED);
       }

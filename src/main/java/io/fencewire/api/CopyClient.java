@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Asks gossip to wait for copies, and turns its results into failures. */
-record CopyClient(NodeBus bus, NodeServers servers) {
+record CopyClient(NodeBus bus, ServerDirectory servers) {
   /** Gossip answers at the timeout. This much later it has failed. */
   private static final long GRACE_MILLIS = 5_000;
 

@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.EndRetry;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;

@@ -24,7 +24,7 @@ final class HandlerRegistration implements Subscription {
   private final Vertx vertx;
   private final NodeBus bus;
   private final String topic;
-  private final Places places;
+  private final HandlerLimiter places;
   private final Function<Message<Asked>, Future<?>> answer;
   private final JobRegistry.Handler jobs;
   private volatile MessageConsumer<?>[] consumers = {};
@@ -38,7 +38,7 @@ final class HandlerRegistration implements Subscription {
       Vertx vertx,
       NodeBus bus,
       String topic,
-      Places places,
+      HandlerLimiter places,
       Function<Message<Asked>, Future<?>> answer) {
     this.vertx = vertx;
     this.bus = bus;
@@ -50,7 +50,7 @@ final class HandlerRegistration implements Subscription {
 
   Future<Subscription> start() {
     return bus.call(this::drainOnUndeploy)
-        .compose(guarded -> Requests.listen(bus, topic, this::arrived))
+        .compose(guarded -> RequestClient.listen(bus, topic, this::arrived))
         .<Subscription>map(consumer -> {
           consumers = new MessageConsumer<?>[] {consumer};
           return this;

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.JsonForm;
-import io.fencewire.common.Word;
+import io.fencewire.bus.JsonMapper;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Gap;
@@ -55,7 +55,7 @@ public final class JsonCommands {
    */
   public Future<JsonObject> execute(@Nullable Object body) {
     try {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       String command = request.text("do");
       return switch (command) {
         case "publish" -> publish(request);
@@ -69,14 +69,15 @@ public final class JsonCommands {
         case "disconnect" -> disconnect(request);
         case "ban" -> ban(request);
         default ->
-          throw new JsonRequest.Fault("do", "do must be " + COMMANDS + ", not '" + command + "'");
+          throw new JsonCommandParser.Fault(
+              "do", "do must be " + COMMANDS + ", not '" + command + "'");
       };
     } catch (RuntimeException problem) {
       return Future.failedFuture(problem);
     }
   }
 
-  private Future<JsonObject> publish(JsonRequest request) {
+  private Future<JsonObject> publish(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommands::topic);
     byte[] body = request.body();
     PublishOptions options = copies(request, request.has("replicas") ? 1 : 0);
@@ -86,7 +87,7 @@ public final class JsonCommands {
         .map(id -> new JsonObject().put("id", id.toString()));
   }
 
-  private Future<JsonObject> flush(JsonRequest request) {
+  private Future<JsonObject> flush(JsonCommandParser request) {
     String topic = request.has("topic") ? request.text("topic", JsonCommands::topic) : null;
     PublishOptions options = copies(request, 1);
     request.end();
@@ -95,7 +96,7 @@ public final class JsonCommands {
         .map(done -> new JsonObject().put("copies", options.getCopies()));
   }
 
-  private static PublishOptions copies(JsonRequest request, int usual) {
+  private static PublishOptions copies(JsonCommandParser request, int usual) {
     long seconds = PublishOptions.DEFAULT_TIMEOUT.toSeconds();
     return new PublishOptions()
         .setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, usual))
@@ -105,11 +106,11 @@ public final class JsonCommands {
   }
 
   /** Some older messages: the next ones follow the last of these. */
-  private Future<JsonObject> read(JsonRequest request) {
+  private Future<JsonObject> read(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommands::topic);
     int most = (int) request.number("most", 1, READ_MAX, READ);
     if (request.has("last") && request.has("after")) {
-      throw new JsonRequest.Fault("last", "either last or after can be given, and not both");
+      throw new JsonCommandParser.Fault("last", "either last or after can be given, and not both");
     }
     From from = request.has("last")
         ? From.last((int) request.number("last", 1, From.LAST_MAX))
@@ -147,7 +148,7 @@ public final class JsonCommands {
     return answer.future().onComplete(done -> stream.cancel());
   }
 
-  private Future<JsonObject> readers(JsonRequest request) {
+  private Future<JsonObject> readers(JsonCommandParser request) {
     request.end();
     return network.readers().map(all -> {
       JsonArray readers = new JsonArray();
@@ -161,7 +162,7 @@ public final class JsonCommands {
   }
 
   /** Deletes the messages of a topic, or what is known of one reader. */
-  private Future<JsonObject> forget(JsonRequest request) {
+  private Future<JsonObject> forget(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommands::topic);
     String reader = request.has("as") ? request.text("as") : null;
     request.end();
@@ -174,7 +175,7 @@ public final class JsonCommands {
   }
 
   /** Asks one peer, or if none is named any node that handles the topic. */
-  private Future<JsonObject> request(JsonRequest request) {
+  private Future<JsonObject> request(JsonCommandParser request) {
     PeerId peer = request.has("peer") ? request.text("peer", PeerId::parse) : null;
     String topic = request.text("topic", JsonCommands::topic);
     Buffer body = Buffer.buffer(request.body());
@@ -186,15 +187,15 @@ public final class JsonCommands {
         ? network.request(
             topic, body, new Asking().setPatience(patience).setRepeatable(isRepeatable))
         : network.request(peer, topic, body, patience);
-    return answer.map(given -> JsonForm.withBody(new JsonObject(), given.getBytes()));
+    return answer.map(given -> JsonMapper.withBody(new JsonObject(), given.getBytes()));
   }
 
-  private Future<JsonObject> peers(JsonRequest request) {
+  private Future<JsonObject> peers(JsonCommandParser request) {
     request.end();
     return network.peers().map(JsonCommands::list);
   }
 
-  private Future<JsonObject> connect(JsonRequest request) {
+  private Future<JsonObject> connect(JsonCommandParser request) {
     String address = request.text("address", text -> DialTarget.parse(text).toString());
     request.end();
     return network
@@ -204,13 +205,13 @@ public final class JsonCommands {
             .put("peer", connection.peer().toString()));
   }
 
-  private Future<JsonObject> disconnect(JsonRequest request) {
+  private Future<JsonObject> disconnect(JsonCommandParser request) {
     ConnectionToken token = request.text("token", ConnectionToken::parse);
     request.end();
     return network.disconnect(token).map(JsonCommands::outcome);
   }
 
-  private Future<JsonObject> ban(JsonRequest request) {
+  private Future<JsonObject> ban(JsonCommandParser request) {
     PeerId peer = request.text("peer", PeerId::parse);
     long seconds = request.number("seconds", 1, BAN_SECONDS_MAX);
     request.end();
@@ -225,7 +226,7 @@ public final class JsonCommands {
         .put("author", message.author().toString())
         .put("number", message.number())
         .put("time", message.time().toString());
-    return JsonForm.withBody(json, message.body().getBytes());
+    return JsonMapper.withBody(json, message.body().getBytes());
   }
 
   /** Messages that will not come, in JSON. */
@@ -235,7 +236,7 @@ public final class JsonCommands {
         .put("author", gap.log().author().toString())
         .put("from", gap.from())
         .put("to", gap.to())
-        .put("reason", Word.of(gap.reason()));
+        .put("reason", EnumNames.of(gap.reason()));
   }
 
   static String topic(String text) {
@@ -244,13 +245,13 @@ public final class JsonCommands {
   }
 
   private static JsonObject outcome(Outcome outcome) {
-    return new JsonObject().put("outcome", Word.of(outcome));
+    return new JsonObject().put("outcome", EnumNames.of(outcome));
   }
 
   private static JsonObject list(List<PeerStatus> peers) {
     JsonArray array = new JsonArray();
-    peers.forEach(peer -> array.add(JsonForm.of(peer.connection())
-        .put("state", Word.of(peer.state()))
+    peers.forEach(peer -> array.add(JsonMapper.of(peer.connection())
+        .put("state", EnumNames.of(peer.state()))
         .put("rtt", rtt(peer.rtt()))
         .put("height", peer.height())));
     return new JsonObject().put("peers", array);
@@ -269,7 +270,7 @@ public final class JsonCommands {
    * What a command that failed is answered with: {@code error}, and {@code key}, which says where.
    */
   public static JsonObject error(Throwable problem) {
-    String key = problem instanceof JsonRequest.Fault fault ? fault.key() : "";
+    String key = problem instanceof JsonCommandParser.Fault fault ? fault.key() : "";
     JsonObject error =
         new JsonObject().put("error", String.valueOf(problem.getMessage())).put("key", key);
     if (problem instanceof NotStoredException unstored) {
@@ -286,11 +287,11 @@ public final class JsonCommands {
       }
     }
     if (problem instanceof DialException dial) {
-      error.put("reason", Word.of(dial.reason()));
+      error.put("reason", EnumNames.of(dial.reason()));
     }
     if (problem instanceof PeerException peer) {
       error
-          .put("failure", Word.of(peer.failure()))
+          .put("failure", EnumNames.of(peer.failure()))
           .put("mayHaveBeenProcessed", peer.mayHaveBeenProcessed());
     }
     return error;

@@ -1,8 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
@@ -46,7 +46,7 @@ public final class JsonGateway extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    id = Long.toHexString(Environment.of(vertx).random().nextLong());
+    id = Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
     bus = new NodeBus(vertx, node);
     network = PeerNetwork.of(vertx, node);
     commands = new JsonCommands(network);
@@ -78,7 +78,7 @@ public final class JsonGateway extends VerticleBase {
   /** The answer says at which address the messages come; who asks for the same topic shares it. */
   private Future<JsonObject> subscribe(Object body) {
     try {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       String topic = request.text("topic", JsonCommands::topic);
       request.end();
       if (streams.size() >= TOPICS_MAX && !streams.containsKey(topic)) {
@@ -99,7 +99,7 @@ public final class JsonGateway extends VerticleBase {
    */
   private Future<JsonObject> read(Object body) {
     try {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       String topic = request.text("topic", JsonCommands::topic);
       String name = request.text("as");
       Reading how = JsonReaders.options(request, (JsonObject) body);

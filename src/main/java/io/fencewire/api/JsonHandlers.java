@@ -54,7 +54,7 @@ final class JsonHandlers {
    */
   Future<JsonObject> handle(Object body) {
     return bus.call(() -> {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       String topic = request.text("topic", JsonCommands::topic);
       int atOnce = (int) request.number("atOnce", 1, AT_ONCE_MAX, AT_ONCE_MAX);
       request.end();
@@ -78,7 +78,7 @@ final class JsonHandlers {
         .recover(problem -> {
           if (NodeBus.isDiscarded(problem)) {
             return Future.failedFuture(
-                new Requests.NotDelivered(NodeBus.BUSY, DrainNotice.HANDED_BACK));
+                new RequestClient.NotDelivered(NodeBus.BUSY, DrainNotice.HANDED_BACK));
           }
           if (!NodeBus.isAbsence(problem)) {
             return Future.failedFuture(problem);
@@ -88,20 +88,20 @@ final class JsonHandlers {
             gone.cancel().onFailure(bus.reporter());
           }
           return Future.failedFuture(
-              new Requests.NotDelivered(NodeBus.ABSENT, String.valueOf(problem.getMessage())));
+              new RequestClient.NotDelivered(NodeBus.ABSENT, String.valueOf(problem.getMessage())));
         });
   }
 
   /** Drains the topic's JSON handler. Its consumer gets no request until the next {@code handle}. */
   Future<JsonObject> drain(Object body) {
     return bus.call(() -> {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       String topic = request.text("topic", JsonCommands::topic);
       request.end();
       return Future.all(bus.members().stream().map(jvm -> drainIn(jvm, topic)).toList())
           .map(found -> {
             if (!found.list().contains(true)) {
-              throw new JsonRequest.Fault(
+              throw new JsonCommandParser.Fault(
                   "topic", "can't drain '" + topic + "': no command handle has named this topic");
             }
             return new JsonObject().put("topic", topic);

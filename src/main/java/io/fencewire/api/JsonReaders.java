@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.common.EnumNames;
 import io.fencewire.common.QuantityParser;
-import io.fencewire.common.Word;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -36,7 +36,7 @@ final class JsonReaders {
   }
 
   /** The options of the command {@code continue}. */
-  static Reading options(JsonRequest request, JsonObject json) {
+  static Reading options(JsonCommandParser request, JsonObject json) {
     Reading how = new Reading()
         .setFromNow(request.flag("fromNow"))
         .setDeliverLate(request.flag("deliverLate"))
@@ -54,13 +54,13 @@ final class JsonReaders {
     if (first == null) {
       first = Duration.ofMillis(Math.min(usual.firstBackoffMillis(), max.toMillis()));
     } else if (first.compareTo(max) > 0) {
-      throw new JsonRequest.Fault("maxBackoff", "maxBackoff must not be less than backoff");
+      throw new JsonCommandParser.Fault("maxBackoff", "maxBackoff must not be less than backoff");
     }
     return how.setBackoff(first, max);
   }
 
   /** A number of seconds, or a text such as {@code 500ms}. */
-  private static Duration duration(JsonRequest request, JsonObject json, String key) {
+  private static Duration duration(JsonCommandParser request, JsonObject json, String key) {
     if (!(json.getValue(key) instanceof String typed) || typed.strip().matches("[0-9]+")) {
       return Duration.ofSeconds(request.number(key, 1, SECONDS_MAX));
     }
@@ -77,7 +77,7 @@ final class JsonReaders {
   /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
   Future<JsonObject> execute(String command, Object body) {
     return network.call(() -> {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       ReaderAdmin reader =
           network.reader(request.text("topic", JsonCommands::topic), request.text("as"));
       return switch (command) {
@@ -90,20 +90,20 @@ final class JsonReaders {
   }
 
   private static Future<JsonObject> change(
-      JsonRequest request,
+      JsonCommandParser request,
       Function<MessageId, Future<Boolean>> one,
       Supplier<Future<Integer>> all) {
     MessageId id = request.has("id") ? request.text("id", MessageId::parse) : null;
     boolean isAll = request.flag("all");
     request.end();
     if (isAll == (id != null)) {
-      throw new JsonRequest.Fault("id", "either id or \"all\": true is needed, and not both");
+      throw new JsonCommandParser.Fault("id", "either id or \"all\": true is needed, and not both");
     }
     return (id == null ? all.get() : one.apply(id).map(isFound -> isFound ? 1 : 0))
         .map(count -> new JsonObject().put("count", count));
   }
 
-  private static Future<Void> seek(JsonRequest request, ReaderAdmin reader) {
+  private static Future<Void> seek(JsonCommandParser request, ReaderAdmin reader) {
     String to = request.text("to").strip();
     request.end();
     return switch (to.toLowerCase(Locale.ROOT)) {
@@ -120,14 +120,14 @@ final class JsonReaders {
     try {
       return OffsetDateTime.parse(text.replaceFirst(" ", "T")).toInstant();
     } catch (DateTimeParseException wrong) {
-      throw new JsonRequest.Fault(
+      throw new JsonCommandParser.Fault(
           "to",
           "to must be start, end, a message id, or a time with its zone such as"
               + " 2027-01-15T08:00:00Z, not '" + text + "'");
     }
   }
 
-  private static Future<JsonObject> list(JsonRequest request, ReaderAdmin reader) {
+  private static Future<JsonObject> list(JsonCommandParser request, ReaderAdmin reader) {
     int most = (int) request.number("most", 1, PAGE_MAX, PAGE);
     MessageId after = request.has("after") ? request.text("after", MessageId::parse) : null;
     request.end();
@@ -145,7 +145,7 @@ final class JsonReaders {
     while (page.size() < Math.min(most, rest.size()) && bytes < PAGE_BYTES) {
       DeadLetter letter = rest.get(page.size());
       JsonObject json = JsonCommands.message(letter.message())
-          .put("reason", Word.of(letter.reason()))
+          .put("reason", EnumNames.of(letter.reason()))
           .put("cause", letter.cause())
           .put("attempts", letter.attempts())
           .put("isRetrying", letter.isRetrying());

@@ -40,7 +40,7 @@ final class JsonTables {
   /** Some values, in the order of their keys; or one. */
   Future<JsonObject> read(Object body) {
     try {
-      JsonRequest request = JsonRequest.of(body);
+      JsonCommandParser request = JsonCommandParser.of(body);
       Name name = new Name(
           request.text("topic", JsonCommands::topic),
           request.has("table") ? request.text("table") : null,

@@ -1,11 +1,11 @@
 package io.fencewire.api;
 
-import io.fencewire.api.Table.Version;
+import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Tables;
-import io.fencewire.bus.Tables.Kept;
-import io.fencewire.bus.Tables.Mark;
-import io.fencewire.bus.Tables.Saved;
+import io.fencewire.bus.TableService;
+import io.fencewire.bus.TableService.Kept;
+import io.fencewire.bus.TableService.Mark;
+import io.fencewire.bus.TableService.Saved;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.CursorOptions.TableState;
@@ -81,12 +81,12 @@ public final class Latest<T> {
   private final String name;
   private final Codec<T> codec;
   private final Function<T, Key> reader;
-  private final Supplier<@Nullable Tables> localNode;
+  private final Supplier<@Nullable TableService> localNode;
   private final UndeployHook hook;
   private final LongSupplier wallMillis;
   private final TableReplica replica;
   private final Map<String, T> decoded = new HashMap<>();
-  private final Tables.Holder holder = new Holder();
+  private final TableService.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
   private final Promise<Void> readable = Promise.promise();
   private final Promise<Void> attached = Promise.promise();
@@ -97,10 +97,10 @@ public final class Latest<T> {
   private final AtomicInteger epoch = new AtomicInteger();
   // Not the table's lock: the node takes that while it holds its own.
   private final Object bindLock = new Object();
-  private volatile @Nullable Tables node;
-  private volatile @Nullable TableFeed feed;
-  private volatile @Nullable TableFeed auditFeed;
-  private volatile SyncStatus status = Feed.ATTACHING;
+  private volatile @Nullable TableService node;
+  private volatile @Nullable TableSubscription feed;
+  private volatile @Nullable TableSubscription auditFeed;
+  private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   private boolean hasCaughtUp;
   private boolean isServed;
   private boolean isServedOnlyWhole;
@@ -131,7 +131,7 @@ public final class Latest<T> {
       Codec<T> codec,
       Function<T, Key> reader,
       @Nullable Comparator<Message<T>> rule,
-      Supplier<@Nullable Tables> localNode,
+      Supplier<@Nullable TableService> localNode,
       LongSupplier wallMillis) {
     this.bus = bus;
     this.context = context;
@@ -143,14 +143,15 @@ public final class Latest<T> {
     this.localNode = localNode;
     this.hook = new UndeployHook(context, () -> {
       Future<Void> ended = end();
-      stopFeeds(TableFeed::abandon);
+      stopFeeds(TableSubscription::abandon);
       return ended;
     });
     this.listeners = new ChangeListeners<>(bus, context);
     this.wallMillis = wallMillis;
     this.statusListeners = new ChangeListeners<>(bus, context);
     this.replica = new TableReplica(
-        REMOTE_BYTES_MAX, rule == null ? Table.LATER : ofMessages(rule).thenComparing(Table.LATER));
+        REMOTE_BYTES_MAX,
+        rule == null ? LastValueMap.LATER : ofMessages(rule).thenComparing(LastValueMap.LATER));
   }
 
   private Comparator<Version> ofMessages(Comparator<Message<T>> rule) {
@@ -174,7 +175,7 @@ public final class Latest<T> {
   /** What was saved is there at once; what has come since then follows. */
   void begin() {
     hook.add();
-    Tables.holders(context.owner(), bus.addresses().node()).put(holder, true);
+    TableService.holders(context.owner(), bus.addresses().node()).put(holder, true);
     bind();
     inTurn(() -> {
       if (node == null) {
@@ -186,10 +187,10 @@ public final class Latest<T> {
   /** If the node has started in this JVM since the last call, starts over with its file and limit. */
   private void bind() {
     synchronized (bindLock) {
-      Tables tables = node == null && !over ? localNode.get() : null;
+      TableService tables = node == null && !over ? localNode.get() : null;
       if (tables != null) {
         node = tables;
-        inTurn(() -> stopFeeds(TableFeed::stop));
+        inTurn(() -> stopFeeds(TableSubscription::stop));
         int readIn = epoch.get();
         tables
             .open(topic, name, holder)
@@ -211,7 +212,7 @@ public final class Latest<T> {
     boolean isRestored = saved != null && isSame(saved);
     Set<String> changed = keys();
     synchronized (this) {
-      Table before = replica.table();
+      LastValueMap before = replica.table();
       Map<String, @Nullable Version> values = new HashMap<>();
       changed.forEach(key -> values.put(key, before.get(key)));
       isRestored &= readIn == epoch.get();
@@ -255,15 +256,16 @@ public final class Latest<T> {
 
   private void subscribe() {
     int readIn = epoch.get();
-    stopFeeds(TableFeed::stop);
+    stopFeeds(TableSubscription::stop);
     feed = newFeed(this::cursor, part -> take(part, readIn));
   }
 
-  private TableFeed newFeed(Supplier<TableState> state, Consumer<Delivery.Part> taker) {
-    return new TableFeed(bus, context, topic, state, taker, () -> setStatus(Feed.detached(status)));
+  private TableSubscription newFeed(Supplier<TableState> state, Consumer<Delivery.Part> taker) {
+    return new TableSubscription(
+        bus, context, topic, state, taker, () -> setStatus(SubscriptionClient.detached(status)));
   }
 
-  private void stopFeeds(Consumer<TableFeed> stop) {
+  private void stopFeeds(Consumer<TableSubscription> stop) {
     Stream.of(feed, auditFeed).filter(Objects::nonNull).forEach(stop);
     feed = null;
     auditFeed = null;
@@ -381,7 +383,7 @@ public final class Latest<T> {
     attached.tryComplete();
     List<Version> versions = versions(part.batch());
     update(readIn, wall -> {
-      hasCaughtUp |= part.equals(Feed.CAUGHT_UP);
+      hasCaughtUp |= part.equals(SubscriptionClient.CAUGHT_UP);
       isChanged |= part.batch() != null || part.event() instanceof RangesCovered;
       return replica.take(part, versions, wall);
     });
@@ -397,7 +399,7 @@ public final class Latest<T> {
 
   private Future<Void> save() {
     sinceSaved = 0;
-    Tables tables = node;
+    TableService tables = node;
     return tables == null ? Future.succeededFuture() : tables.save(topic, name, holder);
   }
 
@@ -413,7 +415,7 @@ public final class Latest<T> {
 
   /** Once it has caught up: audits stale keys, tells the node whether to serve it, and completes. */
   private void settle() {
-    TableFeed running = feed;
+    TableSubscription running = feed;
     if (!hasCaughtUp || running == null || over) {
       return;
     }
@@ -449,7 +451,7 @@ public final class Latest<T> {
     }
     auditFeed = newFeed(() -> audit.cursor(name), part -> {
       List<Version> versions = versions(part.batch());
-      if (part.equals(Feed.CAUGHT_UP)) {
+      if (part.equals(SubscriptionClient.CAUGHT_UP)) {
         update(readIn, wall -> replica.finish(audit, !callers.isEmpty()));
         audited(callers);
       } else {
@@ -459,7 +461,7 @@ public final class Latest<T> {
   }
 
   private void audited(List<Promise<Void>> callers) {
-    TableFeed finished = auditFeed;
+    TableSubscription finished = auditFeed;
     auditFeed = null;
     if (finished != null) {
       finished.stop();
@@ -508,7 +510,7 @@ public final class Latest<T> {
     long next;
     long now;
     synchronized (this) {
-      Table table = replica.table();
+      LastValueMap table = replica.table();
       if (table.nextDue().isEmpty() || over || isArmed) {
         return;
       }
@@ -646,7 +648,7 @@ public final class Latest<T> {
     bus.run(context, () -> {
       context.owner().cancelTimer(timer);
       endAuditPause();
-      stopFeeds(TableFeed::stop);
+      stopFeeds(TableSubscription::stop);
     });
     return end();
   }
@@ -655,9 +657,9 @@ public final class Latest<T> {
     synchronized (bindLock) {
       over = true;
     }
-    Tables.holders(context.owner(), bus.addresses().node()).remove(holder);
+    TableService.holders(context.owner(), bus.addresses().node()).remove(holder);
     giveUp("the table was closed before it had all there is");
-    Tables tables = node;
+    TableService tables = node;
     return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
   }
 
@@ -673,7 +675,7 @@ public final class Latest<T> {
   }
 
   /** What the node keeps of the table, and gives to other nodes. */
-  private final class Holder implements Tables.Holder {
+  private final class Holder implements TableService.Holder {
     @Override
     public boolean isComplete() {
       return Latest.this.isComplete();

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.CursorEvent.BatchesMissed;
 import io.fencewire.bus.message.CursorEvent.PublishTime;
 import io.fencewire.bus.message.CursorEvent.StartMoved;
@@ -64,7 +64,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final Codec<T> codec;
   private final long id;
   private final long begun;
-  private final Feed feed;
+  private final SubscriptionClient feed;
   private final UndeployHook hook;
   private final Map<LogId, Position> positions;
   private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
@@ -79,7 +79,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable Handler<Throwable> exceptionHandler;
   private @Nullable Handler<Void> caughtUpHandler;
   private @Nullable Handler<SyncStatus> statusHandler;
-  private volatile SyncStatus status = Feed.ATTACHING;
+  private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   private Consumer<Position> startListener = start -> {};
   private long ageMax = -1;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
@@ -92,7 +92,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private boolean hasCaughtUp;
 
   // Only the last messages are wanted: until it is known which these are, they are collected.
-  private @Nullable LastMessages<Object> newest;
+  private @Nullable LastMessagesBuffer<Object> newest;
 
   /**
    * Begins with what is published from now on, or there.
@@ -106,8 +106,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         topic,
         from,
         codec,
-        Environment.of(vertx).random().nextLong(),
-        Environment.of(vertx).nanoTime());
+        RuntimeEnvironment.of(vertx).random().nextLong(),
+        RuntimeEnvironment.of(vertx).nanoTime());
   }
 
   MessageStream(
@@ -125,19 +125,19 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.topic = topic;
     this.from = from;
     this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
-    this.newest = from != null && from.last() > 0 ? new LastMessages<>(from.last()) : null;
+    this.newest = from != null && from.last() > 0 ? new LastMessagesBuffer<>(from.last()) : null;
     this.codec = codec;
     this.items = TopicMessage.isItem(topic)
         ? Collections.newSetFromMap(new BoundedMap<>(REMEMBERED_MAX, true))
         : null;
-    this.feed = new Feed(bus, context, id, this::wish, this::take, nanoTime);
+    this.feed = new SubscriptionClient(bus, context, id, this::wish, this::take, nanoTime);
     this.hook = new UndeployHook(context, () -> {
       over = true;
       feed.abandon();
       return Future.succeededFuture();
     });
     hook.add();
-    feed.onDetach(() -> setStatus(Feed.detached(status)));
+    feed.onDetach(() -> setStatus(SubscriptionClient.detached(status)));
     feed.begin();
   }
 
@@ -151,7 +151,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   private Subscribe wish(long attempt) {
     if (from != null && newest != null) { // publish times of two attempts can't be compared
-      newest = new LastMessages<>(from.last());
+      newest = new LastMessagesBuffer<>(from.last());
       positions.clear();
       starts.clear();
       if (items != null) {
@@ -202,7 +202,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
           new IOException("stored messages of '" + topic + "' could not be read: " + part.error()),
           exceptionHandler);
     }
-    if (part.equals(Feed.CAUGHT_UP)) {
+    if (part.equals(SubscriptionClient.CAUGHT_UP)) {
       if (newest != null) {
         waiting.addAll(newest.result());
         newest = null;

@@ -37,7 +37,7 @@ final class PeerDirectory {
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final NodeServers servers;
+  private final ServerDirectory servers;
   private final LongSupplier nanoTime;
   private final Map<PeerId, Home> homes = new HashMap<>();
   private boolean oneIsSilent;
@@ -45,7 +45,7 @@ final class PeerDirectory {
   private List<Seeker> seekers = new ArrayList<>();
   private boolean learning;
 
-  PeerDirectory(Vertx vertx, NodeBus bus, NodeServers servers, LongSupplier nanoTime) {
+  PeerDirectory(Vertx vertx, NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
     this.vertx = vertx;
     this.bus = bus;
     this.servers = servers;
@@ -91,7 +91,7 @@ final class PeerDirectory {
     return servers.with(client -> {
       homes.computeIfPresent( // it may have come, or there may be a better one
           peer, (same, home) -> home.isHere && home.usedUntil.isEmpty() ? home : null);
-      long until = nanoTime.getAsLong() + NodeServers.ANSWER_MILLIS * 1_000_000;
+      long until = nanoTime.getAsLong() + ServerDirectory.ANSWER_MILLIS * 1_000_000;
       return orReach(
           peer,
           topic,
@@ -210,7 +210,7 @@ final class PeerDirectory {
     learning = true;
     List<Seeker> waiting = seekers;
     seekers = new ArrayList<>();
-    long timer = vertx.setTimer(NodeServers.SILENT_MILLIS, silent -> learnAgain());
+    long timer = vertx.setTimer(ServerDirectory.SILENT_MILLIS, silent -> learnAgain());
     askAll(waiting).onComplete(end -> {
       for (Seeker seeker : waiting) {
         if (end.succeeded()) {

@@ -1,8 +1,8 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Tables;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.HistoryMessage.Forget;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
@@ -57,29 +57,29 @@ public final class PeerNetwork {
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final NodeServers servers;
-  private final Dialer dialer;
-  private final Publisher publisher;
+  private final ServerDirectory servers;
+  private final DialClient dialer;
+  private final PublishClient publisher;
   private final Blocks blocks;
-  private final Requests requests;
-  private final Streams streams;
-  private final AnyNode anyNode;
-  private final NamedReaders readers;
+  private final RequestClient requests;
+  private final StreamClient streams;
+  private final AnycastClient anyNode;
+  private final ReaderClient readers;
 
   private PeerNetwork(Vertx vertx, NodeBus bus) {
     this.vertx = vertx;
     this.bus = bus;
-    this.readers = new NamedReaders(vertx, bus);
-    LongSupplier nanoTime = Environment.of(vertx).nanoTime();
-    this.servers = new NodeServers(vertx, bus, nanoTime);
-    this.dialer = new Dialer(vertx, servers);
-    this.publisher = new Publisher(vertx, bus, servers, nanoTime);
+    this.readers = new ReaderClient(vertx, bus);
+    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    this.servers = new ServerDirectory(vertx, bus, nanoTime);
+    this.dialer = new DialClient(vertx, servers);
+    this.publisher = new PublishClient(vertx, bus, servers, nanoTime);
     this.blocks = new Blocks(bus, servers, nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, nanoTime);
-    this.requests = new Requests(vertx, bus, peers, nanoTime);
-    this.streams = new Streams(vertx, bus, peers, nanoTime, PeerStream.SPARE);
-    this.anyNode =
-        new AnyNode(vertx, bus, requests, streams, new Ways(this::peers, nanoTime), nanoTime);
+    this.requests = new RequestClient(vertx, bus, peers, nanoTime);
+    this.streams = new StreamClient(vertx, bus, peers, nanoTime, PeerStream.SPARE);
+    this.anyNode = new AnycastClient(
+        vertx, bus, requests, streams, new RttCache(this::peers, nanoTime), nanoTime);
   }
 
   /** The network of the node with this name. */
@@ -208,8 +208,8 @@ public final class PeerNetwork {
         codec,
         given(read, "function"),
         rule,
-        () -> Tables.all(vertx).get(bus.addresses().node()),
-        Environment.of(vertx).wallMillis());
+        () -> TableService.all(vertx).get(bus.addresses().node()),
+        RuntimeEnvironment.of(vertx).wallMillis());
     table.begin();
     return table;
   }
@@ -299,8 +299,9 @@ public final class PeerNetwork {
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
       Function<Message<T>, Future<Judgement>> validator) {
-    return bus.call(() ->
-        new Validator<>(bus, topic, codec, unreadable, given(validator, "validator")).begin());
+    return bus.call(() -> new ValidatorRegistration<>(
+            bus, topic, codec, unreadable, given(validator, "validator"))
+        .begin());
   }
 
   /** A topic on which applications say more than bytes, such as {@code Codec.json(Price.class)}. */

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Ended;
 import io.fencewire.bus.message.DirectMessage.Said;
@@ -11,11 +11,11 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.StreamCredit;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.StreamReset;
-import io.fencewire.protocol.wire.Window;
+import io.fencewire.protocol.wire.StreamWindow;
+import io.fencewire.protocol.wire.WireMessage;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -60,7 +60,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private final long number;
   private final MessageConsumer<DirectMessage> consumer;
   private final Promise<PeerStream> opening = Promise.promise();
-  private final List<Message> saying = new ArrayList<>();
+  private final List<WireMessage> saying = new ArrayList<>();
   private @Nullable ConnectionToken token;
   private long stream;
   private @Nullable PeerException over;
@@ -75,7 +75,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private @Nullable Handler<Buffer> handler;
   private @Nullable Handler<Void> endHandler;
   private long demand = Long.MAX_VALUE;
-  private final Window window = new Window();
+  private final StreamWindow window = new StreamWindow();
   private long taken;
   private boolean lastArrived;
   private boolean lastTaken;
@@ -86,7 +86,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private final ArrayDeque<Writing> writing = new ArrayDeque<>();
   private final Promise<Void> received = Promise.promise();
   private @Nullable Handler<Void> drainHandler;
-  private int queueMax = Window.SIZE;
+  private int queueMax = StreamWindow.SIZE;
   private final AtomicLong waiting = new AtomicLong(); // counts at once, whatever thread writes
   private boolean drainAwaited;
   private long sent;
@@ -104,7 +104,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     this.vertx = vertx;
     this.bus = bus;
     this.nanoTime = nanoTime;
-    this.number = Environment.of(vertx).random().nextLong();
+    this.number = RuntimeEnvironment.of(vertx).random().nextLong();
     this.spare = spare;
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.peer = peer;
@@ -235,7 +235,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     drain();
   }
 
-  private void heard(Message message) {
+  private void heard(WireMessage message) {
     if (message instanceof StreamData data) {
       if (data.body().size() > 0) {
         arrived(data.body());
@@ -247,7 +247,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       allowed = window.allowed(credit, this::takeMemory);
       stream = credit.id(); // the peer may be quicker than the server's answer that names it
       if (opening.tryComplete(this)) {
-        say(new StreamCredit(stream, 0, Window.SIZE)); // now somebody is there who can send
+        say(new StreamCredit(stream, 0, StreamWindow.SIZE)); // now somebody is there who can send
       }
       if (lastSent && credit.taken() > sent) {
         received.tryComplete(); // the end counts as one byte
@@ -500,7 +500,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
   }
 
-  private void say(Message message) {
+  private void say(WireMessage message) {
     saying.add(message);
   }
 

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
-import io.fencewire.bus.Bookmarks.Bookmark;
+import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -27,11 +27,11 @@ final class ReaderRegistration implements Subscription {
   private final ContextInternal context;
   private final ContextInternal lockContext;
   private final LongFunction<Future<@Nullable Bookmark>> open;
-  private final BiFunction<ContextInternal, Bookmark, NamedReader<?>> factory;
+  private final BiFunction<ContextInternal, Bookmark, DurableReader<?>> factory;
   private final UndeployHook hook;
   private final Promise<Subscription> registered = Promise.promise();
   private @Nullable Bookmark bookmark;
-  private @Nullable NamedReader<?> reader;
+  private @Nullable DurableReader<?> reader;
   private Future<Void> released = Future.succeededFuture();
   private boolean over;
 
@@ -43,7 +43,7 @@ final class ReaderRegistration implements Subscription {
   ReaderRegistration(
       Vertx vertx,
       LongFunction<Future<@Nullable Bookmark>> open,
-      BiFunction<ContextInternal, Bookmark, NamedReader<?>> factory) {
+      BiFunction<ContextInternal, Bookmark, DurableReader<?>> factory) {
     this.vertx = vertx;
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.open = open;
@@ -106,7 +106,7 @@ final class ReaderRegistration implements Subscription {
   }
 
   private synchronized void changed(Bookmark taken) {
-    NamedReader<?> running = reader;
+    DurableReader<?> running = reader;
     if (over || running == null || bookmark != taken) {
       return;
     }
@@ -122,7 +122,7 @@ final class ReaderRegistration implements Subscription {
         .onComplete(ended -> lockContext.runOnContext(turn -> retry(1)));
   }
 
-  private synchronized @Nullable NamedReader<?> stop() {
+  private synchronized @Nullable DurableReader<?> stop() {
     over = true;
     if (reader != null) {
       reader.stop();
@@ -142,7 +142,7 @@ final class ReaderRegistration implements Subscription {
 
   @Override
   public Future<Void> cancel() {
-    NamedReader<?> running = stop();
+    DurableReader<?> running = stop();
     Future<Void> ended = running == null ? Future.succeededFuture() : running.cancel();
     return ended.eventually(this::release).andThen(end -> hook.remove());
   }

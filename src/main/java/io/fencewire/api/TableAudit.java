@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.api.Table.Version;
+import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorEvent.RangeRefused;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;

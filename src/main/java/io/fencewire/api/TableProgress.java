@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.Tables.Coverage;
+import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;

@@ -1,10 +1,10 @@
 package io.fencewire.api;
 
-import io.fencewire.api.Table.Version;
-import io.fencewire.bus.Tables.Coverage;
-import io.fencewire.bus.Tables.Kept;
-import io.fencewire.bus.Tables.Mark;
-import io.fencewire.bus.Tables.Saved;
+import io.fencewire.api.LastValueMap.Version;
+import io.fencewire.bus.TableService.Coverage;
+import io.fencewire.bus.TableService.Kept;
+import io.fencewire.bus.TableService.Mark;
+import io.fencewire.bus.TableService.Saved;
 import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorEvent.RangeRefused;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
@@ -40,7 +40,7 @@ final class TableReplica {
   private final TableProgress progress = new TableProgress();
   private final Set<String> stale = new LinkedHashSet<>();
   private TombstoneHorizon horizon = new TombstoneHorizon();
-  private Table table;
+  private LastValueMap table;
   private long bytesMax;
   private long coveredAt = Long.MIN_VALUE;
   private long importedHorizon = Compaction.NO_HORIZON; // as it was claimed
@@ -50,10 +50,10 @@ final class TableReplica {
   TableReplica(long bytesMax, Comparator<Version> rule) {
     this.bytesMax = bytesMax;
     this.rule = rule;
-    this.table = new Table(bytesMax, rule, horizon::drop);
+    this.table = new LastValueMap(bytesMax, rule, horizon::drop);
   }
 
-  Table table() {
+  LastValueMap table() {
     return table;
   }
 
@@ -170,7 +170,7 @@ final class TableReplica {
     if (claimed == Compaction.NO_HORIZON || progress.known().has(range)) {
       return;
     }
-    long time = Math.min(claimed, table.now(wall) + Table.AHEAD_MILLIS);
+    long time = Math.min(claimed, table.now(wall) + LastValueMap.AHEAD_MILLIS);
     horizon.addRange(range, time);
     if (claimed != importedHorizon) {
       importedHorizon = claimed;
@@ -246,7 +246,7 @@ final class TableReplica {
   SyncReply read(PullRequest request) {
     return isStale()
         ? new SyncFailure(FailureKind.NOT_SERVED, "the table has stale keys")
-        : TablePage.read(table, progress.known(), horizon.time(), request);
+        : TableReplyBuilder.read(table, progress.known(), horizon.time(), request);
   }
 
   /** For a released node, which knows no masks: an old value in a batch could bring a key back. */
@@ -333,7 +333,7 @@ final class TableReplica {
     progress.clear();
     stale.clear();
     horizon = new TombstoneHorizon();
-    table = new Table(bytesMax, rule, horizon::drop);
+    table = new LastValueMap(bytesMax, rule, horizon::drop);
     importedHorizon = Compaction.NO_HORIZON;
   }
 }

@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import io.fencewire.api.Table.Version;
+import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;

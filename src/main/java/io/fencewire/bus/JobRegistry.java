@@ -174,7 +174,8 @@ public final class JobRegistry implements Shareable, Closeable {
     Promise<Void> ended = ((ContextInternal) vertx.getOrCreateContext()).promise();
     Future.join(running.stream().map(job -> job.ended.future()).toList())
         .onComplete(all -> ended.complete());
-    return StopWaits.record(vertx, millis, ended.future().timeout(millis, TimeUnit.MILLISECONDS))
+    return StopWaitTracker.record(
+            vertx, millis, ended.future().timeout(millis, TimeUnit.MILLISECONDS))
         .otherwise(timeout -> {
           List<Job> late = running.stream().filter(Job::end).toList();
           if (!late.isEmpty()) {

@@ -30,12 +30,12 @@ final class JsonCodec implements MessageCodec<BusRecord, JsonObject> {
 
   @Override
   public JsonObject transform(BusRecord record) {
-    return JsonForm.of(record);
+    return JsonMapper.of(record);
   }
 
   @Override
   public void encodeToWire(Buffer buffer, BusRecord record) {
-    Buffer json = JsonForm.of(record).toBuffer();
+    Buffer json = JsonMapper.of(record).toBuffer();
     buffer.appendInt(json.length()).appendBuffer(json);
   }
 

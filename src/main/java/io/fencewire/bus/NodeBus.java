@@ -65,19 +65,19 @@ public final class NodeBus {
   private static final long KNOWN_MILLIS = 10_000;
 
   private final Vertx vertx;
-  private final Addresses addresses;
-  private final Departures departures;
+  private final BusAddresses addresses;
+  private final PendingRemoteCalls departures;
   private final DeliveryOptions here;
   private final DeliveryOptions records;
   private final DeliveryOptions json;
-  private final Gate gate = new Gate();
+  private final RecordFilter gate = new RecordFilter();
   private volatile Set<String> members = Set.of();
 
   /** The bus of the node with this name. */
   public NodeBus(Vertx vertx, String node) {
     this.vertx = vertx;
-    this.addresses = new Addresses(node);
-    this.departures = new Departures(vertx, this::members);
+    this.addresses = new BusAddresses(node);
+    this.departures = new PendingRemoteCalls(vertx, this::members);
     boolean alone = !vertx.isClustered();
     this.here = new DeliveryOptions().setCodecName(BusCodec.NAME).setLocalOnly(true);
     this.records = new DeliveryOptions().setCodecName(BusCodec.NAME).setLocalOnly(alone);
@@ -115,7 +115,7 @@ public final class NodeBus {
   }
 
   /** Where things are said. */
-  public Addresses addresses() {
+  public BusAddresses addresses() {
     return addresses;
   }
 
@@ -196,7 +196,7 @@ public final class NodeBus {
             ? askUnlessVacant(
                 inJson,
                 options -> askInJson(
-                    inJson, question, options.setSendTimeout(timeoutMillis), JsonForm::judgement),
+                    inJson, question, options.setSendTimeout(timeoutMillis), JsonMapper::judgement),
                 json)
             : Future.failedFuture(problem));
   }
@@ -238,10 +238,11 @@ public final class NodeBus {
       String address, Function<DeliveryOptions, Future<T>> question, DeliveryOptions options) {
     return question
         .apply(new DeliveryOptions(options).setLocalOnly(true))
-        .recover(problem ->
-            vertx.isClustered() && isAbsence(problem) && !Enrolment.of(vertx).isVacant(address)
-                ? question.apply(new DeliveryOptions(options))
-                : Future.failedFuture(problem));
+        .recover(problem -> vertx.isClustered()
+                && isAbsence(problem)
+                && !RegistrationRepair.of(vertx).isVacant(address)
+            ? question.apply(new DeliveryOptions(options))
+            : Future.failedFuture(problem));
   }
 
   /**
@@ -255,7 +256,9 @@ public final class NodeBus {
         DeliveryOptions options = new DeliveryOptions().setSendTimeout(KNOWN_MILLIS);
         told.add(unlessItLeaves(
                 jvm,
-                () -> vertx.eventBus().request(Enrolment.address(jvm), consumer.address(), options))
+                () -> vertx
+                    .eventBus()
+                    .request(RegistrationRepair.address(jvm), consumer.address(), options))
             .recover(problem ->
                 isAbsence(problem) ? Future.succeededFuture() : Future.failedFuture(problem)));
       }
@@ -315,7 +318,7 @@ public final class NodeBus {
         addresses.jsonHandler(asked.topic()),
         asked,
         new DeliveryOptions(json).setSendTimeout(timeoutMillis),
-        JsonForm::handled);
+        JsonMapper::handled);
   }
 
   /** Has the handler that speaks JSON answer, in its own time. */
@@ -490,7 +493,7 @@ public final class NodeBus {
 
   private <T> MessageConsumer<T> consume(String address, Handler<Message<T>> handler) {
     return vertx.isClustered()
-        ? Enrolment.of(vertx).keep(listen(vertx, address, handler))
+        ? RegistrationRepair.of(vertx).keep(listen(vertx, address, handler))
         : listen(vertx, address, handler);
   }
 

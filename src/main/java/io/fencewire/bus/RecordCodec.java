@@ -8,8 +8,8 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -68,8 +68,8 @@ final class RecordCodec {
           null,
           (value, out) -> out.bytes(((PeerId) value).toBytes()),
           in -> PeerId.of(in.array(PeerId.SIZE, "identity"))),
-      Message.class,
-      form(null, (value, out) -> Frame.encode((Message) value, out), Frame::decode)));
+      WireMessage.class,
+      form(null, (value, out) -> Frame.encode((WireMessage) value, out), Frame::decode)));
 
   private RecordCodec() {}
 
@@ -158,8 +158,8 @@ final class RecordCodec {
           : list(formOf(parts[0]));
     }
     Class<?> plain = (Class<?>) type;
-    if (Message.class.isAssignableFrom(plain)) {
-      return formOf(Message.class);
+    if (WireMessage.class.isAssignableFrom(plain)) {
+      return formOf(WireMessage.class);
     }
     if (plain.isEnum()) {
       return constant(plain);

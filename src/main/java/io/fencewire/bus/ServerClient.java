@@ -22,7 +22,7 @@ import io.fencewire.peer.ServerClock;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.BlockLocators;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +85,7 @@ public final class ServerClient {
   }
 
   /** Writes a message to one connection. */
-  public Future<Answer> send(ConnectionToken token, Lease lease, Message message) {
+  public Future<Answer> send(ConnectionToken token, Lease lease, WireMessage message) {
     return command(
         token.serverId(), deadline -> new ServerCommand.Send(token, lease, deadline, message));
   }

@@ -15,12 +15,12 @@ final class BatchValidator {
   private static final int FETCHED_MAX = 4_096;
 
   private final GossipPort port;
-  private final Tally tally;
+  private final GossipCounters tally;
 
   // The verdicts on fetched batches, by signature. Gossip may bring the same batch a moment later.
-  private final Map<Bytes, Ruling> fetched = new BoundedMap<>(FETCHED_MAX);
+  private final Map<Bytes, ValidationResult> fetched = new BoundedMap<>(FETCHED_MAX);
 
-  BatchValidator(GossipPort port, Tally tally) {
+  BatchValidator(GossipPort port, GossipCounters tally) {
     this.port = port;
     this.tally = tally;
   }
@@ -29,15 +29,16 @@ final class BatchValidator {
   void verify(Batch batch, GossipPort.Answer<Boolean> answer) {
     port.verify(batch, (isSigned, now) -> {
       if (!isSigned) {
-        tally.add(Count.FORGED);
+        tally.add(GossipCounter.FORGED);
       }
       answer.take(isSigned, now);
     });
   }
 
   /** Asks the validator about a correctly signed batch. A timeout is retried once. */
-  void judge(Batch batch, @Nullable PeerId from, GossipPort.Answer<Ruling> answer, long now) {
-    Ruling known = fetched.isEmpty() ? null : fetched.get(batch.signature());
+  void judge(
+      Batch batch, @Nullable PeerId from, GossipPort.Answer<ValidationResult> answer, long now) {
+    ValidationResult known = fetched.isEmpty() ? null : fetched.get(batch.signature());
     if (known != null) {
       answer.take(known, now);
       return;
@@ -45,7 +46,7 @@ final class BatchValidator {
     Judge question =
         new Judge(batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
     port.judge(question, (ruling, then) -> {
-      if (ruling == Ruling.EXPIRED) {
+      if (ruling == ValidationResult.EXPIRED) {
         port.judge(question, answer);
       } else {
         answer.take(ruling, then);
@@ -68,10 +69,13 @@ final class BatchValidator {
           batch,
           from,
           (ruling, then) -> {
-            if (ruling == Ruling.REJECT || ruling == Ruling.IGNORE) {
-              tally.add(ruling == Ruling.REJECT ? Count.REJECTED : Count.IGNORED);
+            if (ruling == ValidationResult.REJECT || ruling == ValidationResult.IGNORE) {
+              tally.add(
+                  ruling == ValidationResult.REJECT
+                      ? GossipCounter.REJECTED
+                      : GossipCounter.IGNORED);
             }
-            if (ruling != Ruling.EXPIRED) {
+            if (ruling != ValidationResult.EXPIRED) {
               fetched.put(batch.signature(), ruling);
             }
             result.accept(

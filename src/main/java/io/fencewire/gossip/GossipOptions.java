@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param linger how long a closing node waits for a peer to receive its messages
  */
 public record GossipOptions(
-    long journalBytes, Duration validate, ItemForm form, Bytes network, Duration linger) {
+    long journalBytes, Duration validate, ItemFormat form, Bytes network, Duration linger) {
   /** The default of {@code journalBytes}. */
   public static final int JOURNAL_BYTES = 64 * 1024 * 1024;
 
@@ -24,18 +24,18 @@ public record GossipOptions(
   public static final Duration LINGER = Duration.ofSeconds(10);
 
   /** With the default linger. */
-  public GossipOptions(long journalBytes, Duration validate, ItemForm form, Bytes network) {
+  public GossipOptions(long journalBytes, Duration validate, ItemFormat form, Bytes network) {
     this(journalBytes, validate, form, network, LINGER);
   }
 
   /** The defaults, in a private network. */
   public static GossipOptions of(Bytes network) {
-    return new GossipOptions(JOURNAL_BYTES, VALIDATE, ItemForm.PRIVATE, network);
+    return new GossipOptions(JOURNAL_BYTES, VALIDATE, ItemFormat.PRIVATE, network);
   }
 
   /** Whether nodes sign what they publish. Those of snarkOS do not. */
   public boolean signs() {
-    return form == ItemForm.PRIVATE;
+    return form == ItemFormat.PRIVATE;
   }
 
   /** Checks the ranges. The option parser asks for a larger journal than the simulator does. */

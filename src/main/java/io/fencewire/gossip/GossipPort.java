@@ -3,26 +3,26 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 
-/** What {@link Gossip} does to the world. No method calls back in the same turn. */
+/** What {@link GossipEngine} does to the world. No method calls back in the same turn. */
 interface GossipPort {
   /**
    * Writes a message to the other end of a link.
    *
-   * @param position that of a batch in the journal, else -1: {@link Gossip#refused} names it if
+   * @param position that of a batch in the journal, else -1: {@link GossipEngine#refused} names it if
    *     there was no room
    */
-  void send(Link link, Message message, long position);
+  void send(GossipLink link, WireMessage message, long position);
 
   /** Tells the other end of a link how many bytes of it were taken in, in all: it may send more. */
-  void taken(Link link, long bytes);
+  void taken(GossipLink link, long bytes);
 
   /** Checks whether a batch was signed by its author. */
   void verify(Batch batch, Answer<Boolean> answer);
 
   /** Asks the validator of this topic. */
-  void judge(Judge question, Answer<Ruling> answer);
+  void judge(Judge question, Answer<ValidationResult> answer);
 
   /** Gives a subscriber in this JVM what there is for it. */
   void deliver(String jvm, Delivery delivery);

@@ -1,7 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
@@ -30,18 +30,18 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.Recovery;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RecoveredBatches;
+import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.CopyFile;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.vertx.core.AsyncResult;
@@ -70,7 +70,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gossip role: brings what is said on the bus to {@link Gossip}, and does on the bus what that
+ * The gossip role: brings what is said on the bus to {@link GossipEngine}, and does on the bus what that
  * decides. All that one turn writes leaves in one record for each server.
  */
 public final class GossipVerticle extends VerticleBase implements GossipPort {
@@ -79,12 +79,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   private final String node;
   private final GossipOptions options;
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final @Nullable DiskJournal journal;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
-  private final Clocks clocks = new Clocks();
+  private final ClockSkewDetector clocks = new ClockSkewDetector();
   private final Histogram judging = new Histogram("judging");
   private final Map<ServerId, Outgoing> outgoing = new LinkedHashMap<>();
 
@@ -95,16 +95,16 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private ServerClient servers;
 
   @SuppressWarnings("NullAway.Init")
-  private Presence presence;
+  private RoleAnnouncer presence;
 
   @SuppressWarnings("NullAway.Init")
-  private Siblings siblings;
+  private SiblingLinks siblings;
 
   @SuppressWarnings("NullAway.Init")
   private WorkerExecutor workers;
 
   @SuppressWarnings("NullAway.Init")
-  private Gossip gossip;
+  private GossipEngine gossip;
 
   @SuppressWarnings("NullAway.Init")
   private ReplicationAdapter adapter;
@@ -129,7 +129,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
    *
    * @param start grows with each start of this identity; 0 is its first one
    */
-  public GossipVerticle(String node, GossipOptions options, Identity identity, long start) {
+  public GossipVerticle(String node, GossipOptions options, SigningIdentity identity, long start) {
     this(node, options, identity, start, null);
   }
 
@@ -137,7 +137,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   public GossipVerticle(
       String node,
       GossipOptions options,
-      Identity identity,
+      SigningIdentity identity,
       long start,
       @Nullable DiskJournal journal) {
     this(
@@ -154,7 +154,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   GossipVerticle(
       String node,
       GossipOptions options,
-      Identity identity,
+      SigningIdentity identity,
       long start,
       @Nullable DiskJournal journal,
       RandomGenerator random,
@@ -192,14 +192,14 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     private final Map<ConnectionToken, Long> taken = new HashMap<>();
 
     // Several links are sent the same message; it is found by what it is, not by what it says.
-    private final IdentityHashMap<Message, Write> known = new IdentityHashMap<>();
+    private final IdentityHashMap<WireMessage, Write> known = new IdentityHashMap<>();
   }
 
   @Override
   public Future<?> start() {
     DiskJournal disk = journal;
     return disk == null
-        ? begin(Recovery.NONE, null, null)
+        ? begin(RecoveredBatches.NONE, null, null)
         : vertx
             .executeBlocking(() -> new FolderContent(
                 disk.inventory(), disk.recover(options.journalBytes()), readCopies(disk)))
@@ -207,7 +207,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   private record FolderContent(
-      Inventory inventory, Recovery recovery, @Nullable Bytes copies) {}
+      Inventory inventory,
+      RecoveredBatches recovery,
+      @Nullable Bytes copies) {}
 
   private @Nullable Bytes readCopies(DiskJournal disk) {
     try {
@@ -218,16 +220,18 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
   }
 
-  private Future<?> begin(Recovery before, @Nullable Inventory inventory, @Nullable Bytes copies) {
+  private Future<?> begin(
+      RecoveredBatches before, @Nullable Inventory inventory, @Nullable Bytes copies) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
     timer = new TimerSet<>(vertx, nanoTime);
     workers = vertx.createSharedWorkerExecutor("fencewire-signatures", THREADS);
     Batch.Signer signer = options.signs() ? identity::sign : null;
-    Author author = new Author(options.network(), identity.peerId(), signer, start, random);
+    BatchWriter author =
+        new BatchWriter(options.network(), identity.peerId(), signer, start, random);
     long instance = random.nextLong();
     adapter = new ReplicationAdapter(vertx, bus, journal, failures, wallMillis, this::inTurn);
-    gossip = new Gossip(
+    gossip = new GossipEngine(
         options,
         author,
         this,
@@ -244,8 +248,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
     gossip.restore(before, lastUses(), wallMillis.getAsLong(), nanoTime.getAsLong());
     linger = new LingerTimer(context, node, options, gossip, nanoTime, this::inTurn);
-    var presenceStart = new Presence.Start(Role.GOSSIP, instance, nanoTime);
-    presence = new Presence(vertx, bus, presenceStart, message -> {
+    var presenceStart = new RoleAnnouncer.Start(Role.GOSSIP, instance, nanoTime);
+    presence = new RoleAnnouncer(vertx, bus, presenceStart, message -> {
       long now = nanoTime.getAsLong();
       turn(
           () -> {
@@ -256,7 +260,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           },
           now);
     });
-    siblings = new Siblings(bus, presence.instance(), gossip);
+    siblings = new SiblingLinks(bus, presence.instance(), gossip);
     if (journal != null && journal.options().keepMillisMin() != Long.MAX_VALUE) {
       JournalOptions retention = journal.options();
       vertx.setPeriodic(journal.options().expiryIntervalMillis(), due -> {
@@ -432,7 +436,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   // What is decided.
 
   @Override
-  public void send(Link link, Message message, long position) {
+  public void send(GossipLink link, WireMessage message, long position) {
     RoleInstance instance = link.instance();
     if (instance != null) {
       siblings.send(instance, message);
@@ -449,7 +453,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   @Override
-  public void taken(Link link, long bytes) {
+  public void taken(GossipLink link, long bytes) {
     RoleInstance instance = link.instance();
     if (instance != null) {
       siblings.taken(instance, bytes);
@@ -469,7 +473,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   @Override
-  public void judge(Judge question, Answer<Ruling> answer) {
+  public void judge(Judge question, Answer<ValidationResult> answer) {
     long asked = nanoTime.getAsLong();
     bus.judge(question, options.validate().toMillis()).onComplete(done -> {
       judging.add(nanoTime.getAsLong() - asked);
@@ -532,22 +536,25 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   /** What a validator said, or why it said nothing. */
-  private Ruling ruling(AsyncResult<Judgement> answer, String topic) {
+  private ValidationResult ruling(AsyncResult<Judgement> answer, String topic) {
     if (answer.succeeded()) {
       return switch (answer.result()) {
-        case ACCEPT -> Ruling.ACCEPT;
-        case IGNORE -> Ruling.IGNORE;
-        case REJECT -> Ruling.REJECT;
+        case ACCEPT -> ValidationResult.ACCEPT;
+        case IGNORE -> ValidationResult.IGNORE;
+        case REJECT -> ValidationResult.REJECT;
       };
     }
     if (answer.cause() instanceof ReplyException failure) {
       return switch (failure.failureType()) {
-        case NO_HANDLERS -> options.form().needsJudgement(topic) ? Ruling.UNJUDGED : Ruling.ACCEPT;
-        case TIMEOUT -> Ruling.EXPIRED;
-        case RECIPIENT_FAILURE, ERROR -> Ruling.IGNORE;
+        case NO_HANDLERS ->
+          options.form().needsJudgement(topic)
+              ? ValidationResult.UNJUDGED
+              : ValidationResult.ACCEPT;
+        case TIMEOUT -> ValidationResult.EXPIRED;
+        case RECIPIENT_FAILURE, ERROR -> ValidationResult.IGNORE;
       };
     }
-    return Ruling.IGNORE;
+    return ValidationResult.IGNORE;
   }
 
   // Time, and what there is.
@@ -578,7 +585,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     Map<String, Long> counters = gossip.counters();
     DiskJournal disk = journal;
     gauges.put("disk_bytes", disk == null ? 0 : disk.bytes());
-    gauges.put("disk_wanted_bytes", disk == null ? 0 : disk.bytes(Row.WANTED));
+    gauges.put("disk_wanted_bytes", disk == null ? 0 : disk.bytes(RetentionClass.WANTED));
     gauges.put("disk_failing", disk == null || disk.trouble().isEmpty() ? 0L : 1L);
     counters.put("disk_dropped", disk == null ? 0 : disk.dropped());
     counters.put("disk_damaged_bytes", disk == null ? 0 : disk.damaged());

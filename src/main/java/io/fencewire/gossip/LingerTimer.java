@@ -1,6 +1,6 @@
 package io.fencewire.gossip;
 
-import io.fencewire.bus.StopWaits;
+import io.fencewire.bus.StopWaitTracker;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.replica.CopyTracker;
 import io.vertx.core.Context;
@@ -23,7 +23,7 @@ final class LingerTimer {
   private final Context context;
   private final String node;
   private final GossipOptions options;
-  private final Gossip gossip;
+  private final GossipEngine gossip;
   private final LongSupplier nanoTime;
   private final Consumer<Runnable> turns;
   private @Nullable Future<Void> waiting;
@@ -39,7 +39,7 @@ final class LingerTimer {
       Context context,
       String node,
       GossipOptions options,
-      Gossip gossip,
+      GossipEngine gossip,
       LongSupplier nanoTime,
       Consumer<Runnable> turns) {
     this.context = context;
@@ -72,7 +72,7 @@ final class LingerTimer {
       gossip.replication().copies().setClosing(true);
       poll(end, done);
     });
-    return StopWaits.record(context.owner(), options.linger().toMillis(), done.future());
+    return StopWaitTracker.record(context.owner(), options.linger().toMillis(), done.future());
   }
 
   /** The same for a caller with a short timeout. False after a second means "ask again". */

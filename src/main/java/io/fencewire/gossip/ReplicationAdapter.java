@@ -14,9 +14,9 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.peer.SyncStatus;
-import io.fencewire.storage.journal.Disk;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storage.replica.CopyFile;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.vertx.core.Future;
@@ -122,7 +122,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void saveCopies(byte[] content) {
-    Disk disk = Objects.requireNonNull(journal).disk();
+    StorageDirectory disk = Objects.requireNonNull(journal).disk();
     saved = saved
         .compose(earlier -> vertx.executeBlocking(
             () -> {

@@ -1,6 +1,6 @@
 /**
  * Messages for everybody: from the application that publishes them, through the journals of many
- * nodes, to every subscriber. {@link io.fencewire.gossip.Gossip} says in which order to read.
+ * nodes, to every subscriber. {@link io.fencewire.gossip.GossipEngine} says in which order to read.
  */
 @NullMarked
 package io.fencewire.gossip;

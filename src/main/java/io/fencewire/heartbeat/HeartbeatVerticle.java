@@ -1,7 +1,7 @@
 package io.fencewire.heartbeat;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.BusRecord;
@@ -38,7 +38,7 @@ public final class HeartbeatVerticle extends VerticleBase {
   private final String node;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
-  private final Heartbeats heartbeats;
+  private final HeartbeatRegistry heartbeats;
   private final Histogram roundTrips = new Histogram("rtt");
 
   // set by start(), before the first message can come
@@ -52,7 +52,7 @@ public final class HeartbeatVerticle extends VerticleBase {
   private ServerClient client;
 
   @SuppressWarnings("NullAway.Init")
-  private Presence presence;
+  private RoleAnnouncer presence;
 
   /** The heartbeat of the node with this name. */
   public HeartbeatVerticle(String node, HeartbeatOptions options) {
@@ -65,7 +65,7 @@ public final class HeartbeatVerticle extends VerticleBase {
     this.node = node;
     this.nanoTime = nanoTime;
     this.random = random;
-    this.heartbeats = new Heartbeats(options, random, new Effects());
+    this.heartbeats = new HeartbeatRegistry(options, random, new Effects());
   }
 
   @Override
@@ -73,8 +73,8 @@ public final class HeartbeatVerticle extends VerticleBase {
     bus = new NodeBus(vertx, node);
     timers = new TimerSet<>(vertx, nanoTime);
     client = new ServerClient(bus, nanoTime);
-    var start = new Presence.Start(Role.HEARTBEAT, random.nextLong(), nanoTime);
-    presence = new Presence(vertx, bus, start, this::receive);
+    var start = new RoleAnnouncer.Start(Role.HEARTBEAT, random.nextLong(), nanoTime);
+    presence = new RoleAnnouncer(vertx, bus, start, this::receive);
     return presence.begin();
   }
 
@@ -144,7 +144,7 @@ public final class HeartbeatVerticle extends VerticleBase {
     }
 
     @Override
-    public void ping(PingOrder order) {
+    public void ping(PingCommand order) {
       client.ping(order.token(), order.lease(), order.nonce()).onSuccess(answer -> {
         // a refusal made on this side is known at once, and the port promises a later turn
         context.runOnContext(later ->
@@ -159,7 +159,8 @@ public final class HeartbeatVerticle extends VerticleBase {
     }
 
     @Override
-    public void became(ConnectionToken token, Heartbeat.State state, long now, String why) {
+    public void became(
+        ConnectionToken token, ConnectionHeartbeat.State state, long now, String why) {
       LOG.trace("{}: {} ({})", token, state, why);
     }
   }

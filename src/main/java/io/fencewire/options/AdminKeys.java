@@ -1,8 +1,8 @@
 package io.fencewire.options;
 
-import static io.fencewire.options.OptionKind.flag;
-import static io.fencewire.options.OptionKind.integer;
-import static io.fencewire.options.OptionKind.ip;
+import static io.fencewire.options.OptionType.flag;
+import static io.fencewire.options.OptionType.integer;
+import static io.fencewire.options.OptionType.ip;
 
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
@@ -28,7 +28,7 @@ final class AdminKeys {
       "whether admin.host may be an address that others can reach; nobody is asked who he is");
   static final OptionKey<List<String>> NAMES = OptionKey.of(
       "admin.names",
-      OptionKind.list(
+      OptionType.list(
           "a list of host names such as [\"admin.example.org\"]",
           name -> new HostAddress(name, 1).name()),
       OFF.names(),
@@ -37,7 +37,7 @@ final class AdminKeys {
   private AdminKeys() {}
 
   /** Their values, after a check that the port is not exposed by accident. */
-  static AdminOptions options(Settings all) {
+  static AdminOptions options(NodeSettings all) {
     ListenAddress listen = new ListenAddress(all.get(HOST), all.get(PORT));
     if (all.get(ENABLED) && !all.get(EXPOSED) && !listen.inetAddress().isLoopbackAddress()) {
       throw all.wrong(

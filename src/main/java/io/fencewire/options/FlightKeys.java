@@ -1,7 +1,7 @@
 package io.fencewire.options;
 
-import static io.fencewire.options.OptionKind.fileOrNone;
-import static io.fencewire.options.OptionKind.integer;
+import static io.fencewire.options.OptionType.fileOrNone;
+import static io.fencewire.options.OptionType.integer;
 
 import io.fencewire.server.flight.FlightOptions;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class FlightKeys {
     return List.of(ENTRIES, FOLDER);
   }
 
-  static FlightOptions options(Settings all) {
+  static FlightOptions options(NodeSettings all) {
     String folder = all.get(FOLDER);
     return new FlightOptions(all.get(ENTRIES), folder.isEmpty() ? null : Path.of(folder));
   }

@@ -1,15 +1,15 @@
 package io.fencewire.options;
 
-import static io.fencewire.options.OptionKind.choice;
-import static io.fencewire.options.OptionKind.integer;
-import static io.fencewire.options.OptionKind.text;
+import static io.fencewire.options.OptionType.choice;
+import static io.fencewire.options.OptionType.integer;
+import static io.fencewire.options.OptionType.text;
 
-import io.fencewire.common.SavedText;
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
+import io.fencewire.common.TextFileDecoder;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
-import io.fencewire.protocol.handshake.Opening;
-import io.fencewire.protocol.handshake.Profile;
+import io.fencewire.protocol.handshake.HandshakeKind;
+import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.identity.aleo.EncodingException;
 import io.fencewire.protocol.wire.Bytes;
@@ -55,10 +55,10 @@ final class NetworkKeys {
       NodeKind.CLIENT,
       "what the node says it is, where peers are snarkOS's");
 
-  static final OptionKey<Opening> HANDSHAKE = OptionKey.of(
+  static final OptionKey<HandshakeKind> HANDSHAKE = OptionKey.of(
       "network.handshake",
-      choice(Opening.class),
-      Opening.CHALLENGE,
+      choice(HandshakeKind.class),
+      HandshakeKind.CHALLENGE,
       "which handshake begins a dial, where peers are snarkOS's; who dials begins either");
 
   static final OptionKey<Integer> MESSAGE_VERSION = new OptionKey<>(
@@ -83,7 +83,7 @@ final class NetworkKeys {
 
     @Override
     public String toString() {
-      return Word.of(this);
+      return EnumNames.of(this);
     }
   }
 
@@ -92,18 +92,18 @@ final class NetworkKeys {
   }
 
   /** Whether the peers are snarkOS's. */
-  static boolean isAleo(Settings all) {
+  static boolean isAleo(NodeSettings all) {
     return all.get(PROFILE).isAleo();
   }
 
   /** These options for the network that is meant. */
-  static ServerOptions in(Settings all, ServerOptions server) {
+  static ServerOptions in(NodeSettings all, ServerOptions server) {
     NetworkProfile chosen = all.get(PROFILE);
     if (!chosen.isAleo()) {
       mustBeLeftOut(all, GENESIS, "", "only network.profile = aleo-devnet has it");
       String why = "it has no effect unless network.profile is one of snarkOS's networks";
       mustBeLeftOut(all, NODE_TYPE, NodeKind.CLIENT, why);
-      mustBeLeftOut(all, HANDSHAKE, Opening.CHALLENGE, why);
+      mustBeLeftOut(all, HANDSHAKE, HandshakeKind.CHALLENGE, why);
       mustBeLeftOut(all, MESSAGE_VERSION, announced(chosen), why);
       return server.withNetwork(all.get(NAME));
     }
@@ -117,7 +117,7 @@ final class NetworkKeys {
           "this is the header alone, and a client needs the"
               + " hash of the first block too; the first 345 bytes of that block would be right");
     }
-    Profile profile = Profile.ofAleo(chosen.toString(), network);
+    NetworkParameters profile = NetworkParameters.ofAleo(chosen.toString(), network);
     return server.withProfile(
         profile.beginning(all.get(HANDSHAKE)).announcing(all.get(MESSAGE_VERSION)), type);
   }
@@ -129,7 +129,7 @@ final class NetworkKeys {
         : chosen == NetworkProfile.ALEO_DEVNET ? AleoNetwork.VERSION_NEXT : AleoNetwork.VERSION;
   }
 
-  private static void mustSuit(Settings all, ServerOptions server, NetworkProfile chosen) {
+  private static void mustSuit(NodeSettings all, ServerOptions server, NetworkProfile chosen) {
     mustBeLeftOut(all, NAME, NAME_DEFAULT, "it has no effect with network.profile = " + chosen);
     if (server.transport() == Transport.TLS) {
       throw all.wrong(
@@ -147,7 +147,7 @@ final class NetworkKeys {
     }
   }
 
-  private static AleoNetwork network(Settings all, NetworkProfile chosen) {
+  private static AleoNetwork network(NodeSettings all, NetworkProfile chosen) {
     String genesis = all.get(GENESIS);
     if (chosen != NetworkProfile.ALEO_DEVNET) {
       mustBeLeftOut(
@@ -184,7 +184,7 @@ final class NetworkKeys {
 
   private static String decoded(byte[] content) {
     try {
-      return SavedText.of(content);
+      return TextFileDecoder.of(content);
     } catch (IllegalArgumentException block) {
       return "";
     }
@@ -201,7 +201,8 @@ final class NetworkKeys {
     return e.getMessage();
   }
 
-  private static <T> void mustBeLeftOut(Settings all, OptionKey<T> key, T otherwise, String why) {
+  private static <T> void mustBeLeftOut(
+      NodeSettings all, OptionKey<T> key, T otherwise, String why) {
     if (!all.get(key).equals(otherwise)) {
       throw all.wrong(key, all.get(key), why);
     }

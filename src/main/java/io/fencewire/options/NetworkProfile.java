@@ -1,9 +1,9 @@
 package io.fencewire.options;
 
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.KeyForm;
-import io.fencewire.protocol.identity.aleo.AleoKeyForm;
+import io.fencewire.protocol.identity.KeyFormat;
+import io.fencewire.protocol.identity.aleo.AleoKeyFormat;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +34,13 @@ public enum NetworkProfile {
   }
 
   /** The keys of its nodes. */
-  public KeyForm keys() {
-    return isAleo() ? AleoKeyForm.FORM : Ed25519Identity.KEY_FORM;
+  public KeyFormat keys() {
+    return isAleo() ? AleoKeyFormat.FORM : Ed25519Identity.KEY_FORM;
   }
 
   /** What it is called in a configuration, such as aleo-mainnet. */
   @Override
   public String toString() {
-    return Word.of(this).replace('_', '-');
+    return EnumNames.of(this).replace('_', '-');
   }
 }

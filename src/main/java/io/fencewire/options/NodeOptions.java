@@ -1,19 +1,19 @@
 package io.fencewire.options;
 
 import io.fencewire.gossip.GossipOptions;
-import io.fencewire.gossip.ItemForm;
+import io.fencewire.gossip.ItemFormat;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.protocol.handshake.Protocol;
+import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.KeyForm;
-import io.fencewire.protocol.identity.aleo.AleoKeyForm;
+import io.fencewire.protocol.identity.KeyFormat;
+import io.fencewire.protocol.identity.aleo.AleoKeyFormat;
 import io.fencewire.refresh.RefreshOptions;
-import io.fencewire.server.Access;
+import io.fencewire.server.AccessRules;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.server.ServerOptions.Times;
 import io.fencewire.service.reach.ReachOptions;
@@ -63,22 +63,23 @@ public record NodeOptions(
    *     key, the value and what would be right
    */
   public static NodeOptions fromJson(JsonObject json) {
-    return of(Settings.read(json));
+    return of(NodeSettings.read(json));
   }
 
   /**
    * Checks what depends on the machine, and on whether there can be other JVMs.
    *
-   * @throws StartRefused if this JVM is to do a part of the node's work and can't have others for
+   * @throws ConfigurationException if this JVM is to do a part of the node's work and can't have others for
    *     the rest, or can have others and has no key: several JVMs would each make one of their own,
    *     so that the node had as many identities; or if flight records can't be written
    */
   public void mustSuit(boolean clustered) {
     rolesMustSuit(clustered);
     if (clustered && Files.notExists(key)) {
-      throw new StartRefused("key = " + key + " is wrong: there is no such file, and in a cluster"
-          + " none is made, for all JVMs of a node need the same; make it once with 'keygen', and"
-          + " copy it to every JVM");
+      throw new ConfigurationException(
+          "key = " + key + " is wrong: there is no such file, and in a cluster"
+              + " none is made, for all JVMs of a node need the same; make it once with 'keygen', and"
+              + " copy it to every JVM");
     }
     flightFolderMustTakeFiles();
   }
@@ -93,21 +94,22 @@ public record NodeOptions(
       Files.createDirectories(folder);
       Files.delete(Files.createTempFile(folder, ".flight-", ".draft"));
     } catch (IOException problem) {
-      throw new StartRefused(
+      throw new ConfigurationException(
           "flight.folder = " + folder + " is wrong: nothing can be written there: " + problem);
     }
   }
 
   public void rolesMustSuit(boolean clustered) {
     if (!clustered && !roles.equals(Role.ALL)) {
-      throw new StartRefused("roles = " + roles.stream().map(Role::word).toList()
-          + " is wrong: without -cluster there is no other JVM that could do the rest; leave it"
-          + " out, or start with -cluster");
+      throw new ConfigurationException(
+          "roles = " + roles.stream().map(Role::word).toList()
+              + " is wrong: without -cluster there is no other JVM that could do the rest; leave it"
+              + " out, or start with -cluster");
     }
   }
 
   /** The options that these settings make. Logs their warnings. */
-  public static NodeOptions of(Settings all) {
+  public static NodeOptions of(NodeSettings all) {
     all.warnings().forEach(line -> LoggerFactory.getLogger(NodeOptions.class).warn("{}", line));
     ServerOptions server = server(all);
     return new NodeOptions(
@@ -127,7 +129,7 @@ public record NodeOptions(
         all.get(OptionKeys.WORK_DRAIN));
   }
 
-  private static JournalOptions journal(Settings all) {
+  private static JournalOptions journal(NodeSettings all) {
     String folder = all.get(OptionKeys.GOSSIP_FOLDER);
     Duration keepFor = all.get(OptionKeys.GOSSIP_KEEP_FOR);
     return new JournalOptions(
@@ -147,14 +149,14 @@ public record NodeOptions(
   }
 
   /** What the node's key looks like. */
-  public KeyForm keys() {
+  public KeyFormat keys() {
     return switch (server.profile().protocol()) {
       case PRIVATE -> Ed25519Identity.KEY_FORM;
-      case ALEO -> AleoKeyForm.FORM;
+      case ALEO -> AleoKeyFormat.FORM;
     };
   }
 
-  private static ServerOptions server(Settings all) {
+  private static ServerOptions server(NodeSettings all) {
     ListenAddress listen =
         new ListenAddress(all.get(OptionKeys.LISTEN_HOST), all.get(OptionKeys.LISTEN_PORT));
     ServerOptions defaults = ServerOptions.at(listen);
@@ -174,7 +176,7 @@ public record NodeOptions(
     return NetworkKeys.in(all, server);
   }
 
-  private static Access access(Settings all) {
+  private static AccessRules access(NodeSettings all) {
     boolean trustedOnly = all.get(OptionKeys.PEERS_TRUSTED_ONLY);
     Map<DialTarget, PeerId> trusted = new HashMap<>();
     for (TrustedPeer peer : all.get(OptionKeys.PEERS_TRUSTED)) {
@@ -190,11 +192,11 @@ public record NodeOptions(
         throw all.wrong(OptionKeys.PEERS_TRUSTED, peer, "each address may be named once");
       }
     }
-    return new Access(
+    return new AccessRules(
         all.get(OptionKeys.PEERS_ADMIT) == OptionKeys.Admit.LISTED, trustedOnly, trusted);
   }
 
-  private static ServerOptions.Queues queues(Settings all, int controlBytes) {
+  private static ServerOptions.Queues queues(NodeSettings all, int controlBytes) {
     return new ServerOptions.Queues(
         all.get(OptionKeys.SERVER_QUEUE),
         all.get(OptionKeys.SERVER_QUEUES),
@@ -203,16 +205,16 @@ public record NodeOptions(
         all.get(OptionKeys.SERVER_INBOUND_BYTES));
   }
 
-  private static GossipOptions gossip(Settings all, ServerOptions server) {
+  private static GossipOptions gossip(NodeSettings all, ServerOptions server) {
     return new GossipOptions(
         all.get(OptionKeys.GOSSIP_JOURNAL),
         all.get(OptionKeys.GOSSIP_VALIDATE),
-        server.profile().protocol() == Protocol.ALEO ? ItemForm.ALEO : ItemForm.PRIVATE,
+        server.profile().protocol() == ProtocolFamily.ALEO ? ItemFormat.ALEO : ItemFormat.PRIVATE,
         server.profile().genesis().slice(0, 32), // what comes behind it may differ
         all.get(OptionKeys.GOSSIP_LINGER));
   }
 
-  private static RefreshOptions refresh(Settings all, ServerOptions server) {
+  private static RefreshOptions refresh(NodeSettings all, ServerOptions server) {
     String book = all.get(OptionKeys.PEERS_BOOK);
     RefreshOptions refresh = new RefreshOptions(
         all.get(OptionKeys.PEERS_DIALLED),

@@ -15,14 +15,14 @@ import java.util.function.Function;
  */
 record OptionKey<T>(
     String name,
-    OptionKind<T> kind,
-    Function<Settings, T> otherwise,
+    OptionType<T> kind,
+    Function<NodeSettings, T> otherwise,
     String standard,
     String meaning) {
   static final String VARIABLES = "FENCEWIRE_";
 
   /** A key that depends on no other. */
-  static <T> OptionKey<T> of(String name, OptionKind<T> kind, T otherwise, String meaning) {
+  static <T> OptionKey<T> of(String name, OptionType<T> kind, T otherwise, String meaning) {
     String standard = String.valueOf(kind.write().apply(otherwise));
     return new OptionKey<>(name, kind, all -> otherwise, standard, meaning);
   }

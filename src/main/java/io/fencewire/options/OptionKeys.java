@@ -1,23 +1,23 @@
 package io.fencewire.options;
 
-import static io.fencewire.options.OptionKind.choice;
-import static io.fencewire.options.OptionKind.choices;
-import static io.fencewire.options.OptionKind.duration;
-import static io.fencewire.options.OptionKind.durationOrNone;
-import static io.fencewire.options.OptionKind.durationOrZero;
-import static io.fencewire.options.OptionKind.file;
-import static io.fencewire.options.OptionKind.fileOrNone;
-import static io.fencewire.options.OptionKind.flag;
-import static io.fencewire.options.OptionKind.integer;
-import static io.fencewire.options.OptionKind.ip;
-import static io.fencewire.options.OptionKind.largeSize;
-import static io.fencewire.options.OptionKind.share;
-import static io.fencewire.options.OptionKind.size;
-import static io.fencewire.options.OptionKind.targets;
-import static io.fencewire.options.OptionKind.text;
-import static io.fencewire.options.OptionKind.trusted;
+import static io.fencewire.options.OptionType.choice;
+import static io.fencewire.options.OptionType.choices;
+import static io.fencewire.options.OptionType.duration;
+import static io.fencewire.options.OptionType.durationOrNone;
+import static io.fencewire.options.OptionType.durationOrZero;
+import static io.fencewire.options.OptionType.file;
+import static io.fencewire.options.OptionType.fileOrNone;
+import static io.fencewire.options.OptionType.flag;
+import static io.fencewire.options.OptionType.integer;
+import static io.fencewire.options.OptionType.ip;
+import static io.fencewire.options.OptionType.largeSize;
+import static io.fencewire.options.OptionType.share;
+import static io.fencewire.options.OptionType.size;
+import static io.fencewire.options.OptionType.targets;
+import static io.fencewire.options.OptionType.text;
+import static io.fencewire.options.OptionType.trusted;
 
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.peer.DialTarget;
@@ -258,13 +258,13 @@ final class OptionKeys {
   }
 
   private static <T> OptionKey<T> key(
-      String name, OptionKind<T> kind, T otherwise, String meaning) {
+      String name, OptionType<T> kind, T otherwise, String meaning) {
     return add(OptionKey.of(name, kind, otherwise, meaning));
   }
 
   /** One with another default where the peers are snarkOS's. */
   private static <T> OptionKey<T> key(
-      String name, OptionKind<T> kind, T otherwise, T inAleo, String meaning) {
+      String name, OptionType<T> kind, T otherwise, T inAleo, String meaning) {
     Function<T, Object> write = kind.write();
     return add(new OptionKey<>(
         name,
@@ -275,7 +275,7 @@ final class OptionKeys {
   }
 
   private static OptionKey<Duration> key(Time time) {
-    String name = "server." + Word.of(time);
+    String name = "server." + EnumNames.of(time);
     if (time != Time.SILENCE) {
       return key(name, duration(), time.usual(), time.meaning());
     }

@@ -1,6 +1,6 @@
 package io.fencewire.options;
 
-import io.fencewire.common.Letters;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.common.QuantityParser;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
@@ -20,12 +20,13 @@ final class RuleList {
   /** One object of the list. Its errors name its position and the field. */
   record Entry(int number, JsonObject json) {
     /** Null if the field is missing. */
-    <T> @Nullable T optional(String field, OptionKind<T> kind) {
+    <T> @Nullable T optional(String field, OptionType<T> kind) {
       Object raw = json.getValue(field);
       if (raw == null) {
         return null;
       }
-      String setting = field + " = " + Letters.quoted(raw.toString()) + " is wrong: " + kind.form();
+      String setting =
+          field + " = " + InvisibleCharacters.quoted(raw.toString()) + " is wrong: " + kind.form();
       try {
         return kind.read().apply(raw instanceof String text ? kind.fromText().apply(text) : raw);
       } catch (QuantityParser.FormatException cause) {
@@ -35,7 +36,7 @@ final class RuleList {
       }
     }
 
-    <T> T required(String field, OptionKind<T> kind) {
+    <T> T required(String field, OptionType<T> kind) {
       T value = optional(field, kind);
       if (value == null) {
         throw wrong(field + " is missing: " + kind.form());
@@ -44,7 +45,7 @@ final class RuleList {
     }
 
     IllegalArgumentException wrong(String why) {
-      return new OptionKind.WrongItem("in entry " + number + ", " + why, null);
+      return new OptionType.WrongItem("in entry " + number + ", " + why, null);
     }
   }
 
@@ -54,28 +55,28 @@ final class RuleList {
   }
 
   /** The kind of a list with at most {@code max} entries, which may have these fields. */
-  static <T> OptionKind<List<T>> kind(
+  static <T> OptionType<List<T>> kind(
       String form,
       int max,
       List<String> fields,
       Reader<T> reader,
       Function<T, JsonObject> writer,
       Function<Entry, Optional<String>> warning) {
-    return new OptionKind<>(
+    return new OptionType<>(
         form,
         RuleList::parse,
         value -> {
           List<Entry> entries = entries(value);
           if (entries.size() > max) {
-            throw new OptionKind.WrongItem(
+            throw new OptionType.WrongItem(
                 "it has " + entries.size() + " entries, and the limit is " + max, null);
           }
           List<T> rules = new ArrayList<>();
           for (Entry entry : entries) {
             for (String field : entry.json.fieldNames()) {
               if (!fields.contains(field)) {
-                throw entry.wrong(
-                    "there is no field " + Letters.quoted(field) + "; known are " + fields);
+                throw entry.wrong("there is no field " + InvisibleCharacters.quoted(field)
+                    + "; known are " + fields);
               }
             }
             rules.add(reader.read(entry, rules));
@@ -94,7 +95,7 @@ final class RuleList {
           ? new JsonArray()
           : Objects.requireNonNullElse(Json.decodeValue(text), text);
     } catch (DecodeException cause) {
-      throw new OptionKind.WrongItem(
+      throw new OptionType.WrongItem(
           "it is no JSON; in a shell, put it in single quotes: "
               + String.valueOf(cause.getMessage()).lines().findFirst().orElse(""),
           cause);
@@ -107,7 +108,7 @@ final class RuleList {
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < list.size(); i++) {
       if (!(list.getValue(i) instanceof JsonObject json)) {
-        throw new OptionKind.WrongItem("entry " + (i + 1) + " is no JSON object", null);
+        throw new OptionType.WrongItem("entry " + (i + 1) + " is no JSON object", null);
       }
       entries.add(new Entry(i + 1, json));
     }

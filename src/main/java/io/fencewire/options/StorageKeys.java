@@ -1,6 +1,6 @@
 package io.fencewire.options;
 
-import io.fencewire.common.Letters;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.JournalOptions;
@@ -22,14 +22,14 @@ final class StorageKeys {
   static final int TABLES_MAX = 64;
 
   /** Other nodes are not told of a table with a longer name. */
-  private static final OptionKind<String> NAME =
-      OptionKind.text("a text of up to 1024 characters", "(?s).{0,1024}");
+  private static final OptionType<String> NAME =
+      OptionType.text("a text of up to 1024 characters", "(?s).{0,1024}");
 
-  private static final OptionKind<String> FIELD =
-      OptionKind.text("the name of a top-level JSON field", "(?s).{1,255}");
-  private static final OptionKind<String> FIELD_OR_NONE =
-      OptionKind.text(FIELD.form(), "(?s).{0,255}");
-  private static final OptionKind<String> TOPIC = OptionKind.text("a topic", "(?s).+");
+  private static final OptionType<String> FIELD =
+      OptionType.text("the name of a top-level JSON field", "(?s).{1,255}");
+  private static final OptionType<String> FIELD_OR_NONE =
+      OptionType.text(FIELD.form(), "(?s).{0,255}");
+  private static final OptionType<String> TOPIC = OptionType.text("a topic", "(?s).+");
 
   static final OptionKey<List<RetentionRule>> RETENTION = OptionKey.of(
       "gossip.retention",
@@ -62,7 +62,7 @@ final class StorageKeys {
   }
 
   /** The rules, once they are checked against the other keys. */
-  static StorageRules rules(Settings all) {
+  static StorageRules rules(NodeSettings all) {
     List<RetentionRule> retention = all.get(RETENTION);
     List<String> topics = retention.stream().map(RetentionRule::topic).toList();
     if (!retention.isEmpty() && all.get(OptionKeys.GOSSIP_FOLDER).isEmpty()) {
@@ -76,8 +76,9 @@ final class StorageKeys {
       throw all.wrong(
           RETENTION,
           topics,
-          "the rules keep " + Quantity.text(sum) + " together, but gossip.keep is "
-              + Quantity.text(keep) + " and must leave " + Quantity.text(JournalOptions.KEEP_MIN)
+          "the rules keep " + QuantityFormatter.text(sum) + " together, but gossip.keep is "
+              + QuantityFormatter.text(keep) + " and must leave "
+              + QuantityFormatter.text(JournalOptions.KEEP_MIN)
               + " for other topics");
     }
     return new StorageRules(retention, all.get(LATEST));
@@ -86,15 +87,15 @@ final class StorageKeys {
   private static RetentionRule readRetention(RuleList.Entry entry, List<RetentionRule> earlier) {
     RetentionRule rule = new RetentionRule(
         topic(entry),
-        entry.required("keep", OptionKind.largeSize(JournalOptions.KEEP_MIN)),
-        entry.optional("keepFor", OptionKind.durationOrNone()));
+        entry.required("keep", OptionType.largeSize(JournalOptions.KEEP_MIN)),
+        entry.optional("keepFor", OptionType.durationOrNone()));
     if (rule.stem().contains("*")) {
       throw entry.wrong("a * may only end the topic, as in orders.*");
     }
     for (RetentionRule other : earlier) {
       if (other.overlaps(rule)) {
-        throw entry.wrong(Letters.quoted(rule.topic()) + " overlaps "
-            + Letters.quoted(other.topic()) + "; a topic may match only one rule");
+        throw entry.wrong(InvisibleCharacters.quoted(rule.topic()) + " overlaps "
+            + InvisibleCharacters.quoted(other.topic()) + "; a topic may match only one rule");
       }
     }
     return rule;
@@ -114,8 +115,8 @@ final class StorageKeys {
     }
     if (earlier.stream()
         .anyMatch(one -> one.topic().equals(rule.topic()) && one.name().equals(rule.name()))) {
-      throw entry.wrong(Letters.quoted(rule.topic()) + " has a table of this name already;"
-          + " the field table gives it another name");
+      throw entry.wrong(InvisibleCharacters.quoted(rule.topic())
+          + " has a table of this name already;" + " the field table gives it another name");
     }
     return rule;
   }
@@ -138,7 +139,7 @@ final class StorageKeys {
     return Stream.of("topic", "table", "key", "removed", "keepFor")
         .flatMap(field -> entry.json().getValue(field) instanceof String text
             ? warning(field, text)
-                .map(why -> field + " = " + Letters.quoted(text) + ": " + why)
+                .map(why -> field + " = " + InvisibleCharacters.quoted(text) + ": " + why)
                 .stream()
             : Stream.<String>empty())
         .findFirst();
@@ -148,7 +149,7 @@ final class StorageKeys {
     if (field.equals("keepFor")) {
       return QuantityParser.durationWarning(text);
     }
-    String unmeant = Letters.unmeant(text);
+    String unmeant = InvisibleCharacters.unmeant(text);
     if (!unmeant.isEmpty()) {
       return Optional.of("it has " + unmeant + ", and matches only a name that has that too");
     }
@@ -158,11 +159,12 @@ final class StorageKeys {
   }
 
   private static JsonObject write(RetentionRule rule) {
-    JsonObject json = JsonObject.of("topic", rule.topic(), "keep", Quantity.text(rule.keepBytes()));
+    JsonObject json =
+        JsonObject.of("topic", rule.topic(), "keep", QuantityFormatter.text(rule.keepBytes()));
     Duration keepFor = rule.keepFor();
     return keepFor == null
         ? json
-        : json.put("keepFor", OptionKind.durationOrNone().write().apply(keepFor));
+        : json.put("keepFor", OptionType.durationOrNone().write().apply(keepFor));
   }
 
   private static JsonObject write(TableRule rule) {

@@ -1,6 +1,6 @@
 package io.fencewire.peer;
 
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -17,6 +17,6 @@ public enum Role {
 
   /** The word used in addresses, options and logs. */
   public String word() {
-    return Word.of(this);
+    return EnumNames.of(this);
   }
 }

@@ -4,7 +4,7 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.refresh.ConnectedPeers.Peer;
-import io.fencewire.refresh.Refresh.Answer;
+import io.fencewire.refresh.PeerSelector.Answer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.BusRecord;
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link Refresh}: on every tick it asks all servers of the node for their connections, hands
+ * Runs {@link PeerSelector}: on every tick it asks all servers of the node for their connections, hands
  * them to {@code Refresh}, and does what that decides. Whatever happens in between only makes the
  * next tick come sooner, so that a message which the bus loses costs a second and nothing else.
  */
@@ -59,7 +59,7 @@ public final class RefreshVerticle extends VerticleBase {
   private final Supplier<Future<List<DialTarget>>> discovery;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
-  private final Refresh refresh;
+  private final PeerSelector refresh;
   private final ServerRegistry servers = new ServerRegistry();
 
   // Made in start(), which runs before anything else can.
@@ -73,13 +73,13 @@ public final class RefreshVerticle extends VerticleBase {
   private TimerSet<String> timers;
 
   @SuppressWarnings("NullAway.Init")
-  private BookSaver saver;
+  private AddressBookSaver saver;
 
   @SuppressWarnings("NullAway.Init")
-  private Presence presence;
+  private RoleAnnouncer presence;
 
   // Null where Vert.x is not clustered: then there is no other refresher.
-  private @Nullable Failover failover;
+  private @Nullable RefresherFailover failover;
 
   private NextTick nextTick = NextTick.NONE;
   private long discoveredAt;
@@ -119,8 +119,8 @@ public final class RefreshVerticle extends VerticleBase {
     this.discovery = discovery;
     this.random = random;
     this.nanoTime = nanoTime;
-    this.refresh =
-        new Refresh(options, random, line -> LOG.debug("{}: {}", node, line), nanoTime.getAsLong());
+    this.refresh = new PeerSelector(
+        options, random, line -> LOG.debug("{}: {}", node, line), nanoTime.getAsLong());
     this.discoveredAt = nanoTime.getAsLong() - DISCOVERY_NANOS;
   }
 
@@ -129,16 +129,17 @@ public final class RefreshVerticle extends VerticleBase {
     bus = new NodeBus(vertx, node);
     client = new ServerClient(bus, nanoTime);
     timers = new TimerSet<>(vertx, nanoTime);
-    BookFile file = options.book() == null ? null : new BookFile(options.book());
-    saver = new BookSaver(vertx, refresh.book(), file, nanoTime.getAsLong());
+    AddressBookFile file = options.book() == null ? null : new AddressBookFile(options.book());
+    saver = new AddressBookSaver(vertx, refresh.book(), file, nanoTime.getAsLong());
     return saver.load().compose(saved -> {
       refresh.load(saved, nanoTime.getAsLong());
-      var start = new Presence.Start(Role.REFRESH, random.nextLong(), nanoTime);
-      presence = new Presence(vertx, bus, start, this::hear);
+      var start = new RoleAnnouncer.Start(Role.REFRESH, random.nextLong(), nanoTime);
+      presence = new RoleAnnouncer(vertx, bus, start, this::hear);
       if (!vertx.isClustered()) {
         return begin();
       }
-      failover = new Failover(vertx, bus, presence.instance(), nanoTime, new ThisRefresher());
+      failover =
+          new RefresherFailover(vertx, bus, presence.instance(), nanoTime, new ThisRefresher());
       return failover.begin().mapEmpty();
     });
   }
@@ -246,8 +247,8 @@ public final class RefreshVerticle extends VerticleBase {
     });
   }
 
-  private void act(Refresh.Actions actions) {
-    for (Refresh.Close close : actions.closes()) {
+  private void act(PeerSelector.Actions actions) {
+    for (PeerSelector.Close close : actions.closes()) {
       client
           .close(close.token(), close.reason())
           .onSuccess(
@@ -321,7 +322,7 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   /** This refresher, beside those in other JVMs. */
-  private final class ThisRefresher implements Failover.Refresher {
+  private final class ThisRefresher implements RefresherFailover.Refresher {
     @Override
     public Future<?> lead() {
       LOG.info("{}: this JVM refreshes the peers from now on", node);

@@ -15,7 +15,7 @@ import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.server.Sending.Permit;
+import io.fencewire.server.MessageSender.Permit;
 import io.vertx.core.eventbus.Message;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +24,11 @@ import java.util.function.ToLongFunction;
 
 /** Carries out what comes over the bus for one server, and answers it. */
 record CommandHandler(
-    PeerServer server, ServerBus bus, Dialing dialing, Network network, LongSupplier nanoTime) {
+    PeerServer server,
+    ServerBus bus,
+    DialHandler dialing,
+    SocketProvider network,
+    LongSupplier nanoTime) {
   /** Executes one command; all but Drain. */
   void handle(Message<BusRecord> message) {
     long now = nanoTime.getAsLong();
@@ -67,7 +71,7 @@ record CommandHandler(
       for (ServerCommand.Target target : write.targets()) {
         Permit permit = new Permit(target.token(), target.lease(), turn.deadline());
         Outcome outcome = server.send(permit, write.message(), frame, now);
-        Connection connection = server.table().at(target.token());
+        ServerConnection connection = server.table().at(target.token());
         if (connection != null && outcome != Outcome.WRITTEN) {
           boolean forGood = outcome == Outcome.UNSUPPORTED || outcome == Outcome.TOO_LARGE;
           bus.refused(
@@ -168,7 +172,7 @@ record CommandHandler(
     Map<String, Long> counters = server.counted();
     long in = server.counters().bytesIn();
     long out = server.counters().bytesOut();
-    for (Connection connection : table.list()) {
+    for (ServerConnection connection : table.list()) {
       in += connection.received().fed();
       out += connection.queue().sent();
     }
@@ -180,7 +184,7 @@ record CommandHandler(
     return new ServerStats(Map.copyOf(gauges), Map.copyOf(counters), now);
   }
 
-  private long sum(ToLongFunction<Connection> figure) {
+  private long sum(ToLongFunction<ServerConnection> figure) {
     return server.table().listHeld().stream().mapToLong(figure).sum();
   }
 

@@ -1,12 +1,12 @@
 package io.fencewire.server;
 
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.server.ServerPort.Ending;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -33,10 +33,10 @@ final class ConnectionLog {
       CloseReason.TIE_BREAK,
       CloseReason.LOOKED);
 
-  private final LogLimit limit = new LogLimit();
+  private final LogRateLimiter limit = new LogRateLimiter();
 
   /** It has come LIVE. */
-  void connected(Connection connection) {
+  void connected(ServerConnection connection) {
     told(LOG.atInfo(), "connected", connection).log("connected: {}", connection);
   }
 
@@ -50,7 +50,7 @@ final class ConnectionLog {
   }
 
   /** It was LIVE and has ended: said of all, so that the log shows which there are. */
-  void disconnected(Connection connection, Ending ending) {
+  void disconnected(ServerConnection connection, Ending ending) {
     why(told(LOG.atInfo(), "disconnected", connection), ending)
         .log(
             "disconnected: {}: {} by {} {}",
@@ -71,7 +71,7 @@ final class ConnectionLog {
   }
 
   /** A connection ended before its peer had proven an identity. */
-  void refused(Connection connection, Ending ending, long now) {
+  void refused(ServerConnection connection, Ending ending, long now) {
     long omitted = omitted(ending, now);
     if (omitted >= 0) {
       refused(told(LOG.atInfo(), "refused", connection), connection, ending, omitted);
@@ -79,7 +79,7 @@ final class ConnectionLog {
   }
 
   /** A peer with a proven identity was refused. */
-  void refused(Proven proven, Ending ending, long now) {
+  void refused(AuthenticatedPeer proven, Ending ending, long now) {
     long omitted = omitted(ending, now);
     if (omitted >= 0) {
       LoggingEventBuilder line = LOG.atInfo()
@@ -118,7 +118,7 @@ final class ConnectionLog {
   }
 
   /** It has changed its state. */
-  void became(Connection connection, ConnectionState from, String why) {
+  void became(ServerConnection connection, ConnectionState from, String why) {
     LOG.debug("{}: {} -> {}: {}", connection, from, connection.state(), why);
   }
 
@@ -140,9 +140,9 @@ final class ConnectionLog {
   }
 
   private static LoggingEventBuilder told(
-      LoggingEventBuilder line, String event, Connection connection) {
+      LoggingEventBuilder line, String event, ServerConnection connection) {
     LoggingEventBuilder told = line.addKeyValue("event", event)
-        .addKeyValue("direction", Word.of(connection.direction()))
+        .addKeyValue("direction", EnumNames.of(connection.direction()))
         .addKeyValue("address", connection.remote());
     if (!connection.hasToken()) {
       return told;
@@ -154,8 +154,8 @@ final class ConnectionLog {
   }
 
   private static LoggingEventBuilder why(LoggingEventBuilder line, Ending ending) {
-    return line.addKeyValue("reason", Word.of(ending.reason()))
-        .addKeyValue("origin", Word.of(ending.origin()))
+    return line.addKeyValue("reason", EnumNames.of(ending.reason()))
+        .addKeyValue("origin", EnumNames.of(ending.origin()))
         .addKeyValue("why", ending.why());
   }
 

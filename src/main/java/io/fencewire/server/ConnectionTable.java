@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionTable {
   private final ServerId serverId;
-  private final Set<Connection> all = new LinkedHashSet<>();
-  private final Map<ConnectionToken, Connection> byToken = new HashMap<>();
-  private final Map<PeerId, Connection> byPeer = new HashMap<>();
+  private final Set<ServerConnection> all = new LinkedHashSet<>();
+  private final Map<ConnectionToken, ServerConnection> byToken = new HashMap<>();
+  private final Map<PeerId, ServerConnection> byPeer = new HashMap<>();
   private long sequence;
   private long begun;
 
@@ -38,8 +38,8 @@ final class ConnectionTable {
    * The fence. WRITTEN means that the command may be executed on {@link #at} this token, now; any
    * other outcome is its answer.
    */
-  Outcome admit(Sending.Permit permit, long now) {
-    Connection connection = byToken.get(permit.token());
+  Outcome admit(MessageSender.Permit permit, long now) {
+    ServerConnection connection = byToken.get(permit.token());
     if (connection == null || !connection.leases().honours(permit.lease())) {
       return Outcome.STALE;
     }
@@ -56,18 +56,18 @@ final class ConnectionTable {
 
   /** The connection with this token, or null. */
   @Nullable
-  Connection at(ConnectionToken token) {
+  ServerConnection at(ConnectionToken token) {
     return byToken.get(token);
   }
 
   /** The one connection that this peer holds, PREPARING or LIVE, or null. */
   @Nullable
-  Connection of(PeerId peer) {
+  ServerConnection of(PeerId peer) {
     return byPeer.get(peer);
   }
 
   /** A connection begins. */
-  void add(Connection connection) {
+  void add(ServerConnection connection) {
     all.add(connection);
     connection.begun(++begun);
   }
@@ -78,20 +78,20 @@ final class ConnectionTable {
   }
 
   /** A connection has got its token and takes its peer's slot. */
-  void hold(Connection connection) {
+  void hold(ServerConnection connection) {
     byToken.put(connection.token(), connection);
     byPeer.put(connection.facts().peer(), connection);
   }
 
   /** A connection gives its peer's slot back; its token is still known while it is CLOSING. */
-  void release(Connection connection) {
+  void release(ServerConnection connection) {
     if (connection.hasToken()) {
       byPeer.remove(connection.facts().peer(), connection);
     }
   }
 
   /** A connection is CLOSED. */
-  void remove(Connection connection) {
+  void remove(ServerConnection connection) {
     all.remove(connection);
     release(connection);
     if (connection.hasToken()) {
@@ -121,7 +121,7 @@ final class ConnectionTable {
   }
 
   /** The inbound ones that have not proven who they are, or wait for an older one's probe. */
-  List<Connection> listPending() {
+  List<ServerConnection> listPending() {
     return all.stream()
         .filter(c -> c.is(ConnectionState.HANDSHAKING) && c.direction() == Direction.INBOUND)
         .toList();
@@ -141,7 +141,7 @@ final class ConnectionTable {
    * can.
    */
   @Nullable
-  Connection to(ListenAddress address) {
+  ServerConnection to(ListenAddress address) {
     return all.stream()
         .filter(c -> c.direction() == Direction.OUTBOUND && address.equals(c.remote()))
         .filter(c -> c.state().compareTo(ConnectionState.CLOSING) < 0)
@@ -150,17 +150,17 @@ final class ConnectionTable {
   }
 
   /** All that are PREPARING or LIVE. */
-  List<Connection> listHeld() {
+  List<ServerConnection> listHeld() {
     return new ArrayList<>(byPeer.values());
   }
 
   /** All that are LIVE. */
-  List<Connection> listLive() {
+  List<ServerConnection> listLive() {
     return byPeer.values().stream().filter(c -> c.is(ConnectionState.LIVE)).toList();
   }
 
   /** All that are not CLOSED. */
-  List<Connection> list() {
+  List<ServerConnection> list() {
     return new ArrayList<>(all);
   }
 

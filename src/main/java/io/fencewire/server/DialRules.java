@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What is known of an address before it is dialled. */
 record DialRules(
-    ConnectionTable table, Siblings siblings, Admission admission, NetworkProtocol protocol) {
+    ConnectionTable table,
+    SiblingConnections siblings,
+    AdmissionControl admission,
+    NetworkProtocol protocol) {
   /** The only identity that is accepted at this target, or null if any is. */
   @Nullable
   PeerId expectedAt(DialTarget target) {
@@ -21,7 +24,7 @@ record DialRules(
   /** Why an address can't be dialled now, or null if it can. */
   @Nullable
   CloseReason refusal(ListenAddress address, long now) {
-    Connection present = table.to(address);
+    ServerConnection present = table.to(address);
     if (present != null || siblings.to(address) != null) {
       return CloseReason.ALREADY_CONNECTED;
     }
@@ -38,15 +41,15 @@ record DialRules(
 
   /** The connection that is being made to this address, or null. */
   @Nullable
-  Connection underWay(ListenAddress address) {
-    Connection present = table.to(address);
+  ServerConnection underWay(ListenAddress address) {
+    ServerConnection present = table.to(address);
     return present == null || present.is(ConnectionState.LIVE) ? null : present;
   }
 
   /** The LIVE connection of this peer, on this server or a sibling, or null. */
   @Nullable
   PeerConnection liveOf(PeerId peer) {
-    Connection present = table.of(peer);
+    ServerConnection present = table.of(peer);
     if (present != null && present.is(ConnectionState.LIVE)) {
       return present.facts();
     }
@@ -56,7 +59,7 @@ record DialRules(
   /** The LIVE connection for which this address was dialled, here or by a sibling, or null. */
   @Nullable
   PeerConnection liveTo(ListenAddress address) {
-    Connection present = table.to(address);
+    ServerConnection present = table.to(address);
     if (present == null) {
       return siblings.to(address);
     }

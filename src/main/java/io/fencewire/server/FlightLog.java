@@ -3,16 +3,16 @@ package io.fencewire.server;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerAnswer.FlightAnswer;
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
-import io.fencewire.server.flight.FlightFolder;
-import io.fencewire.server.flight.FlightLines;
+import io.fencewire.server.flight.FlightDumpDirectory;
+import io.fencewire.server.flight.FlightEvent;
+import io.fencewire.server.flight.FlightFormatter;
 import io.fencewire.server.flight.FlightOptions;
 import io.fencewire.server.flight.FlightRecord;
 import io.fencewire.server.flight.FlightRecorder;
-import io.fencewire.server.flight.Note;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.Message;
 import java.nio.file.Path;
@@ -37,10 +37,10 @@ final class FlightLog {
   private final Context context;
   private final LongSupplier nanoTime;
   private final Self self;
-  private final BiConsumer<@Nullable Connection, Note> witness;
+  private final BiConsumer<@Nullable ServerConnection, FlightEvent> witness;
   private final @Nullable Path folder;
   private final FlightRecorder recorder;
-  private final LogLimit limit = new LogLimit();
+  private final LogRateLimiter limit = new LogRateLimiter();
   private long writtenAt;
   private boolean hasWritten;
   private long wrongful;
@@ -52,7 +52,7 @@ final class FlightLog {
       LongSupplier nanoTime,
       Self self,
       FlightOptions options,
-      BiConsumer<@Nullable Connection, Note> witness) {
+      BiConsumer<@Nullable ServerConnection, FlightEvent> witness) {
     this.witness = witness;
     this.context = context;
     this.nanoTime = nanoTime;
@@ -65,7 +65,7 @@ final class FlightLog {
   record Self(String node, ServerId server) {}
 
   /** Notes what has happened to a connection; null if a command met none. */
-  void note(@Nullable Connection connection, Note note) {
+  void note(@Nullable ServerConnection connection, FlightEvent note) {
     witness.accept(connection, note);
     long now = nanoTime.getAsLong();
     if (connection == null) {
@@ -74,7 +74,7 @@ final class FlightLog {
     }
     ConnectionToken token = connection.hasToken() ? connection.token() : null;
     recorder.note(now, connection.number(), token, peer(connection), note);
-    if (note instanceof Note.Ended end) {
+    if (note instanceof FlightEvent.Ended end) {
       recorder.objection(connection.number(), end).ifPresent(objection -> {
         String what = connection + ": " + end.reason() + ": " + objection;
         warn(end, what, now);
@@ -88,7 +88,7 @@ final class FlightLog {
     long now = nanoTime.getAsLong();
     FlightRecord record = record("asked for");
     context
-        .executeBlocking(() -> new FlightAnswer(FlightLines.of(record), now), false)
+        .executeBlocking(() -> new FlightAnswer(FlightFormatter.of(record), now), false)
         .onSuccess(lines -> NodeBus.answer(message, lines))
         .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage())));
   }
@@ -103,21 +103,21 @@ final class FlightLog {
     Map<String, Long> counters = new HashMap<>();
     recorder
         .dropped()
-        .forEach((lane, count) -> counters.put("flight_dropped." + Word.of(lane), count));
+        .forEach((lane, count) -> counters.put("flight_dropped." + EnumNames.of(lane), count));
     counters.put("flight_wrongful", wrongful);
     counters.put("flight_files", files);
     counters.put("flight_unwritten", unwritten);
     return counters;
   }
 
-  private static @Nullable PeerId peer(Connection connection) {
+  private static @Nullable PeerId peer(ServerConnection connection) {
     if (connection.hasToken()) {
       return connection.facts().peer();
     }
     return connection.isProven() ? connection.handshake().proven().peer() : null;
   }
 
-  private void warn(Note.Ended end, String what, long now) {
+  private void warn(FlightEvent.Ended end, String what, long now) {
     long omitted = limit.take(end.reason(), now);
     if (omitted >= 0) {
       LOG.warn(
@@ -139,7 +139,7 @@ final class FlightLog {
 
   private void write(Path into, FlightRecord record) {
     context
-        .executeBlocking(() -> FlightFolder.write(into, record), false)
+        .executeBlocking(() -> FlightDumpDirectory.write(into, record), false)
         .onSuccess(file -> {
           files++;
           LOG.warn("what led to it is in {}; 'fencewire replay' tells it", file);

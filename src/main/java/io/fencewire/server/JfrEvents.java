@@ -27,7 +27,7 @@ final class JfrEvents {
   }
 
   /** A connection has changed its state. */
-  static void transition(Connection connection, ConnectionState from, String why) {
+  static void transition(ServerConnection connection, ConnectionState from, String why) {
     if (mayRecord()) {
       Transition.record(connection, from, why);
     }
@@ -58,7 +58,7 @@ final class JfrEvents {
     @Label("Why")
     private @Nullable String why;
 
-    private static void record(Connection connection, ConnectionState from, String why) {
+    private static void record(ServerConnection connection, ConnectionState from, String why) {
       Transition event = new Transition();
       if (event.isEnabled()) {
         event.connection = connection.toString();

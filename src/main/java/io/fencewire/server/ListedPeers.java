@@ -1,7 +1,7 @@
 package io.fencewire.server;
 
-import io.fencewire.common.Letters;
-import io.fencewire.common.SavedText;
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.common.TextFileDecoder;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -74,7 +74,7 @@ public final class ListedPeers {
         throw wrong(
             file,
             "line " + (i + 1) + " must be an identity (64 hexadecimal digits) or a # comment"
-                + Letters.hint(line));
+                + InvisibleCharacters.hint(line));
       }
       if (!line.isEmpty()) {
         list.add(PeerId.parse(line));
@@ -86,7 +86,7 @@ public final class ListedPeers {
   private static List<String> lines(Path file) throws IOException {
     try {
       if (Files.size(file) <= SIZE_MAX) {
-        return SavedText.loosely(Files.readAllBytes(file)).lines().toList();
+        return TextFileDecoder.loosely(Files.readAllBytes(file)).lines().toList();
       }
     } catch (NoSuchFileException missing) {
       throw wrong(file, "there is no such file");

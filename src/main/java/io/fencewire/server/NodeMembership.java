@@ -60,7 +60,7 @@ final class NodeMembership {
   private final LongSupplier nanoTime;
   private final PeerServer server;
   private final ServerBus serverBus;
-  private final LogLimit limit = new LogLimit();
+  private final LogRateLimiter limit = new LogRateLimiter();
   private @Nullable MessageConsumer<BusRecord> consumer;
   private @Nullable MessageConsumer<AskServers> questions;
   private long lookTimer;
@@ -172,8 +172,8 @@ final class NodeMembership {
     if (holds.home().identity().equals(home.identity())) {
       return true;
     }
-    server.counters().count(Counters.Event.STRANGERS);
-    long omitted = limit.take(Counters.Event.STRANGERS, now);
+    server.counters().count(ServerCounters.Event.STRANGERS);
+    long omitted = limit.take(ServerCounters.Event.STRANGERS, now);
     if (omitted >= 0) {
       LOG.error(
           "a server in JVM {} says it is of this node, and proves itself as {} instead of {}: it is"
@@ -207,7 +207,7 @@ final class NodeMembership {
     }
     List<PeerConnection> live = server.table().listHeld().stream()
         .filter(connection -> connection.is(ConnectionState.LIVE))
-        .map(Connection::facts)
+        .map(ServerConnection::facts)
         .toList();
     tell(new Holds(self, home, live, nanoTime.getAsLong()));
   }

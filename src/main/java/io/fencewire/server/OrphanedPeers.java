@@ -37,11 +37,11 @@ final class OrphanedPeers {
 
   private final ServerId self;
   private final Predicate<PeerId> trusted;
-  private final Counters counters;
+  private final ServerCounters counters;
   private final Map<ListenAddress, Bequest> waiting = new LinkedHashMap<>();
 
   /** Nothing is left to the server {@code self} yet; {@code trusted} peers are dialled first. */
-  OrphanedPeers(ServerId self, Predicate<PeerId> trusted, Counters counters) {
+  OrphanedPeers(ServerId self, Predicate<PeerId> trusted, ServerCounters counters) {
     this.self = self;
     this.trusted = trusted;
     this.counters = counters;
@@ -60,7 +60,7 @@ final class OrphanedPeers {
         continue;
       }
       if (waiting.size() >= SIZE_MAX && !waiting.containsKey(address)) {
-        counters.count(Counters.Event.BEQUESTS_REFUSED);
+        counters.count(ServerCounters.Event.BEQUESTS_REFUSED);
         continue;
       }
       long before = others.stream()

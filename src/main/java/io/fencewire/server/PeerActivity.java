@@ -9,20 +9,20 @@ final class PeerActivity {
   /** A look longer ago than this was not a turn ago, and counts no more. */
   private static final long LOOK_NANOS = 250_000_000L;
 
-  private final LocalHealth health;
+  private final LocalPauseDetector health;
   private boolean reading = true;
   private long heardAt;
   private long pausedAt;
   private long writeSince;
   private long probedAt;
-  private final long[] blamedAt = new long[Timeout.values().length];
+  private final long[] blamedAt = new long[TimeoutKind.values().length];
   private int blamedFor;
   private long pingNonce;
   private long pingedAt;
   private long fastest = Long.MAX_VALUE;
   private long servedAt = Long.MIN_VALUE;
 
-  PeerActivity(LocalHealth health) {
+  PeerActivity(LocalPauseDetector health) {
     this.health = health;
   }
 
@@ -35,8 +35,8 @@ final class PeerActivity {
   void pauseReading(long now) {
     reading = false;
     pausedAt = health.awake(now);
-    pardon(Timeout.SILENCE);
-    pardon(Timeout.PROBE);
+    pardon(TimeoutKind.SILENCE);
+    pardon(TimeoutKind.PROBE);
   }
 
   /** We read again. */
@@ -50,7 +50,7 @@ final class PeerActivity {
   /** Something was heard from the peer. */
   void heard(long now) {
     heardAt = health.awake(now);
-    pardon(Timeout.SILENCE);
+    pardon(TimeoutKind.SILENCE);
   }
 
   /** How long nothing was heard. */
@@ -61,7 +61,7 @@ final class PeerActivity {
   /** A write was handed to the socket. */
   void writeStarted(long now) {
     writeSince = health.awake(now);
-    pardon(Timeout.STALL);
+    pardon(TimeoutKind.STALL);
   }
 
   /** How long the write in flight has made no progress. */
@@ -101,7 +101,7 @@ final class PeerActivity {
   /** The peer was asked for a sign of life. */
   void probed(long now) {
     probedAt = health.awake(now);
-    pardon(Timeout.PROBE);
+    pardon(TimeoutKind.PROBE);
   }
 
   /** For how long it could have given one since. */
@@ -114,8 +114,8 @@ final class PeerActivity {
    * since. If we stood still in between, or did not read, what it has done may not have been read
    * yet.
    */
-  boolean blames(Timeout timeout, long now) {
-    if (!reading && timeout != Timeout.STALL) {
+  boolean blames(TimeoutKind timeout, long now) {
+    if (!reading && timeout != TimeoutKind.STALL) {
       return false;
     }
     int bit = 1 << timeout.ordinal();
@@ -125,7 +125,7 @@ final class PeerActivity {
     return again;
   }
 
-  private void pardon(Timeout timeout) {
+  private void pardon(TimeoutKind timeout) {
     blamedFor &= ~(1 << timeout.ordinal());
   }
 }

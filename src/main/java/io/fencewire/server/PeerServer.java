@@ -16,13 +16,13 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.aleo.AleoProtocol;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeComputation;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkProtocol;
 import io.fencewire.protocol.handshake.PrivateProtocol;
-import io.fencewire.protocol.handshake.Proof;
-import io.fencewire.protocol.handshake.Protocol;
+import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * The decisions of one peer server: it is told what happened, with the time, and acts through its
  * ports.
  *
- * <p>The life of a connection, in the order in which things happen: {@link Handshaking}, {@link
- * DuplicateConnections} if the peer has another one, {@link Promotion} to LIVE, {@link Receiving}
- * and {@link Sending}, {@link Exchanges} with single peers, {@link Timeouts}, {@link Closing}.
+ * <p>The life of a connection, in the order in which things happen: {@link HandshakeDriver}, {@link
+ * DuplicateConnectionResolver} if the peer has another one, {@link ConnectionPromoter} to LIVE, {@link MessageReceiver}
+ * and {@link MessageSender}, {@link ExchangeRouter} with single peers, {@link TimeoutHandler}, {@link ConnectionCloser}.
  *
  * <p>Every method that changes anything is one turn, see {@link #turn}.
  */
@@ -48,24 +48,24 @@ final class PeerServer {
   private final ServerPort port;
   private final NetworkProtocol protocol;
   private final ConnectionTable table;
-  private final LocalHealth health;
-  private final Counters counters = new Counters();
+  private final LocalPauseDetector health;
+  private final ServerCounters counters = new ServerCounters();
   private final ByteBudget budget;
-  private final Budget published = ReceiveRate.ofAll();
-  private final Admission admission;
+  private final Budget published = ReceiveRateLimiter.ofAll();
+  private final AdmissionControl admission;
   private final RoleInstances instances;
-  private final Siblings siblings;
-  private final Takeover takeover;
+  private final SiblingConnections siblings;
+  private final PeerTakeover takeover;
   private final DialRules dials;
-  private final Sending sending;
-  private final Exchanges exchanges;
-  private final Closing closing;
-  private final DuplicateConnections duplicates;
-  private final Promotion promotion;
-  private final Handshaking handshaking;
-  private final Receiving receiving;
-  private final Timeouts timeouts;
-  private final Shutdown shutdown;
+  private final MessageSender sending;
+  private final ExchangeRouter exchanges;
+  private final ConnectionCloser closing;
+  private final DuplicateConnectionResolver duplicates;
+  private final ConnectionPromoter promotion;
+  private final HandshakeDriver handshaking;
+  private final MessageReceiver receiving;
+  private final TimeoutHandler timeouts;
+  private final ServerShutdown shutdown;
   private boolean inTurn;
 
   /**
@@ -76,7 +76,7 @@ final class PeerServer {
    */
   PeerServer(
       ServerOptions options,
-      HandshakeTerms terms,
+      HandshakeSettings terms,
       ServerId serverId,
       ServerPort port,
       RandomGenerator random,
@@ -85,33 +85,34 @@ final class PeerServer {
     ServerOptions.Times times = options.times();
     this.options = options;
     this.port = port;
-    this.protocol = terms.profile().protocol() == Protocol.ALEO
+    this.protocol = terms.profile().protocol() == ProtocolFamily.ALEO
         ? new AleoProtocol(terms, options.queues().outboundBytes())
         : new PrivateProtocol(terms.ping());
     this.table = new ConnectionTable(serverId);
-    this.health = new LocalHealth(now);
+    this.health = new LocalPauseDetector(now);
     this.budget = new ByteBudget(options.queues().totalBytes());
     this.instances = new RoleInstances(jvm, health);
-    this.siblings = new Siblings(times.snapshot().toNanos(), health, counters);
-    this.admission = new Admission(options, table, siblings, serverId.high() ^ serverId.low());
-    this.takeover = new Takeover(
+    this.siblings = new SiblingConnections(times.snapshot().toNanos(), health, counters);
+    this.admission =
+        new AdmissionControl(options, table, siblings, serverId.high() ^ serverId.low());
+    this.takeover = new PeerTakeover(
         siblings, new OrphanedPeers(serverId, options.access()::isTrusted, counters), health, jvm);
     this.dials = new DialRules(table, siblings, admission, protocol);
-    this.sending = new Sending(table, port, counters, times.stall().toNanos());
-    this.exchanges = new Exchanges(table, sending, port, counters);
-    this.closing = new Closing(
+    this.sending = new MessageSender(table, port, counters, times.stall().toNanos());
+    this.exchanges = new ExchangeRouter(table, sending, port, counters);
+    this.closing = new ConnectionCloser(
         table,
         sending,
         port,
         counters,
-        new Referrals(table, siblings, random),
+        new ReferralSelector(table, siblings, random),
         // Only peers of a private network say whether they have enough others.
         protocol instanceof PrivateProtocol && !options.areForGuests() && options.inboundMax() > 0
-            ? new StrandedPeers()
+            ? new StrandedPeerDetector()
             : null,
         exchanges,
         times.flush().toNanos());
-    this.duplicates = new DuplicateConnections(
+    this.duplicates = new DuplicateConnectionResolver(
         options.areForGuests(),
         terms,
         random,
@@ -121,11 +122,11 @@ final class PeerServer {
         closing,
         sending,
         port,
-        new Twins());
+        new DuplicateKeyDetector());
     Set<Role> prepared = options.purpose() == ServerOptions.Purpose.RELAYED
         ? EnumSet.of(Role.HEARTBEAT)
         : EnumSet.of(Role.HEARTBEAT, Role.GOSSIP);
-    this.promotion = new Promotion(
+    this.promotion = new ConnectionPromoter(
         options.areForGuests(),
         prepared,
         table,
@@ -135,13 +136,13 @@ final class PeerServer {
         port,
         counters,
         times);
-    this.handshaking = new Handshaking(
+    this.handshaking = new HandshakeDriver(
         terms, random, times, admission, duplicates, promotion, closing, sending, port);
     this.receiving =
-        new Receiving(handshaking, duplicates, closing, exchanges, sending, port, counters);
+        new MessageReceiver(handshaking, duplicates, closing, exchanges, sending, port, counters);
     this.timeouts =
-        new Timeouts(times, closing, promotion, duplicates, receiving, exchanges, sending);
-    this.shutdown = new Shutdown(table, closing, takeover);
+        new TimeoutHandler(times, closing, promotion, duplicates, receiving, exchanges, sending);
+    this.shutdown = new ServerShutdown(table, closing, takeover);
   }
 
   /**
@@ -164,14 +165,14 @@ final class PeerServer {
   }
 
   private void settle(long now) {
-    List<Connection> freed = closing.takeFreed();
-    List<Connection> promoted = promotion.takePromoted();
+    List<ServerConnection> freed = closing.takeFreed();
+    List<ServerConnection> promoted = promotion.takePromoted();
     while (!freed.isEmpty() || !promoted.isEmpty()) {
-      for (Connection connection : freed) {
+      for (ServerConnection connection : freed) {
         handshaking.decide(connection, now); // its older rival has ended
         receiving.drain(connection, now);
       }
-      for (Connection connection : promoted) {
+      for (ServerConnection connection : promoted) {
         receiving.drain(connection, now); // what came before it was LIVE
       }
       freed = closing.takeFreed();
@@ -190,8 +191,8 @@ final class PeerServer {
 
   /** A socket was accepted; null if it was refused and is closed already. */
   @Nullable
-  Connection accepted(SocketPort socket, ListenAddress remote, long now) {
-    counters.count(Counters.Event.ACCEPTED);
+  ServerConnection accepted(SocketPort socket, ListenAddress remote, long now) {
+    counters.count(ServerCounters.Event.ACCEPTED);
     CloseReason refusal =
         shutdown.hasBegun() ? CloseReason.SHUTDOWN : admission.atAccept(remote, now);
     if (refusal == CloseReason.TOO_MANY_ATTEMPTS) {
@@ -205,13 +206,13 @@ final class PeerServer {
       counters.closed(refusal);
       return null;
     }
-    Connection connection = open(socket, Direction.INBOUND, remote);
+    ServerConnection connection = open(socket, Direction.INBOUND, remote);
     turn(now, () -> handshaking.begin(connection, now));
     return connection;
   }
 
   /** Dials an address, with the usual patience; {@link #refusalToDial} is asked before. */
-  Connection dial(ListenAddress address, long now) {
+  ServerConnection dial(ListenAddress address, long now) {
     return dial(address, null, dialNanos(), now);
   }
 
@@ -225,12 +226,12 @@ final class PeerServer {
    *
    * @param expected the only identity that is accepted there, if the address alone permits others
    */
-  Connection dial(ListenAddress address, @Nullable PeerId expected, long patience, long now) {
-    counters.count(Counters.Event.DIALLED);
+  ServerConnection dial(ListenAddress address, @Nullable PeerId expected, long patience, long now) {
+    counters.count(ServerCounters.Event.DIALLED);
     protocol.dialled(address, now);
-    Connection connection = open(port.dial(address), Direction.OUTBOUND, address);
+    ServerConnection connection = open(port.dial(address), Direction.OUTBOUND, address);
     connection.expect(expected);
-    connection.deadlines().set(Timeout.DIAL, now + patience);
+    connection.deadlines().set(TimeoutKind.DIAL, now + patience);
     return connection;
   }
 
@@ -245,28 +246,28 @@ final class PeerServer {
     return dials;
   }
 
-  private Connection open(SocketPort socket, Direction direction, ListenAddress remote) {
-    Connection connection =
-        new Connection(socket, port, direction, remote, options, budget, published, health);
+  private ServerConnection open(SocketPort socket, Direction direction, ListenAddress remote) {
+    ServerConnection connection =
+        new ServerConnection(socket, port, direction, remote, options, budget, published, health);
     socket.ownedBy(connection);
     table.add(connection);
     return connection;
   }
 
   /** The socket of a dial is open. */
-  void opened(Connection connection, long now) {
+  void opened(ServerConnection connection, long now) {
     turn(now, () -> handshaking.begin(connection, now));
   }
 
   /** Bytes have arrived. */
-  void received(Connection connection, byte[] bytes, long now) {
+  void received(ServerConnection connection, byte[] bytes, long now) {
     if (!connection.is(ConnectionState.CLOSED)) {
       turn(now, () -> receiving.received(connection, bytes, now));
     }
   }
 
   /** The costly part of a step of a handshake is done, or can't be. */
-  void proved(Connection connection, Proof.Result result, long now) {
+  void proved(ServerConnection connection, HandshakeComputation.Result result, long now) {
     turn(now, () -> {
       handshaking.proved(connection, result, now);
       receiving.drain(connection, now);
@@ -274,7 +275,7 @@ final class PeerServer {
   }
 
   /** The write in flight has left for the kernel. */
-  void written(Connection connection, long now) {
+  void written(ServerConnection connection, long now) {
     turn(now, () -> {
       sending.written(connection);
       exchanges.written(connection, now);
@@ -282,7 +283,7 @@ final class PeerServer {
   }
 
   /** The socket has ended, or could not be opened. */
-  void socketClosed(Connection connection, CloseReason reason, String why, long now) {
+  void socketClosed(ServerConnection connection, CloseReason reason, String why, long now) {
     var ending = new ServerPort.Ending(reason, CloseOrigin.SOCKET, why);
     turn(now, () -> {
       receiving.hearOut(connection);
@@ -291,14 +292,14 @@ final class PeerServer {
   }
 
   /** The connection's timer has fired. */
-  void wake(Connection connection, long now) {
+  void wake(ServerConnection connection, long now) {
     turn(now, () -> timeouts.wake(connection, now));
   }
 
   // What is asked about connections.
 
   /** Writes a message, if the permit still holds; {@code frame} is its encoding. */
-  Outcome send(Sending.Permit permit, Message message, byte[] frame, long now) {
+  Outcome send(MessageSender.Permit permit, WireMessage message, byte[] frame, long now) {
     return turn(now, () -> sending.send(permit, message, frame, now));
   }
 
@@ -308,12 +309,12 @@ final class PeerServer {
   }
 
   /** Writes the ping that suits the peer, if the permit still holds. */
-  Outcome ping(Sending.Permit permit, long nonce, long now) {
+  Outcome ping(MessageSender.Permit permit, long nonce, long now) {
     return turn(now, () -> sending.ping(permit, nonce, now));
   }
 
   /** Closes one generation, if the permit still holds. */
-  Outcome close(Sending.Permit permit, CloseReason reason, long now) {
+  Outcome close(MessageSender.Permit permit, CloseReason reason, long now) {
     return turn(now, () -> closing.close(permit, reason, now));
   }
 
@@ -323,14 +324,14 @@ final class PeerServer {
   }
 
   /** Does something about requests or streams, as one turn. */
-  void exchange(long now, Consumer<Exchanges> event) {
+  void exchange(long now, Consumer<ExchangeRouter> event) {
     turn(now, () -> event.accept(exchanges));
   }
 
   /** Refuses an identity for a while and closes what it holds. */
   void ban(PeerId peer, long nanos, long now) {
     admission.ban(peer, now + nanos);
-    Connection held = table.of(peer);
+    ServerConnection held = table.of(peer);
     if (held != null) {
       var ending = new ServerPort.Ending(CloseReason.BANNED, CloseOrigin.COMMAND, "");
       turn(now, () -> closing.close(held, ending, now));
@@ -367,9 +368,9 @@ final class PeerServer {
   }
 
   /** No application listens to what this peer asked. */
-  void unheard(Connection connection, Message request) {
+  void unheard(ServerConnection connection, WireMessage request) {
     connection.protocol().drop(request);
-    counters.count(Counters.Event.REQUESTS_UNHEARD);
+    counters.count(ServerCounters.Event.REQUESTS_UNHEARD);
   }
 
   // The other roles.
@@ -403,7 +404,7 @@ final class PeerServer {
     turn(
         now,
         () -> bytes.forEach((token, total) -> {
-          Connection connection = table.at(token);
+          ServerConnection connection = table.at(token);
           if (connection != null) {
             connection.credit().taken(total);
             receiving.drain(connection, now);
@@ -459,13 +460,13 @@ final class PeerServer {
   // Time.
 
   /**
-   * Should come every {@link LocalHealth#TICK_NANOS}. Roles that have been silent for too long are
+   * Should come every {@link LocalPauseDetector#TICK_NANOS}. Roles that have been silent for too long are
    * gone.
    */
   void tick(long now) {
     health.tick(now);
     for (RoleInstance silent : instances.takeSilent(now)) {
-      counters.count(Counters.Event.INSTANCES_LOST);
+      counters.count(ServerCounters.Event.INSTANCES_LOST);
       reassign(silent.role(), now);
     }
   }
@@ -504,7 +505,7 @@ final class PeerServer {
     return table;
   }
 
-  Counters counters() {
+  ServerCounters counters() {
     return counters;
   }
 

@@ -12,10 +12,10 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.identity.Identity;
-import io.fencewire.server.flight.Note;
-import io.fencewire.server.net.Listener;
-import io.fencewire.server.net.Names;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.server.flight.FlightEvent;
+import io.fencewire.server.net.HostResolver;
+import io.fencewire.server.net.PortListener;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 public final class PeerServerVerticle extends VerticleBase implements SocketEvents {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServerVerticle.class);
-  private static final long TICK_MILLIS = LocalHealth.TICK_NANOS / 1_000_000;
+  private static final long TICK_MILLIS = LocalPauseDetector.TICK_NANOS / 1_000_000;
 
   /** How often a stop looks whether what it waits for has come. */
   private static final long CHECK_MILLIS = 10;
@@ -52,16 +52,16 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   private final String node;
   private final ServerOptions options;
-  private final Identity identity;
-  private final Names.Lookup lookup;
-  private final Network network;
+  private final SigningIdentity identity;
+  private final HostResolver.Lookup lookup;
+  private final SocketProvider network;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
-  private final BiConsumer<@Nullable Connection, Note> witness;
+  private final BiConsumer<@Nullable ServerConnection, FlightEvent> witness;
   private final ServerId serverId;
 
   /** The servers of one node in one Vert.x have this in common; null in a simulation. */
-  private final @Nullable Listener listener;
+  private final @Nullable PortListener listener;
 
   // There is none until it listens, and what comes before that is turned away.
   private @Nullable PeerServer server;
@@ -69,7 +69,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   // set together with the server
   private ListenAddress listening;
   private ServerBus bus;
-  private Names names;
+  private HostResolver names;
   private CommandHandler commands;
   private NodeMembership membership;
   private MessageConsumer<BusRecord> consumer;
@@ -78,27 +78,28 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   private long tickTimer;
 
   /** A server of this node that proves itself with this identity. */
-  public PeerServerVerticle(String node, ServerOptions options, Identity identity) {
+  public PeerServerVerticle(String node, ServerOptions options, SigningIdentity identity) {
     this(node, options, identity, InetAddress::getAllByName);
   }
 
-  PeerServerVerticle(String node, ServerOptions options, Identity identity, Names.Lookup lookup) {
-    this(node, options, identity, lookup, new Listener(options.listen()));
+  PeerServerVerticle(
+      String node, ServerOptions options, SigningIdentity identity, HostResolver.Lookup lookup) {
+    this(node, options, identity, lookup, new PortListener(options.listen()));
   }
 
   private PeerServerVerticle(
       String node,
       ServerOptions options,
-      Identity identity,
-      Names.Lookup lookup,
-      Listener listener) {
+      SigningIdentity identity,
+      HostResolver.Lookup lookup,
+      PortListener listener) {
     this(
         node,
         options,
         identity,
         lookup,
         listener,
-        new TcpNetwork(listener, options, identity),
+        new TcpSocketProvider(listener, options, identity),
         new SecureRandom(),
         System::nanoTime,
         (connection, note) -> {});
@@ -112,13 +113,13 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   PeerServerVerticle(
       String node,
       ServerOptions options,
-      Identity identity,
-      Names.Lookup lookup,
-      @Nullable Listener listener,
-      Network network,
+      SigningIdentity identity,
+      HostResolver.Lookup lookup,
+      @Nullable PortListener listener,
+      SocketProvider network,
       RandomGenerator random,
       LongSupplier nanoTime,
-      BiConsumer<@Nullable Connection, Note> witness) {
+      BiConsumer<@Nullable ServerConnection, FlightEvent> witness) {
     this.node = node;
     this.options = options;
     this.identity = identity;
@@ -144,7 +145,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
    * peers, {@link #accept} and {@link #connect} say who comes and where to go.
    */
   public static PeerServerVerticle forGuests(
-      String node, ServerOptions options, Identity identity, ServerOptions.Purpose purpose) {
+      String node, ServerOptions options, SigningIdentity identity, ServerOptions.Purpose purpose) {
     ServerOptions guests = options.forGuests(purpose);
     return new PeerServerVerticle(
         node,
@@ -153,22 +154,22 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
         InetAddress::getAllByName,
         null,
         purpose == ServerOptions.Purpose.RELAYED
-            ? new RelayedNetwork(guests, identity)
-            : new TcpNetwork(null, guests, identity),
+            ? new RelayedSocketProvider(guests, identity)
+            : new TcpSocketProvider(null, guests, identity),
         new SecureRandom(),
         System::nanoTime,
         (connection, note) -> {});
   }
 
   /** A peer comes through another one. */
-  public void accept(Passage passage, PeerId relay) {
-    context.runOnContext(turn -> ((RelayedNetwork) network).accept(passage, relay));
+  public void accept(RelayCircuit passage, PeerId relay) {
+    context.runOnContext(turn -> ((RelayedSocketProvider) network).accept(passage, relay));
   }
 
   /** Goes to a peer through another one; answers once there is a LIVE connection, or none. */
-  public Future<ConnectAnswer> connect(Passage passage, PeerId relay, PeerId peer) {
+  public Future<ConnectAnswer> connect(RelayCircuit passage, PeerId relay, PeerId peer) {
     Promise<ConnectAnswer> promise = Promise.promise();
-    context.runOnContext(turn -> ((RelayedNetwork) network)
+    context.runOnContext(turn -> ((RelayedSocketProvider) network)
         .lead(passage, relay)
         .onSuccess(address -> dial(address, peer, promise))
         .onFailure(promise::tryFail));
@@ -219,8 +220,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
         options, options.terms(identity, address), serverId, bus, random, nodeBus.jvm(), now());
     server = made;
     bus.serve(made);
-    names = new Names(vertx, lookup);
-    Dialing dialing = new Dialing(made, bus, names, context, nanoTime, address);
+    names = new HostResolver(vertx, lookup);
+    DialHandler dialing = new DialHandler(made, bus, names, context, nanoTime, address);
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);
     Home home = new Home(nodeBus.jvm(), identity.peerId());
     membership = new NodeMembership(vertx, nodeBus, serverId, home, options, nanoTime, made, bus);
@@ -263,27 +264,27 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   }
 
   @Override
-  public void opened(Connection connection) {
+  public void opened(ServerConnection connection) {
     server().opened(connection, now());
   }
 
   @Override
-  public void received(Connection connection, byte[] bytes) {
+  public void received(ServerConnection connection, byte[] bytes) {
     server().received(connection, bytes, now());
   }
 
   @Override
-  public void written(Connection connection) {
+  public void written(ServerConnection connection) {
     server().written(connection, now());
   }
 
   @Override
-  public void closed(Connection connection, CloseReason reason, String why) {
+  public void closed(ServerConnection connection, CloseReason reason, String why) {
     server().socketClosed(connection, reason, why, now());
   }
 
   @Override
-  public void wake(Connection connection) {
+  public void wake(ServerConnection connection) {
     server().wake(connection, now());
   }
 

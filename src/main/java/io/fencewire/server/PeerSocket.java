@@ -3,7 +3,7 @@ package io.fencewire.server;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
-import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.PortListener;
 import io.fencewire.server.net.TlsLayer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -41,7 +41,7 @@ final class PeerSocket implements SocketPort {
   private final Consumer<PeerSocket> gone;
   private @Nullable NetSocket socket;
   private @Nullable TlsLayer tls;
-  private @Nullable Connection connection;
+  private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
   private @Nullable Throwable writeError;
@@ -115,7 +115,7 @@ final class PeerSocket implements SocketPort {
   }
 
   @Override
-  public void ownedBy(Connection owner) {
+  public void ownedBy(ServerConnection owner) {
     connection = owner;
   }
 
@@ -203,7 +203,7 @@ final class PeerSocket implements SocketPort {
 
   /** This machine has these addresses no more: if it is from one of them, it is dead. */
   void lost(Set<String> addresses) {
-    String ours = socket == null ? "" : Listener.end(socket.localAddress()).ip();
+    String ours = socket == null ? "" : PortListener.end(socket.localAddress()).ip();
     if (socket != null && addresses.contains(ours)) {
       failed(new IOException("this machine has lost its address " + ours));
       TlsLayer.cut(socket);
@@ -257,7 +257,7 @@ final class PeerSocket implements SocketPort {
     return Objects.requireNonNullElse(problem.getMessage(), problem.getClass().getSimpleName());
   }
 
-  private Connection owner() {
+  private ServerConnection owner() {
     return Objects.requireNonNull(connection, "a socket is owned before anything happens on it");
   }
 }

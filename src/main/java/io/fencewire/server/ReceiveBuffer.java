@@ -1,8 +1,8 @@
 package io.fencewire.server;
 
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class ReceiveBuffer {
   }
 
   /** A message and the bytes it took on the wire. */
-  record Arrived(Message message, int size) {}
+  record Arrived(WireMessage message, int size) {}
 
   /** Takes in bytes from the socket. */
   void feed(byte[] bytes) {
@@ -46,7 +46,7 @@ final class ReceiveBuffer {
   @Nullable
   Arrived decode() throws WireException {
     int before = decoder.buffered();
-    Message message = decoder.next();
+    WireMessage message = decoder.next();
     return message == null ? null : new Arrived(message, before - decoder.buffered());
   }
 

@@ -4,8 +4,8 @@ import io.fencewire.bus.message.ServerAnswer.Refusal;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Outcome;
-import io.fencewire.server.flight.Note.Commanded;
-import io.fencewire.server.flight.Note.Order;
+import io.fencewire.server.flight.FlightEvent.Commanded;
+import io.fencewire.server.flight.FlightEvent.Order;
 import java.util.List;
 import java.util.Locale;
 

@@ -21,10 +21,10 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
   private final SocketEvents events;
   private final TimerSet<RelayedSocket> timers;
   private final Context context;
-  private final Passage passage;
+  private final RelayCircuit passage;
   private final Consumer<RelayedSocket> gone;
   private final TlsPipe tls;
-  private @Nullable Connection connection;
+  private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
 
@@ -38,7 +38,7 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
       SocketEvents events,
       TimerSet<RelayedSocket> timers,
       Context context,
-      Passage passage,
+      RelayCircuit passage,
       SSLEngine engine,
       HandshakeWorkers workers,
       Consumer<RelayedSocket> gone) {
@@ -112,13 +112,14 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
   }
 
   @Override
-  public void ownedBy(Connection owner) {
+  public void ownedBy(ServerConnection owner) {
     connection = owner;
   }
 
   @Override
   public void write(List<byte[]> frames) {
-    Connection owner = Objects.requireNonNull(connection, "a socket is owned before it is used");
+    ServerConnection owner =
+        Objects.requireNonNull(connection, "a socket is owned before it is used");
     tls.write(List.copyOf(frames), () -> events.written(owner));
   }
 
@@ -153,7 +154,8 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
 
   @Override
   public void arm(long atNanos) {
-    Connection owner = Objects.requireNonNull(connection, "a socket is owned before it is used");
+    ServerConnection owner =
+        Objects.requireNonNull(connection, "a socket is owned before it is used");
     timers.arm(this, atNanos, () -> events.wake(owner));
   }
 

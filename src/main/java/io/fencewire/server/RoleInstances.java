@@ -19,11 +19,11 @@ final class RoleInstances {
   static final int INSTANCES_MAX = 256;
 
   private final String jvm;
-  private final LocalHealth health;
+  private final LocalPauseDetector health;
   private final Map<RoleInstance, Long> heardAt = new LinkedHashMap<>();
 
   /** Nobody is there yet; {@code jvm} is the one this server runs in. */
-  RoleInstances(String jvm, LocalHealth health) {
+  RoleInstances(String jvm, LocalPauseDetector health) {
     this.jvm = jvm;
     this.health = health;
   }

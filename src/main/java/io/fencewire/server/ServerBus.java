@@ -23,16 +23,16 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.aleo.OpenRequests;
-import io.fencewire.protocol.handshake.Proof;
-import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.protocol.aleo.PendingBlockRequests;
+import io.fencewire.protocol.handshake.AuthenticatedPeer;
+import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
-import io.fencewire.server.flight.Note;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.flight.FlightEvent;
 import io.fencewire.server.net.HandshakeWorkers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -78,13 +78,13 @@ final class ServerBus implements ServerPort {
   private final ServerOptions options;
   private final ServerId self;
   private final ListenAddress listening;
-  private final Network network;
+  private final SocketProvider network;
   private final HandshakeWorkers workers;
   private final FlightLog flight;
   private final RefusedCommands refusals = new RefusedCommands();
   private final ConnectionLog log = new ConnectionLog();
-  private final Census census;
-  private final Map<Connection, Consumer<ConnectAnswer>> dials = new HashMap<>();
+  private final PeerVersionStats census;
+  private final Map<ServerConnection, Consumer<ConnectAnswer>> dials = new HashMap<>();
   private final Map<RoleInstance, Parcel> parcels = new LinkedHashMap<>();
 
   @SuppressWarnings("NullAway.Init") // set by serve(), before there is a connection
@@ -97,8 +97,8 @@ final class ServerBus implements ServerPort {
       ServerOptions options,
       ServerId self,
       ListenAddress listening,
-      Network network,
-      BiConsumer<@Nullable Connection, Note> witness) {
+      SocketProvider network,
+      BiConsumer<@Nullable ServerConnection, FlightEvent> witness) {
     this.bus = bus;
     this.context = context;
     this.nanoTime = nanoTime;
@@ -106,7 +106,7 @@ final class ServerBus implements ServerPort {
     this.self = self;
     this.listening = listening;
     this.network = network;
-    this.census = new Census(options.profile().version());
+    this.census = new PeerVersionStats(options.profile().version());
     this.workers = new HandshakeWorkers(context);
     this.flight = new FlightLog(
         context,
@@ -132,7 +132,7 @@ final class ServerBus implements ServerPort {
   }
 
   /** What the peers say of themselves. */
-  Census census() {
+  PeerVersionStats census() {
     return census;
   }
 
@@ -149,15 +149,16 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void prove(Connection connection, Proof proof) {
+  public void prove(ServerConnection connection, HandshakeComputation proof) {
     workers
         .call(proof::run)
-        .otherwise(problem -> Proof.Result.undone(String.valueOf(problem.getMessage())))
+        .otherwise(
+            problem -> HandshakeComputation.Result.undone(String.valueOf(problem.getMessage())))
         .onSuccess(result -> inTurn(() -> server.proved(connection, result, reading())));
   }
 
   @Override
-  public void prepare(Role role, Connection connection) {
+  public void prepare(Role role, ServerConnection connection) {
     Lease lease = connection.leases().lease(role);
     RoleInstance holder =
         Objects.requireNonNull(connection.leases().holder(role), "nobody to prepare");
@@ -168,7 +169,7 @@ final class ServerBus implements ServerPort {
             RoleAnswer.Prepared.class)
         .onComplete(answer -> {
           if (answer.succeeded()) {
-            flight.note(connection, new Note.Prepared(role, lease));
+            flight.note(connection, new FlightEvent.Prepared(role, lease));
             inTurn(() -> server.prepared(connection.token(), role, lease, reading()));
           } else if (NodeBus.isAbsence(answer.cause())) {
             inTurn(() -> server.gone(holder, reading()));
@@ -204,7 +205,7 @@ final class ServerBus implements ServerPort {
         server.table().listHeld().stream().map(c -> holding(c, Lease.NONE)).toList());
   }
 
-  private Holding holding(Connection connection, Lease lease) {
+  private Holding holding(ServerConnection connection, Lease lease) {
     return new Holding(
         connection.facts(),
         connection.state(),
@@ -225,19 +226,19 @@ final class ServerBus implements ServerPort {
   // What becomes of it.
 
   @Override
-  public void promoted(Connection connection) {
+  public void promoted(ServerConnection connection) {
     log.connected(connection);
     if (census.isOutdated(server.table().listLive())) {
       log.outdated(options.profile().version());
     }
-    flight.note(connection, new Note.Connected());
+    flight.note(connection, new FlightEvent.Connected());
     tellAll(new RoleMessage.Promoted(connection.token(), reading()));
     tellSiblings(new SiblingMessage.Gained(connection.facts(), reading()));
     bus.announce(new PeerEvent.Connected(connection.facts()));
   }
 
   @Override
-  public void ended(Connection connection, boolean announced, Ending ending) {
+  public void ended(ServerConnection connection, boolean announced, Ending ending) {
     if (announced) {
       log.disconnected(connection, ending);
     }
@@ -254,7 +255,7 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void abandoned(Proven proven, Ending ending) {
+  public void abandoned(AuthenticatedPeer proven, Ending ending) {
     log.refused(proven, ending, reading());
     bus.announce(
         new PeerEvent.Abandoned(proven.session(), proven.peer(), ending.reason(), ending.origin()));
@@ -266,7 +267,7 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void turnedAway(Connection connection, Ending ending) {
+  public void turnedAway(ServerConnection connection, Ending ending) {
     log.refused(connection, ending, reading());
   }
 
@@ -309,17 +310,17 @@ final class ServerBus implements ServerPort {
   // How dials end.
 
   /** Names who is told how this dial ends. */
-  void whenDialled(Connection connection, Consumer<ConnectAnswer> answer) {
+  void whenDialled(ServerConnection connection, Consumer<ConnectAnswer> answer) {
     dials.merge(connection, answer, Consumer::andThen);
   }
 
   @Override
-  public void dialSucceeded(Connection connection) {
+  public void dialSucceeded(ServerConnection connection) {
     answerDial(connection, ConnectAnswer.live(connection.facts(), reading()));
   }
 
   @Override
-  public void dialFailed(Connection connection, Ending ending) {
+  public void dialFailed(ServerConnection connection, Ending ending) {
     boolean met = connection.isProven();
     answerDial(
         connection,
@@ -331,7 +332,7 @@ final class ServerBus implements ServerPort {
             .naming(met ? connection.handshake().others() : List.of()));
   }
 
-  private void answerDial(Connection connection, ConnectAnswer answer) {
+  private void answerDial(ServerConnection connection, ConnectAnswer answer) {
     Consumer<ConnectAnswer> asker = dials.remove(connection);
     if (asker != null) {
       asker.accept(answer);
@@ -341,7 +342,7 @@ final class ServerBus implements ServerPort {
   // What peers say to the roles.
 
   @Override
-  public void received(Role role, Connection connection, Message message) {
+  public void received(Role role, ServerConnection connection, WireMessage message) {
     if (role == Role.GOSSIP) {
       long total = connection.credit().received();
       Parcel parcel = parcel(connection);
@@ -362,7 +363,7 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void written(Connection connection, long bytes) {
+  public void written(ServerConnection connection, long bytes) {
     Parcel parcel = parcel(connection);
     if (parcel != null) {
       parcel.written.put(connection.token(), bytes);
@@ -370,7 +371,7 @@ final class ServerBus implements ServerPort {
   }
 
   /** Gossip has written a batch for which there was no room. */
-  void refused(Connection connection, RoleMessage.Refused batch) {
+  void refused(ServerConnection connection, RoleMessage.Refused batch) {
     Parcel parcel = parcel(connection);
     if (parcel != null) {
       parcel.refused.add(batch);
@@ -381,7 +382,7 @@ final class ServerBus implements ServerPort {
    * What a turn has for gossip goes there in one record; null if nobody is there for this
    * connection.
    */
-  private @Nullable Parcel parcel(Connection connection) {
+  private @Nullable Parcel parcel(ServerConnection connection) {
     RoleInstance hearer = connection.leases().holder(Role.GOSSIP);
     if (hearer == null) {
       return null;
@@ -432,8 +433,8 @@ final class ServerBus implements ServerPort {
   // What applications are told.
 
   @Override
-  public void asked(Connection connection, Message request) {
-    long nanos = OpenRequests.PATIENCE_NANOS;
+  public void asked(ServerConnection connection, WireMessage request) {
+    long nanos = PendingBlockRequests.PATIENCE_NANOS;
     var asks = new PeerAsks(connection.token(), connection.facts().peer(), request, nanos);
     bus.askNear(bus.addresses().requests(), asks, nanos / 1_000_000, RoleAnswer.Taken.class)
         .onFailure(problem -> {
@@ -444,7 +445,7 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void requested(Connection connection, Request request) {
+  public void requested(ServerConnection connection, Request request) {
     ConnectionToken token = connection.token();
     long id = request.id();
     long patience = Math.min(request.patience(), PATIENCE_MILLIS_MAX) + PEER_FIRST_MILLIS;
@@ -463,7 +464,7 @@ final class ServerBus implements ServerPort {
   }
 
   private DirectMessage.@Nullable Asked asked(ConnectionToken token, long id) {
-    Connection connection = server.table().at(token);
+    ServerConnection connection = server.table().at(token);
     Request request = connection == null ? null : connection.requests().handled(id);
     return connection == null || request == null
         ? null
@@ -477,7 +478,7 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void offered(Connection connection, StreamOpen open) {
+  public void offered(ServerConnection connection, StreamOpen open) {
     var offered = new DirectMessage.Offered(
         connection.facts().peer(), open.topic(), connection.token(), open.id());
     String taker = bus.addresses().streams(open.topic());
@@ -489,7 +490,7 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void say(long end, Message message) {
+  public void say(long end, WireMessage message) {
     bus.tellHere(bus.addresses().stream(end), new DirectMessage.Said(message));
   }
 
@@ -501,15 +502,15 @@ final class ServerBus implements ServerPort {
   // What is noted.
 
   @Override
-  public void became(Connection connection, ConnectionState from, String why) {
+  public void became(ServerConnection connection, ConnectionState from, String why) {
     JfrEvents.transition(connection, from, why);
     log.became(connection, from, why);
-    flight.note(connection, new Note.Became(from, connection.state(), why));
+    flight.note(connection, new FlightEvent.Became(from, connection.state(), why));
   }
 
   @Override
-  public void note(@Nullable Connection connection, Note note) {
-    if (note instanceof Note.Commanded command && !command.isExecuted()) {
+  public void note(@Nullable ServerConnection connection, FlightEvent note) {
+    if (note instanceof FlightEvent.Commanded command && !command.isExecuted()) {
       JfrEvents.refused(command.named(), command.outcome());
       refusals.note(RefusedCommands.What.of(command), reading());
     }

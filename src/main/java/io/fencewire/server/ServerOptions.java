@@ -3,9 +3,9 @@ package io.fencewire.server;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
-import io.fencewire.protocol.handshake.HandshakeTerms;
-import io.fencewire.protocol.handshake.Profile;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.handshake.HandshakeSettings;
+import io.fencewire.protocol.handshake.NetworkParameters;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.flight.FlightOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerOptions(
     ListenAddress listen,
-    Profile profile,
+    NetworkParameters profile,
     NodeType nodeType,
     int inboundMax,
     Entry entry,
@@ -54,10 +54,10 @@ public record ServerOptions(
   public static ServerOptions at(ListenAddress listen) {
     return new ServerOptions(
         listen,
-        Profile.ofPrivate("fencewire"),
+        NetworkParameters.ofPrivate("fencewire"),
         NodeType.CLIENT,
         30,
-        new Entry(new AdmissionLimits(128, 10, Duration.ofSeconds(10)), Access.ANYONE, null),
+        new Entry(new AdmissionLimits(128, 10, Duration.ofSeconds(10)), AccessRules.ANYONE, null),
         Times.of(Time::usual),
         new Queues(256 * 1024, 64 * 1024 * 1024, 4 * 1024, 64, 256 * 1024),
         Transport.PLAIN,
@@ -116,17 +116,17 @@ public record ServerOptions(
 
   /** These options for another private network. */
   public ServerOptions withNetwork(String other) {
-    return withProfile(Profile.ofPrivate(other), nodeType);
+    return withProfile(NetworkParameters.ofPrivate(other), nodeType);
   }
 
   /** These options for a node of this type in another network. */
-  public ServerOptions withProfile(Profile other, NodeType type) {
+  public ServerOptions withProfile(NetworkParameters other, NodeType type) {
     return new ServerOptions(listen, other, type, inboundMax, entry, times, queues, transport, run);
   }
 
   /** What a server with these options, which listens there, says in every handshake. */
-  HandshakeTerms terms(Identity identity, ListenAddress listening) {
-    return new HandshakeTerms(identity, profile, toldPort(listening), nodeType);
+  HandshakeSettings terms(SigningIdentity identity, ListenAddress listening) {
+    return new HandshakeSettings(identity, profile, toldPort(listening), nodeType);
   }
 
   /** These options over another transport. */
@@ -159,7 +159,7 @@ public record ServerOptions(
    * These options with other rules about which peers may connect; the list is null unless it is
    * needed.
    */
-  public ServerOptions withAccess(Access other, @Nullable Path list) {
+  public ServerOptions withAccess(AccessRules other, @Nullable Path list) {
     return withEntry(new Entry(entry.limits, other, list));
   }
 
@@ -179,7 +179,7 @@ public record ServerOptions(
   }
 
   /** Which identities may connect at all. */
-  public Access access() {
+  public AccessRules access() {
     return entry.access;
   }
 
@@ -238,7 +238,7 @@ public record ServerOptions(
    * @param listed the file of those that may, if only listed ones may; else null
    */
   public record Entry(
-      AdmissionLimits limits, Access access, @Nullable Path listed) {
+      AdmissionLimits limits, AccessRules access, @Nullable Path listed) {
     /** Checks that there is a list exactly if it is needed. */
     public Entry {
       if (access.listedOnly() != (listed != null)) {

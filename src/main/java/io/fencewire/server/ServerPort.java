@@ -9,12 +9,12 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.protocol.handshake.Proof;
-import io.fencewire.protocol.handshake.Proven;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.handshake.AuthenticatedPeer;
+import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
-import io.fencewire.server.flight.Note;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.flight.FlightEvent;
 import org.jspecify.annotations.Nullable;
 
 /** What a peer server may do beyond its sockets. Never calls back in the same turn. */
@@ -27,29 +27,29 @@ interface ServerPort {
    * PeerServer#prepared} follows, or {@link PeerServer#gone} if there is no such instance, or
    * nothing when it stays silent.
    */
-  void prepare(Role role, Connection connection);
+  void prepare(Role role, ServerConnection connection);
 
   /** Shows an instance all that is entrusted to it, now that there is more. */
   void entrusted(RoleInstance instance);
 
   /** Tells the roles and the world that a connection is LIVE. */
-  void promoted(Connection connection);
+  void promoted(ServerConnection connection);
 
   /**
    * Tells the roles, and if it had been announced the world, that a connection is over.
    *
    * @param announced whether {@link #promoted} was said of it
    */
-  void ended(Connection connection, boolean announced, Ending ending);
+  void ended(ServerConnection connection, boolean announced, Ending ending);
 
   /** Tells that a proven peer was turned away before it had a token. */
-  void abandoned(Proven proven, Ending ending);
+  void abandoned(AuthenticatedPeer proven, Ending ending);
 
   /** Notes that a socket was refused as soon as it was accepted. */
   default void refused(ListenAddress remote, Ending ending) {}
 
   /** Notes that an inbound connection ended before its peer had proven who it is. */
-  void turnedAway(Connection connection, Ending ending);
+  void turnedAway(ServerConnection connection, Ending ending);
 
   /** Notes that two machines seem to use the key of this peer. */
   default void twins(PeerId peer, ListenAddress one, ListenAddress other) {}
@@ -58,34 +58,34 @@ interface ServerPort {
   default void stranded(int peers) {}
 
   /** Tells whoever asked for this dial that it led to a LIVE connection. */
-  void dialSucceeded(Connection connection);
+  void dialSucceeded(ServerConnection connection);
 
   /** Tells whoever asked for this dial why it led to none. */
-  void dialFailed(Connection connection, Ending ending);
+  void dialFailed(ServerConnection connection, Ending ending);
 
   /**
    * Hands a message to the role it concerns. After some for gossip, {@link PeerServer#taken}
    * follows.
    */
-  void received(Role role, Connection connection, Message message);
+  void received(Role role, ServerConnection connection, WireMessage message);
 
   /** Tells gossip how many bytes of batches have left for a peer, in all. */
-  default void written(Connection connection, long bytes) {}
+  default void written(ServerConnection connection, long bytes) {}
 
   /**
    * Hands a request that an application alone can answer to one, if there is one; {@link
    * PeerServer#unheard} follows if there is none.
    */
-  default void asked(Connection connection, Message request) {}
+  default void asked(ServerConnection connection, WireMessage request) {}
 
-  /** Hands a peer's request to the handler of its topic; {@link Exchanges#handled} follows. */
-  default void requested(Connection connection, Request request) {}
+  /** Hands a peer's request to the handler of its topic; {@link ExchangeRouter#handled} follows. */
+  default void requested(ServerConnection connection, Request request) {}
 
-  /** Offers a peer's stream to the applications of this JVM; {@link Exchanges#accepted} follows. */
-  default void offered(Connection connection, StreamOpen open) {}
+  /** Offers a peer's stream to the applications of this JVM; {@link ExchangeRouter#accepted} follows. */
+  default void offered(ServerConnection connection, StreamOpen open) {}
 
   /** Tells an application's end of a stream what the peer's has said. */
-  default void say(long end, Message message) {}
+  default void say(long end, WireMessage message) {}
 
   /** Tells an application's end of a stream that the connection is over. */
   default void ended(long end, String why) {}
@@ -102,17 +102,17 @@ interface ServerPort {
    * Does the costly part of a step of a handshake, where it holds up nobody; {@link
    * PeerServer#proved} follows, also when there is no room for it.
    */
-  void prove(Connection connection, Proof proof);
+  void prove(ServerConnection connection, HandshakeComputation proof);
 
   /** Notes a transition. */
-  void became(Connection connection, ConnectionState from, String why);
+  void became(ServerConnection connection, ConnectionState from, String why);
 
   /**
    * Notes whatever else happened to a connection; nothing is noted where nobody keeps a recorder.
    *
    * @param connection null if a command met none
    */
-  default void note(@Nullable Connection connection, Note note) {}
+  default void note(@Nullable ServerConnection connection, FlightEvent note) {}
 
   /**
    * Why and how a connection ended.

@@ -9,17 +9,17 @@ interface SocketEvents {
   void accepted(SocketPort socket, ListenAddress remote);
 
   /** A dialled socket is open. */
-  void opened(Connection connection);
+  void opened(ServerConnection connection);
 
   /** Bytes have arrived. */
-  void received(Connection connection, byte[] bytes);
+  void received(ServerConnection connection, byte[] bytes);
 
   /** The write in flight has left for the kernel. */
-  void written(Connection connection);
+  void written(ServerConnection connection);
 
   /** The socket has ended, or could not be opened. */
-  void closed(Connection connection, CloseReason reason, String why);
+  void closed(ServerConnection connection, CloseReason reason, String why);
 
   /** The connection's timer has fired. */
-  void wake(Connection connection);
+  void wake(ServerConnection connection);
 }

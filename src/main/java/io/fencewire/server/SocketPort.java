@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 interface SocketPort {
   /** Names the connection that is called back; said once, before anything else. */
-  void ownedBy(Connection connection);
+  void ownedBy(ServerConnection connection);
 
   /**
    * Writes frames, in this order, as one write. {@link PeerServer#written} follows when they have

@@ -3,8 +3,8 @@
  * queues.
  *
  * <p>Ten files touch Vert.x. {@link PeerServerVerticle} is the shell around everything. {@link
- * Network}, {@link TcpNetwork} and {@link PeerSocket} have the sockets; {@link ServerBus}, {@link
- * CommandHandler}, {@link Dialing} and {@link NodeMembership} speak on the event bus; {@link
+ * SocketProvider}, {@link TcpSocketProvider} and {@link PeerSocket} have the sockets; {@link ServerBus}, {@link
+ * CommandHandler}, {@link DialHandler} and {@link NodeMembership} speak on the event bus; {@link
  * ListedPeers} reads a file, and {@link FlightLog} writes some. Two more write without Vert.x:
  * {@link ConnectionLog} the log, {@link JfrEvents} events of the JVM.
  *

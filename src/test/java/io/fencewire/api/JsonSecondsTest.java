@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonSecondsTest {
   private static long seconds(String value) {
     JsonObject json = new JsonObject(("{'seconds': " + value + "}").replace('\'', '"'));
-    return JsonRequest.of(json).number("seconds", 1, 3_600);
+    return JsonCommandParser.of(json).number("seconds", 1, 3_600);
   }
 
   @ParameterizedTest
@@ -24,6 +24,6 @@ class JsonSecondsTest {
   @ValueSource(
       strings = {"1.5", "'1500ms'", "'6M'", "'2h'", "'soon'", "18446744073709551706", "null"})
   void nothingIsRoundedOrGuessed(String value) {
-    assertThatThrownBy(() -> seconds(value)).isInstanceOf(JsonRequest.Fault.class);
+    assertThatThrownBy(() -> seconds(value)).isInstanceOf(JsonCommandParser.Fault.class);
   }
 }

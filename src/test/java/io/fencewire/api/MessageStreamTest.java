@@ -84,7 +84,7 @@ class MessageStreamTest {
   void nothingIsAskedForBeforeTheStreamCanTakeIt() {
     Subscribe any = answered();
     List<Long> attempts = Collections.synchronizedList(new ArrayList<>());
-    Feed feed = new Feed(
+    SubscriptionClient feed = new SubscriptionClient(
         bus,
         (ContextInternal) vertx.getOrCreateContext(),
         7,

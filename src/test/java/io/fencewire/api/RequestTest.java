@@ -27,7 +27,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -301,8 +301,8 @@ class RequestTest {
   @Test
   void whatIsTooLongIsRefusedAtTheEndThatHasIt() {
     connect();
-    Buffer large = Buffer.buffer(new byte[Limits.PRIVATE_BODY_MAX + 1]);
-    Buffer largest = Buffer.buffer(new byte[Limits.PRIVATE_BODY_MAX]);
+    Buffer large = Buffer.buffer(new byte[WireLimits.PRIVATE_BODY_MAX + 1]);
+    Buffer largest = Buffer.buffer(new byte[WireLimits.PRIVATE_BODY_MAX]);
     await(beta.handle("echo", request -> Future.succeededFuture(request.body())));
     await(beta.handle("more", request -> Future.succeededFuture(large)));
 

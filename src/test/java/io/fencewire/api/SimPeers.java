@@ -21,16 +21,16 @@ public final class SimPeers {
   private static final long SPARE = 4 << 20;
 
   private final NodeBus bus;
-  private final Requests requests;
-  private final Streams streams;
+  private final RequestClient requests;
+  private final StreamClient streams;
 
   /** The real ones, on simulated ground. */
   public SimPeers(Vertx vertx, NodeBus bus, Actor actor) {
-    NodeServers servers = new NodeServers(vertx, bus, actor::nanoTime);
+    ServerDirectory servers = new ServerDirectory(vertx, bus, actor::nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, actor::nanoTime);
     this.bus = bus;
-    this.requests = new Requests(vertx, bus, peers, actor::nanoTime);
-    this.streams = new Streams(vertx, bus, peers, actor::nanoTime, new AtomicLong(SPARE));
+    this.requests = new RequestClient(vertx, bus, peers, actor::nanoTime);
+    this.streams = new StreamClient(vertx, bus, peers, actor::nanoTime, new AtomicLong(SPARE));
   }
 
   /** Asks a peer. */

@@ -2,7 +2,7 @@ package io.fencewire.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.Table.Version;
+import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.Delivery;
@@ -16,7 +16,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Run;
+import io.fencewire.protocol.wire.RunNumbers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ class TableReplicaTest {
     Batch before = last.get(author);
     Batch batch = Batch.signed(
         Bytes.EMPTY,
-        new LogId(PeerId.of(name), Run.of(0, 0)),
+        new LogId(PeerId.of(name), RunNumbers.of(0, 0)),
         before == null ? 1 : before.number() + 1,
         before == null ? 1 : before.first() + before.count(),
         NOW - 100_000 + log.size(),
@@ -105,7 +105,7 @@ class TableReplicaTest {
   }
 
   private static TableReplica table(long limit, List<Delivery.Part> parts) {
-    return take(new TableReplica(limit, Table.LATER), parts);
+    return take(new TableReplica(limit, LastValueMap.LATER), parts);
   }
 
   private static TableReplica take(TableReplica table, List<Delivery.Part> parts) {
@@ -120,7 +120,7 @@ class TableReplicaTest {
   }
 
   private static TableReplica restart(TableReplica table, long limit) {
-    TableReplica next = new TableReplica(limit, Table.LATER);
+    TableReplica next = new TableReplica(limit, LastValueMap.LATER);
     next.open(table.save(), limit, NOW);
     return next;
   }

@@ -52,7 +52,7 @@ final class ArbitraryRecords {
           Locator.class,
           random -> new RandomMessages(random).locators().recents().get(0)),
       entry(Batch.class, random -> new RandomMessages(random).next(MessageType.BATCH)),
-      entry(io.fencewire.protocol.wire.Message.class, ArbitraryRecords::message));
+      entry(io.fencewire.protocol.wire.WireMessage.class, ArbitraryRecords::message));
 
   private final RandomGenerator random;
 

@@ -48,14 +48,14 @@ class ClusteredBusTest {
   private static TestCluster cluster;
   private static Vertx one;
   private static Vertx other;
-  private static Gate gate;
+  private static RecordFilter gate;
 
   @BeforeAll
   static void start() {
     cluster = new TestCluster();
     one = cluster.join();
     other = cluster.join();
-    gate = new Gate();
+    gate = new RecordFilter();
     BusCodec.register(one);
     BusCodec.refuseSerialized(one);
     other.eventBus().registerCodec(CODEC);

@@ -17,7 +17,7 @@ class HandlerAnswerFuzzTest {
   void answer(byte[] input) {
     String text = new String(input, StandardCharsets.UTF_8);
     try {
-      if (JsonForm.handled(Json.decodeValue(text)).body().size()
+      if (JsonMapper.handled(Json.decodeValue(text)).body().size()
           > text.getBytes(StandardCharsets.UTF_8).length) {
         throw new AssertionError(text + " has become longer");
       }

@@ -1,7 +1,7 @@
 package io.fencewire.bus;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.Judgement;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
@@ -18,8 +18,8 @@ class JudgementFuzzTest {
   void answer(byte[] input) {
     String text = new String(input, StandardCharsets.UTF_8);
     try {
-      Judgement judgement = JsonForm.judgement(Json.decodeValue(text));
-      if (!text.contains("\\") && !text.contains(Word.of(judgement))) {
+      Judgement judgement = JsonMapper.judgement(Json.decodeValue(text));
+      if (!text.contains("\\") && !text.contains(EnumNames.of(judgement))) {
         throw new AssertionError(text + " means " + judgement);
       }
     } catch (DecodeException | IllegalArgumentException refused) {

@@ -3,7 +3,7 @@ package io.fencewire.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.NodeVerticle;
-import io.fencewire.app.cli.Commands;
+import io.fencewire.app.cli.CommandParser;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.vertx.core.VertxOptions;
@@ -45,7 +45,7 @@ record CheckedStart(Launch launch) {
     List<Launch> launched = new ArrayList<>();
     Surroundings around = new Surroundings(environment, properties, NodeVerticle.class.getName());
     String[] args = filled.subList(jar + 2, filled.size()).toArray(String[]::new);
-    assertThat(Commands.run(args, around, launch -> launched.add(launch) ? 0 : 1))
+    assertThat(CommandParser.run(args, around, launch -> launched.add(launch) ? 0 : 1))
         .isZero();
     return new CheckedStart(launched.get(0));
   }

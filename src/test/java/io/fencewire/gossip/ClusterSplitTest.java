@@ -199,7 +199,7 @@ class ClusterSplitTest {
       readers.forEach(reader -> reader.texts.forEach(text -> missing.remove(text.strip())));
 
       assertThat(missing.size()).as("messages missing with seed %d", seed).isZero();
-      assertThat(peer.count(Count.LOST))
+      assertThat(peer.count(GossipCounter.LOST))
           .as("batches given up with seed %d", seed)
           .isZero();
     }

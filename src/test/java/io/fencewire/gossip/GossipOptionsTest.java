@@ -11,9 +11,10 @@ class GossipOptionsTest {
 
   @Test
   void whatIsOutOfRangeIsNamedWithWhatWouldBeRight() {
-    assertThatThrownBy(() -> new GossipOptions(1, Duration.ofSeconds(1), ItemForm.PRIVATE, NETWORK))
+    assertThatThrownBy(
+            () -> new GossipOptions(1, Duration.ofSeconds(1), ItemFormat.PRIVATE, NETWORK))
         .hasMessage("gossip.journal must be at least 1024 bytes, not 1");
-    assertThatThrownBy(() -> new GossipOptions(1 << 20, Duration.ZERO, ItemForm.PRIVATE, NETWORK))
+    assertThatThrownBy(() -> new GossipOptions(1 << 20, Duration.ZERO, ItemFormat.PRIVATE, NETWORK))
         .hasMessage("gossip.validate must be at least 1ms, not PT0S");
   }
 }

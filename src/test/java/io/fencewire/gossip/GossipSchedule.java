@@ -124,8 +124,8 @@ final class GossipSchedule {
         judges.add(node);
         Random moods = new Random(seed + i);
         node.validator = question -> question.messages().stream().anyMatch(GossipSchedule::isBad)
-            ? strict ? Ruling.REJECT : Ruling.ACCEPT
-            : mute && moods.nextInt(4) == 0 ? Ruling.EXPIRED : Ruling.ACCEPT;
+            ? strict ? ValidationResult.REJECT : ValidationResult.ACCEPT
+            : mute && moods.nextInt(4) == 0 ? ValidationResult.EXPIRED : ValidationResult.ACCEPT;
       }
       nodes.add(node);
     }

@@ -12,7 +12,7 @@ import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.RoleMessage.Refused;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
@@ -31,13 +31,13 @@ import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
-import io.fencewire.storage.journal.Disk;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storage.replica.ReplicationEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -260,7 +260,7 @@ final class GossipWorld {
       return wire.ends[0] == this ? wire.ends[1] : wire.ends[0];
     }
 
-    private void send(Message message, int size, long position) {
+    private void send(WireMessage message, int size, long position) {
       if (size > sizeMax || Math.max(0, freeAt - now) / nanosPerByte + size > queueBytes) {
         after(
             MILLI,
@@ -297,12 +297,12 @@ final class GossipWorld {
   /** One node: its gossip, and what its applications have heard. */
   final class Node implements GossipPort {
     final PeerId id;
-    final List<Message> sent = new ArrayList<>();
-    final List<Message> received = new ArrayList<>();
+    final List<WireMessage> sent = new ArrayList<>();
+    final List<WireMessage> received = new ArrayList<>();
     boolean keepsSent;
     long wall = WALL;
     long judgingNanos = 100_000;
-    Function<Judge, Ruling> validator = question -> Ruling.ACCEPT;
+    Function<Judge, ValidationResult> validator = question -> ValidationResult.ACCEPT;
     int batches;
     long bytes;
 
@@ -317,16 +317,16 @@ final class GossipWorld {
     private long lease = 1;
     long starts;
     private boolean plain;
-    private ItemForm form = ItemForm.PRIVATE;
+    private ItemFormat form = ItemFormat.PRIVATE;
     private final int journalBytes;
     private final Map<ConnectionToken, End> ends = new LinkedHashMap<>();
     private final Map<Long, Reader> readers = new HashMap<>();
     private RoleInstance instance = new RoleInstance(Role.GOSSIP, ++instances, "jvm" + instances);
-    private Gossip gossip;
+    private GossipEngine gossip;
     private OptionalLong armedFor = OptionalLong.empty();
     private boolean isTurnLost;
     private @Nullable DiskJournal journal;
-    private @Nullable Disk folder;
+    private @Nullable StorageDirectory folder;
     private long keepBytes;
 
     private Node(PeerId id, int journalBytes) {
@@ -335,12 +335,12 @@ final class GossipWorld {
       this.gossip = begin();
     }
 
-    private Gossip begin() {
+    private GossipEngine begin() {
       GossipOptions options =
           new GossipOptions(journalBytes, GossipOptions.VALIDATE, form, NETWORK);
-      Batch.Signer signer = form == ItemForm.PRIVATE ? digest -> signature(id, digest) : null;
-      Author author = new Author(NETWORK, id, signer, starts++, random);
-      return new Gossip(
+      Batch.Signer signer = form == ItemFormat.PRIVATE ? digest -> signature(id, digest) : null;
+      BatchWriter author = new BatchWriter(NETWORK, id, signer, starts++, random);
+      return new GossipEngine(
           options,
           author,
           this,
@@ -357,7 +357,7 @@ final class GossipWorld {
 
     /** A node of an Aleo network. */
     Node aleo() {
-      form = ItemForm.ALEO;
+      form = ItemFormat.ALEO;
       gossip = begin();
       return plain();
     }
@@ -394,7 +394,7 @@ final class GossipWorld {
       return this;
     }
 
-    private void open(Disk disk) {
+    private void open(StorageDirectory disk) {
       try {
         if (journal != null) {
           journal.close();
@@ -514,8 +514,8 @@ final class GossipWorld {
       return gossip.unheard();
     }
 
-    long count(Count count) {
-      return gossip.counters().get(Word.of(count));
+    long count(GossipCounter count) {
+      return gossip.counters().get(EnumNames.of(count));
     }
 
     Map<String, Long> counts() {
@@ -544,7 +544,7 @@ final class GossipWorld {
       turn(() -> gossip.lost(other.instance, now));
     }
 
-    private void tell(RoleInstance sibling, Consumer<Gossip> what) {
+    private void tell(RoleInstance sibling, Consumer<GossipEngine> what) {
       for (Node other : nodes) {
         if (other.instance.equals(sibling)
             && !losesOutput
@@ -562,14 +562,14 @@ final class GossipWorld {
     public void use(String topic) {}
 
     /** A message comes by a connection, as if the other end had sent it. */
-    void receives(Wire wire, Message message) {
+    void receives(Wire wire, WireMessage message) {
       End end =
           ends.values().stream().filter(one -> one.wire == wire).findFirst().orElseThrow();
       turn(() -> gossip.received(end.connection.token(), message, end.brought, now));
     }
 
     @Override
-    public void send(Link link, Message message, long position) {
+    public void send(GossipLink link, WireMessage message, long position) {
       if (link.instance() != null) {
         tell(link.instance(), other -> other.received(instance, message, now));
       }
@@ -585,7 +585,7 @@ final class GossipWorld {
     }
 
     @Override
-    public void taken(Link link, long bytes) {
+    public void taken(GossipLink link, long bytes) {
       if (link.instance() != null) {
         tell(link.instance(), other -> other.arrived(instance, bytes));
       }
@@ -599,7 +599,7 @@ final class GossipWorld {
     }
 
     @Override
-    public void judge(Judge question, Answer<Ruling> answer) {
+    public void judge(Judge question, Answer<ValidationResult> answer) {
       after(judgingNanos, () -> turn(() -> answer.take(validator.apply(question), now)));
     }
 

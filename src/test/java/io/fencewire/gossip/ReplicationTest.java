@@ -30,7 +30,7 @@ import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -271,7 +271,8 @@ class ReplicationTest {
         author
             .replication()
             .store()
-            .addLive(signed(new LogId(author.id, run), "dead", author), Row.WANTED, false);
+            .addLive(
+                signed(new LogId(author.id, run), "dead", author), RetentionClass.WANTED, false);
       }
     });
     Node till = world.node(MIB);
@@ -409,23 +410,24 @@ class ReplicationTest {
     world.run(5_000);
 
     assertHas(reader, 1, 10);
-    assertThat(shop.count(Count.FORGED)).isPositive();
+    assertThat(shop.count(GossipCounter.FORGED)).isPositive();
   }
 
   @Test
   void aTimeoutIsRetriedAndAVerdictIsRememberedAsNoGap() {
     store(author, 5, "");
-    shop.validator = question -> Ruling.EXPIRED;
+    shop.validator = question -> ValidationResult.EXPIRED;
     connect(author, shop);
     Reader first = shop.subscribe(TOPIC, true);
     world.run(200_000);
     assertThat(first.errors).isNotEmpty();
     assertThat(first.caughtUpAt).isNegative();
 
-    shop.validator = question ->
-        question.topic().equals(TOPIC) && question.first() == 3 ? Ruling.REJECT : Ruling.ACCEPT;
+    shop.validator = question -> question.topic().equals(TOPIC) && question.first() == 3
+        ? ValidationResult.REJECT
+        : ValidationResult.ACCEPT;
     world.run(40_000);
-    assertThat(shop.count(Count.REJECTED)).isOne();
+    assertThat(shop.count(GossipCounter.REJECTED)).isOne();
     shop.restart();
     shop.sync.replies.clear();
     connect(author, shop);
@@ -517,7 +519,8 @@ class ReplicationTest {
     if (isRestarted) {
       author.restart();
     } else {
-      shop.validator = question -> question.first() == 1 ? Ruling.IGNORE : Ruling.ACCEPT;
+      shop.validator =
+          question -> question.first() == 1 ? ValidationResult.IGNORE : ValidationResult.ACCEPT;
       author.publish(TOPIC, "0");
     }
     Node till = world.node(MIB).storing(64 * MIB);
@@ -583,8 +586,9 @@ class ReplicationTest {
 
   /** A node behind the shop, which has refused every second message. */
   private Node behindHoles(Node till, int holes) {
-    shop.validator = question ->
-        question.first() % 2 == 1 && question.first() < 2L * holes ? Ruling.IGNORE : Ruling.ACCEPT;
+    shop.validator = question -> question.first() % 2 == 1 && question.first() < 2L * holes
+        ? ValidationResult.IGNORE
+        : ValidationResult.ACCEPT;
     connect(author, shop);
     publish(author, TOPIC, 2 * holes, "");
     world.run(1_000);
@@ -626,7 +630,8 @@ class ReplicationTest {
   @ValueSource(ints = {0, 2})
   void fromAfterReportsAListedHoleThatNeverArrives(int before) {
     Node till = world.node(MIB).storing(64 * MIB);
-    shop.validator = question -> question.first() == before + 1 ? Ruling.IGNORE : Ruling.ACCEPT;
+    shop.validator = question ->
+        question.first() == before + 1 ? ValidationResult.IGNORE : ValidationResult.ACCEPT;
     connect(author, shop);
     connect(shop, till);
     if (before > 0) {

@@ -1,7 +1,7 @@
 package io.fencewire.gossip;
 
-import io.fencewire.bus.Environment;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.sim.Actor;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Deployable;
@@ -15,10 +15,10 @@ public final class SimGossip {
   public static Deployable of(
       String node,
       GossipOptions options,
-      Identity identity,
+      SigningIdentity identity,
       long start,
       @Nullable DiskJournal journal,
-      Environment environment) {
+      RuntimeEnvironment environment) {
     return new GossipVerticle(
         node,
         options,
@@ -32,7 +32,7 @@ public final class SimGossip {
 
   /** The real verticle, on simulated ground. */
   public static Deployable of(
-      String node, GossipOptions options, Identity identity, long start, Actor actor) {
+      String node, GossipOptions options, SigningIdentity identity, long start, Actor actor) {
     return new GossipVerticle(
         node,
         options,

@@ -11,7 +11,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Have;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Run;
+import io.fencewire.protocol.wire.RunNumbers;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -71,7 +71,7 @@ class StartNumberTest {
     peer.restart();
     Wire wire = world.connect(author, peer);
     write(peer, "another author");
-    LogId log = new LogId(author.id, Run.of(99, 1));
+    LogId log = new LogId(author.id, RunNumbers.of(99, 1));
     author.receives(wire, new Have(List.of(new LogRange(log, 1, 1))));
     author.receives(
         wire,
@@ -88,7 +88,7 @@ class StartNumberTest {
     var published = author.publish(TOPIC, "text");
     world.run(1_000);
 
-    assertThat(Run.isFirst(published.get(0).log())).isTrue();
+    assertThat(RunNumbers.isFirst(published.get(0).log())).isTrue();
   }
 
   private void write(Node node, String text) {
@@ -99,6 +99,6 @@ class StartNumberTest {
   private void assertOrdered() {
     assertThat(reader.parts.stream().map(part -> Objects.requireNonNull(part.batch())))
         .isSortedAccordingTo(
-            (one, other) -> Run.compare(one.log(), one.time(), other.log(), other.time()));
+            (one, other) -> RunNumbers.compare(one.log(), one.time(), other.log(), other.time()));
   }
 }

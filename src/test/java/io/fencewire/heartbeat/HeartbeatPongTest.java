@@ -4,15 +4,15 @@ import static io.fencewire.heartbeat.Connections.connection;
 import static io.fencewire.heartbeat.Connections.plainConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.Heartbeat.State;
+import io.fencewire.heartbeat.ConnectionHeartbeat.State;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.Rtt;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoncePong;
 import io.fencewire.protocol.wire.Pong;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +21,8 @@ class HeartbeatPongTest {
   private static final Pong PLAIN = new Pong(Pong.Fork.NO_FORK);
 
   private final RecordingPort port = new RecordingPort();
-  private final Heartbeats heartbeats =
-      new Heartbeats(HeartbeatOptions.DEFAULT, new SplittableRandom(1), port);
+  private final HeartbeatRegistry heartbeats =
+      new HeartbeatRegistry(HeartbeatOptions.DEFAULT, new SplittableRandom(1), port);
   private ConnectionToken token = connection(1).token();
   private long now;
 
@@ -79,7 +79,8 @@ class HeartbeatPongTest {
   void aNonceIsNeverZero() {
     SplittableRandom seldom = new SplittableRandom(5);
     int[] zeros = {3};
-    Pace pace = new Pace(HeartbeatOptions.DEFAULT, () -> zeros[0]-- > 0 ? 0 : seldom.nextLong());
+    PingJitter pace =
+        new PingJitter(HeartbeatOptions.DEFAULT, () -> zeros[0]-- > 0 ? 0 : seldom.nextLong());
     assertThat(pace.nonce()).isNotZero();
   }
 
@@ -228,7 +229,7 @@ class HeartbeatPongTest {
     receive(new NoncePong(nonce), reading);
   }
 
-  private void receive(Message message, long reading) {
+  private void receive(WireMessage message, long reading) {
     heartbeats.received(token, message, reading, now);
   }
 

@@ -52,8 +52,8 @@ class HeartbeatsSweepTest {
     private final int seed;
     private final SplittableRandom random;
     private final RecordingPort port = new RecordingPort();
-    private final Heartbeats heartbeats;
-    private final Map<ConnectionToken, PingOrder> lastPings = new HashMap<>();
+    private final HeartbeatRegistry heartbeats;
+    private final Map<ConnectionToken, PingCommand> lastPings = new HashMap<>();
     private final Map<ConnectionToken, Lease> leases = new HashMap<>();
     private int pingsSeen;
     private long now = Long.MAX_VALUE - 100 * INTERVAL;
@@ -61,7 +61,7 @@ class HeartbeatsSweepTest {
     Run(int seed) {
       this.seed = seed;
       this.random = new SplittableRandom(seed);
-      this.heartbeats = new Heartbeats(
+      this.heartbeats = new HeartbeatRegistry(
           new HeartbeatOptions(Duration.ofNanos(INTERVAL), 0.1), random.split(), port);
     }
 
@@ -81,7 +81,7 @@ class HeartbeatsSweepTest {
     }
 
     void check() {
-      for (PingOrder ping : port.pings.subList(pingsSeen, port.pings.size())) {
+      for (PingCommand ping : port.pings.subList(pingsSeen, port.pings.size())) {
         lastPings.put(ping.token(), ping);
         assertThat(ping.lease())
             .as("seed %d: the lease of %s", seed, ping)
@@ -89,7 +89,7 @@ class HeartbeatsSweepTest {
       }
       pingsSeen = port.pings.size();
       port.states.forEach((token, state) -> {
-        boolean beats = state != Heartbeat.State.ENDED;
+        boolean beats = state != ConnectionHeartbeat.State.ENDED;
         assertThat(port.armed.containsKey(token))
             .as("seed %d: %s is %s and has a timer", seed, token, state)
             .isEqualTo(beats);
@@ -131,13 +131,13 @@ class HeartbeatsSweepTest {
     private void answer(Outcome outcome) {
       if (!port.pings.isEmpty()) {
         int newest = port.pings.size() - 1;
-        PingOrder ping = port.pings.get(Math.max(0, newest - random.nextInt(6)));
+        PingCommand ping = port.pings.get(Math.max(0, newest - random.nextInt(6)));
         heartbeats.answered(ping, outcome, now, now);
       }
     }
 
     private void pong(ConnectionToken token) {
-      PingOrder ping = lastPings.get(token);
+      PingCommand ping = lastPings.get(token);
       long nonce = ping == null || random.nextInt(4) == 0 ? random.nextLong() : ping.nonce();
       heartbeats.received(token, new NoncePong(nonce), now, now);
     }

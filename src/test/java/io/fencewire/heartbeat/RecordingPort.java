@@ -2,7 +2,7 @@ package io.fencewire.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.Heartbeat.State;
+import io.fencewire.heartbeat.ConnectionHeartbeat.State;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Rtt;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.Objects;
 /** Writes down what heartbeats do, and keeps their timers until the test fires them. */
 final class RecordingPort implements HeartbeatPort {
   final Map<ConnectionToken, Long> armed = new LinkedHashMap<>();
-  final List<PingOrder> pings = new ArrayList<>();
+  final List<PingCommand> pings = new ArrayList<>();
   final List<Rtt> measured = new ArrayList<>();
   final Map<ConnectionToken, State> states = new LinkedHashMap<>();
 
@@ -29,7 +29,7 @@ final class RecordingPort implements HeartbeatPort {
   }
 
   @Override
-  public void ping(PingOrder order) {
+  public void ping(PingCommand order) {
     pings.add(order);
   }
 
@@ -55,7 +55,7 @@ final class RecordingPort implements HeartbeatPort {
     return at;
   }
 
-  PingOrder lastPing() {
+  PingCommand lastPing() {
     assertThat(pings).as("pings").isNotEmpty();
     return pings.get(pings.size() - 1);
   }

@@ -36,27 +36,27 @@ final class HouseRules {
    */
   private static final Set<String> NAMED_SHELLS = Set.of(
       "io.fencewire.server.PeerSocket",
-      "io.fencewire.server.Network",
-      "io.fencewire.server.TcpNetwork",
-      "io.fencewire.server.Passage",
-      "io.fencewire.server.RelayedNetwork",
+      "io.fencewire.server.SocketProvider",
+      "io.fencewire.server.TcpSocketProvider",
+      "io.fencewire.server.RelayCircuit",
+      "io.fencewire.server.RelayedSocketProvider",
       "io.fencewire.server.RelayedSocket",
       "io.fencewire.server.ServerBus",
       "io.fencewire.server.ConnectionLog",
-      "io.fencewire.server.Dialing",
+      "io.fencewire.server.DialHandler",
       "io.fencewire.server.CommandHandler",
       "io.fencewire.server.NodeMembership",
       "io.fencewire.server.ListedPeers",
       "io.fencewire.server.JfrEvents",
       "io.fencewire.server.FlightLog",
       "io.fencewire.common.AtomicFiles",
-      "io.fencewire.storage.journal.Disk",
+      "io.fencewire.storage.journal.StorageDirectory",
       "io.fencewire.storage.journal.DiskJournal",
-      "io.fencewire.storage.journal.Folder",
-      "io.fencewire.storage.journal.FolderRepair",
+      "io.fencewire.storage.journal.FileSystemDirectory",
+      "io.fencewire.storage.journal.DirectoryRepair",
       "io.fencewire.storage.journal.FailureLog",
-      "io.fencewire.storage.journal.OpenFiles",
-      "io.fencewire.storage.journal.Segment",
+      "io.fencewire.storage.journal.ActiveSegments",
+      "io.fencewire.storage.journal.SegmentWriter",
       "io.fencewire.storage.journal.SegmentReader",
       "io.fencewire.storage.journal.BatchReader",
       "io.fencewire.storage.journal.IndexFile",
@@ -69,22 +69,22 @@ final class HouseRules {
       "io.fencewire.storage.journal.TopicPurger",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.LingerTimer",
-      "io.fencewire.service.history.Readers",
+      "io.fencewire.service.history.ReaderRegistry",
       "io.fencewire.service.history.DeadLetterFile",
-      "io.fencewire.bus.RemoteBookmark",
-      "io.fencewire.storage.journal.BookmarkFile",
+      "io.fencewire.bus.RemoteReaderLease",
+      "io.fencewire.storage.journal.OffsetFile",
       "io.fencewire.service.history.TableFile",
-      "io.fencewire.gossip.Siblings",
-      "io.fencewire.refresh.Failover",
-      "io.fencewire.refresh.BookFile",
-      "io.fencewire.refresh.BookSaver",
-      "io.fencewire.OneIdentity",
-      "io.fencewire.server.flight.FlightLines",
+      "io.fencewire.gossip.SiblingLinks",
+      "io.fencewire.refresh.RefresherFailover",
+      "io.fencewire.refresh.AddressBookFile",
+      "io.fencewire.refresh.AddressBookSaver",
+      "io.fencewire.ClusterIdentityCheck",
+      "io.fencewire.server.flight.FlightFormatter",
       "io.fencewire.server.flight.FlightParser",
       "io.fencewire.server.flight.FlightFile",
-      "io.fencewire.server.flight.FlightFolder",
+      "io.fencewire.server.flight.FlightDumpDirectory",
       "io.fencewire.protocol.identity.KeyFile",
-      "io.fencewire.protocol.identity.Starts",
+      "io.fencewire.protocol.identity.StartCounter",
       "io.fencewire.protocol.identity.TlsIdentity");
 
   /** Every room may know it. */
@@ -155,7 +155,7 @@ final class HouseRules {
   }
 
   /** Holds sends of the roles back on their way to the bus, as a task that is late would. */
-  private static final String LATE_SENDS = "io.fencewire.app.devnet.LateSends";
+  private static final String LATE_SENDS = "io.fencewire.app.devnet.SendDelayer";
 
   /** Implements interfaces of the JDK that name sockets, and never has one. */
   private static final String TLS_IDENTITY = "io.fencewire.protocol.identity.TlsIdentity";
@@ -179,29 +179,30 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnyNode Asking Blocks ChangeListeners Codec CopyClient Dialer Discovery Feed From"
-              + " HandlerRegistration JsonHandlers"
-              + " JsonCommands JsonGateway JsonRequest JsonTables Key Latest MessageStream"
-              + " DeadLetter DeadLetterRetrier JsonReaders LateFeed LenientJsonDecoder NamedReaders"
-              + " ReaderAdmin ReaderHandler"
-              + " NamedReader NodeServers PeerDirectory PeerException PeerNetwork PeerRequest"
-              + " PeerStream PublishOptions Publisher ReaderRegistration Reading Requests StatusListener"
-              + " Streams TableFeed TableProgress TableReplica Topic UndeployHook Validator Ways"
-              + " Work"),
+          "AnycastClient Asking Blocks ChangeListeners Codec CopyClient DeadLetter"
+              + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration"
+              + " JsonCommandParser JsonCommands JsonGateway JsonHandlers JsonReaders JsonTables"
+              + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
+              + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
+              + " ReaderAdmin ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
+              + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
+              + " TableProgress TableReplica TableSubscription Topic UndeployHook"
+              + " ValidatorRegistration Work"),
       room(
           "bus",
-          "Bookmarks BusCodec Chooser Departures Enrolment Environment Gate JsonCodec"
-              + " JsonForm NodeBus Presence RecordCodec RemoteBookmarks"
-              + " ServerClient Tables TimerSet"
-              + " JobRegistry StopWaits"),
+          "BusCodec JobRegistry JsonCodec JsonMapper NodeBus PendingRemoteCalls"
+              + " ReaderOffsets RecordCodec RecordFilter RegistrationRepair RemoteReaderOffsets"
+              + " RoleAnnouncer RuntimeEnvironment ServerClient StopWaitTracker TableService"
+              + " TimerSet WorkerSelector"),
       room(
           "service.history",
-          "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream ReaderState"
-              + " ReaderCommands ReaderSync"
-              + " ReaderStore StateCodec StoreClient SyncClient SyncException SyncServer"
-              + " TableDesk TableStore"),
-      room("service.reach", "Handlers Neighbours Questions Relay Searches"),
-      room("service.work", "Desk Desks"));
+          "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
+              + " ReaderCommands ReaderState ReaderStore ReaderSync StateCodec StoreClient"
+              + " SyncClient SyncException SyncServer TableRegistry TableStore"),
+      room(
+          "service.reach",
+          "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+      room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(
       "io.vertx.core.net.NetClient",

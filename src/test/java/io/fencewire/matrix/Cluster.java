@@ -2,8 +2,8 @@ package io.fencewire.matrix;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
 import io.fencewire.protocol.identity.KeyFile;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class Cluster implements AutoCloseable {
   private final Network network;
   private final Path folder;
   private final Journal journal;
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final Path hazelcast;
   private final List<String> bootstrap = new ArrayList<>();
   private final Member[] members;
@@ -52,7 +52,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** What it proves to its peers. */
-  Identity identity() {
+  SigningIdentity identity() {
     return identity;
   }
 

@@ -14,7 +14,7 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.refresh.RefreshOptions;
-import io.fencewire.server.Access;
+import io.fencewire.server.AccessRules;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.storage.journal.JournalOptions;
@@ -129,7 +129,7 @@ final class Outsider {
     int port = self.habit == Habit.WAITS && node != null ? node.listening().port() : 0;
     ServerOptions server = ServerOptions.at(new ListenAddress(self.host, port))
         .withTransport(Transport.PLAIN)
-        .withAccess(new Access(true, false, Map.of()), self.listed);
+        .withAccess(new AccessRules(true, false, Map.of()), self.listed);
     return new NodeOptions(
         "outsider" + self.number,
         Role.ALL,

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
-import io.fencewire.protocol.handshake.Profile;
-import io.fencewire.protocol.handshake.Protocol;
+import io.fencewire.protocol.handshake.NetworkParameters;
+import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.aleo.AleoKeyForm;
+import io.fencewire.protocol.identity.aleo.AleoKeyFormat;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.json.JsonObject;
@@ -31,9 +31,10 @@ class NetworkOptionsTest {
   @Test
   void withoutAWordItIsThePrivateOneAsEver() {
     NodeOptions options = options("{}");
-    assertThat(options.server().profile()).isEqualTo(Profile.ofPrivate("fencewire"));
+    assertThat(options.server().profile()).isEqualTo(NetworkParameters.ofPrivate("fencewire"));
     assertThat(options.keys()).isEqualTo(Ed25519Identity.KEY_FORM);
-    assertThat(options("{'name':'mine'}").server().profile()).isEqualTo(Profile.ofPrivate("mine"));
+    assertThat(options("{'name':'mine'}").server().profile())
+        .isEqualTo(NetworkParameters.ofPrivate("mine"));
   }
 
   @Test
@@ -41,14 +42,14 @@ class NetworkOptionsTest {
     NodeOptions options = options("{'profile':'aleo-canary'}");
     AleoNetwork canary = AleoNetwork.CANARY;
     assertThat(options.server().profile())
-        .isEqualTo(new Profile(
+        .isEqualTo(new NetworkParameters(
             "aleo-canary",
-            Protocol.ALEO,
+            ProtocolFamily.ALEO,
             canary.genesis(),
             canary.restrictionsId(),
             canary.firstBlock()));
     assertThat(options.server().nodeType()).isEqualTo(NodeType.CLIENT);
-    assertThat(options.keys()).isEqualTo(AleoKeyForm.FORM);
+    assertThat(options.keys()).isEqualTo(AleoKeyFormat.FORM);
     NodeOptions prover = options("{'profile':'aleo-mainnet','nodeType':'prover'}");
     assertThat(prover.server().nodeType()).isEqualTo(NodeType.PROVER);
     assertThat(prover.server().profile().genesis()).isEqualTo(AleoNetwork.MAINNET.genesis());
@@ -78,7 +79,7 @@ class NetworkOptionsTest {
     String lines = (block + "00".repeat(5000)).replaceAll("(.{60})", "$1\r\n");
     Files.writeString(digits, "\ufeff" + lines, StandardCharsets.UTF_16LE);
     for (String genesis : new String[] {block, "0x" + block, file.toString(), digits.toString()}) {
-      Profile profile = options("{'profile':'aleo-devnet','genesis':'" + genesis + "'}")
+      NetworkParameters profile = options("{'profile':'aleo-devnet','genesis':'" + genesis + "'}")
           .server()
           .profile();
       assertThat(profile.genesis()).isEqualTo(AleoNetwork.TESTNET.genesis());

@@ -48,7 +48,7 @@ class NodeOptionsFuzzTest {
       return;
     }
     try {
-      Settings settings = Settings.read(json, given.environment());
+      NodeSettings settings = NodeSettings.read(json, given.environment());
       NodeOptions options = NodeOptions.of(settings);
       JsonObject printed = new JsonObject(settings.toJson().encode());
       require(options.equals(NodeOptions.fromJson(printed)), "it is printed as " + printed);
@@ -72,7 +72,7 @@ class NodeOptionsFuzzTest {
   }
 
   private static String printed() {
-    return Settings.read(new JsonObject()).toJson().encode();
+    return NodeSettings.read(new JsonObject()).toJson().encode();
   }
 
   /** A script with one key at its default. */

@@ -7,7 +7,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.server.Access;
+import io.fencewire.server.AccessRules;
 import io.fencewire.server.flight.FlightOptions;
 import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.json.JsonObject;
@@ -40,7 +40,7 @@ class NodeOptionsTest {
   void aFolderThatCanTakeNoFlightRecordIsNamedAtTheStart(@TempDir Path here) throws IOException {
     Path file = Files.createFile(here.resolve("file"));
     assertThatThrownBy(() -> flightsIn(file).mustSuit(false))
-        .isInstanceOf(StartRefused.class)
+        .isInstanceOf(ConfigurationException.class)
         .hasMessageStartingWith("flight.folder = " + file + " is wrong: nothing can be written");
 
     Path made = here.resolve("made");
@@ -120,7 +120,7 @@ class NodeOptionsTest {
         .containsExactly(
             TrustedPeer.parse("127.0.0.1:1"), new TrustedPeer(named, PeerId.parse(identity)));
     assertThat(options.server().access())
-        .isEqualTo(new Access(true, false, Map.of(named, PeerId.parse(identity))));
+        .isEqualTo(new AccessRules(true, false, Map.of(named, PeerId.parse(identity))));
     assertThat(options.server().listed()).isEqualTo(Path.of("l.txt"));
   }
 
@@ -201,12 +201,12 @@ class NodeOptionsTest {
 
   @Test
   void theAdminPortIsOffAndLeavesLoopbackOnlyIfThatIsAskedForByName() {
-    assertThat(Settings.read(json("{}")).admin()).isEqualTo(AdminOptions.OFF);
-    Settings open = Settings.read(json("{'admin':{'enabled':true,'host':'0.0.0.0'}}"));
+    assertThat(NodeSettings.read(json("{}")).admin()).isEqualTo(AdminOptions.OFF);
+    NodeSettings open = NodeSettings.read(json("{'admin':{'enabled':true,'host':'0.0.0.0'}}"));
     assertThatThrownBy(open::admin)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("admin.host = 0.0.0.0 is wrong: whoever can reach it");
-    AdminOptions admin = Settings.read(
+    AdminOptions admin = NodeSettings.read(
             json("{'admin':{'enabled':true,'host':'0.0.0.0','exposed':true,'names':['A.b']}}"))
         .admin();
 

@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StorageKeysTest {
-  private static Settings gossip(String key, Object value) {
-    return Settings.read(JsonObject.of("gossip", JsonObject.of("folder", "messages", key, value)));
+  private static NodeSettings gossip(String key, Object value) {
+    return NodeSettings.read(
+        JsonObject.of("gossip", JsonObject.of("folder", "messages", key, value)));
   }
 
   private static String json(String singleQuoted) {
@@ -31,7 +32,7 @@ class StorageKeysTest {
   void aFileAVariableAndAProgramGiveTheSameRules() {
     String retention = json("[{'topic': 'orders.*', 'keep': '2 MiB', 'keepFor': '30 days'}]");
     String latest = json("{'topic': 'prices', 'key': 'sku'}");
-    Settings variables = Settings.read(
+    NodeSettings variables = NodeSettings.read(
         new JsonObject(),
         Map.of(
             "FENCEWIRE_GOSSIP_FOLDER", "messages",
@@ -107,7 +108,7 @@ class StorageKeysTest {
   void rulesNeedAFolderAndAreLimited() {
     Map<String, String> variable =
         Map.of("FENCEWIRE_GOSSIP_RETENTION", json("{'topic': 'a', 'keep': '1MiB'}"));
-    assertThatThrownBy(() -> NodeOptions.of(Settings.read(new JsonObject(), variable)))
+    assertThatThrownBy(() -> NodeOptions.of(NodeSettings.read(new JsonObject(), variable)))
         .hasMessageContainingAll("FENCEWIRE_GOSSIP_RETENTION", "needs gossip.folder");
     JsonArray many = new JsonArray(IntStream.rangeClosed(0, StorageKeys.RULES_MAX)
         .mapToObj(i -> JsonObject.of("topic", "t" + i, "keep", "1MiB"))

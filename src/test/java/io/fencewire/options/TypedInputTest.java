@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sizes, durations and paths as people type them. */
 class TypedInputTest {
-  private static Settings gossip(String key, Object value) {
-    return Settings.read(JsonObject.of("gossip", JsonObject.of(key, value)));
+  private static NodeSettings gossip(String key, Object value) {
+    return NodeSettings.read(JsonObject.of("gossip", JsonObject.of(key, value)));
   }
 
   @ParameterizedTest
@@ -45,7 +45,7 @@ class TypedInputTest {
   void aTildeIsTheHomeDirectory() {
     Path expanded = Path.of(System.getProperty("user.home"), "m");
 
-    assertThat(Settings.read(new JsonObject(), Map.of("FENCEWIRE_GOSSIP_FOLDER", "~/m"))
+    assertThat(NodeSettings.read(new JsonObject(), Map.of("FENCEWIRE_GOSSIP_FOLDER", "~/m"))
             .toJson())
         .isEqualTo(gossip("folder", expanded.toString()).toJson());
   }

@@ -74,7 +74,7 @@ class AddressExchangeTest {
     stage.held.add(new Holding(
         Stage.connection(newcomer.sequence(), 1), ConnectionState.LIVE, Lease.NONE, false));
     assertThat(stage.tickAfter(1).answers())
-        .containsExactly(new Refresh.Answer(newcomer, List.of(address(2))));
+        .containsExactly(new PeerSelector.Answer(newcomer, List.of(address(2))));
     assertThat(stage.tickAfter(1).answers()).as("once").isEmpty();
   }
 
@@ -162,7 +162,7 @@ class AddressExchangeTest {
 
   private List<ListenAddress> answer(ConnectionToken asker) {
     exchange.peerAsked(asker, stage.now);
-    List<Refresh.Answer> answers = stage.tick().answers();
+    List<PeerSelector.Answer> answers = stage.tick().answers();
     assertThat(answers).hasSize(1);
     return answers.get(0).addresses();
   }

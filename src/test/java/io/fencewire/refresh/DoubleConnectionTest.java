@@ -36,7 +36,7 @@ class DoubleConnectionTest {
 
       assertThat(stage.tickAfter(1).closes())
           .as("seed %d", seed)
-          .containsExactly(new Refresh.Close(alone, CloseReason.ROTATION));
+          .containsExactly(new PeerSelector.Close(alone, CloseReason.ROTATION));
     }
   }
 
@@ -55,6 +55,6 @@ class DoubleConnectionTest {
     assertThat(stage.tickAfter(1).closes()).isEmpty();
     stage.gone(again);
     assertThat(stage.tickAfter(1).closes())
-        .containsExactly(new Refresh.Close(victim, CloseReason.ROTATION));
+        .containsExactly(new PeerSelector.Close(victim, CloseReason.ROTATION));
   }
 }

@@ -39,7 +39,7 @@ final class Eclipse {
   private static final double AWAY_HOURS = 2;
 
   private final SplittableRandom random;
-  private final Refresh refresh;
+  private final PeerSelector refresh;
   private final Map<ListenAddress, Presence> honest = new HashMap<>();
   private final Map<ConnectionToken, Holding> dialled = new LinkedHashMap<>();
   private int networks;
@@ -78,7 +78,7 @@ final class Eclipse {
 
   /** Whom it dials first if it starts again with this book, and its configuration names nobody. */
   List<DialTarget> firstDials(Collection<KnownAddress> book) {
-    Refresh next = refresher(List.of());
+    PeerSelector next = refresher(List.of());
     next.load(book, now);
     return next.tick(List.of(snapshot(List.of())), now).dials();
   }
@@ -107,11 +107,11 @@ final class Eclipse {
     return honest(random.nextInt(HONEST));
   }
 
-  private Refresh refresher(List<DialTarget> bootstrap) {
+  private PeerSelector refresher(List<DialTarget> bootstrap) {
     RefreshOptions defaults = RefreshOptions.defaults();
     RefreshOptions options = new RefreshOptions(
         defaults.dialled(), defaults.interval(), bootstrap, List.of(), null, false);
-    return new Refresh(options, random.split(), line -> {}, now);
+    return new PeerSelector(options, random.split(), line -> {}, now);
   }
 
   private void tick() {
@@ -121,7 +121,7 @@ final class Eclipse {
       held.add(connection(his(), Direction.INBOUND));
     }
     held.add(connection(anyHonest(), Direction.INBOUND));
-    Refresh.Actions plan = refresh.tick(List.of(snapshot(held)), now);
+    PeerSelector.Actions plan = refresh.tick(List.of(snapshot(held)), now);
     plan.closes().forEach(close -> dialled.remove(close.token()));
     plan.dials().forEach(target -> dial((ListenAddress) target));
     plan.looks().forEach(address -> refresh.looked(address, seen(address), now));

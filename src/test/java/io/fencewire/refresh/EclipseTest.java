@@ -39,7 +39,7 @@ class EclipseTest {
       List<KnownAddress> book = world.book();
       List<ListenAddress> anchors =
           book.stream().filter(KnownAddress::anchor).map(KnownAddress::address).toList();
-      assertThat(anchors).as("seed %d", seed).hasSize(Refresh.ANCHORS);
+      assertThat(anchors).as("seed %d", seed).hasSize(PeerSelector.ANCHORS);
       int surrounded = 0;
       for (int restart = 0; restart < RESTARTS; restart++) {
         List<DialTarget> first = world.firstDials(book);

@@ -23,7 +23,7 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.Role;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ final class FakeServer {
     tell(new Ended(token, reason, origin, System.nanoTime()));
   }
 
-  void receive(ConnectionToken token, Message message) {
+  void receive(ConnectionToken token, WireMessage message) {
     tell(new Received(token, message, 0, System.nanoTime()));
   }
 

@@ -2,11 +2,11 @@ package io.fencewire.refresh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.Heartbeat;
+import io.fencewire.heartbeat.ConnectionHeartbeat;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.heartbeat.HeartbeatPort;
-import io.fencewire.heartbeat.Heartbeats;
-import io.fencewire.heartbeat.PingOrder;
+import io.fencewire.heartbeat.HeartbeatRegistry;
+import io.fencewire.heartbeat.PingCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
@@ -113,7 +113,7 @@ class LeastRecentlyHeardTest {
   /** Our heartbeat and our refresher, the real ones. The node has another peer as well. */
   private final class Us implements HeartbeatPort {
     private final Stage stage;
-    private final Heartbeats heartbeats;
+    private final HeartbeatRegistry heartbeats;
     private @Nullable ConnectionToken token;
     private long dueAt;
     private long tickAt;
@@ -125,7 +125,8 @@ class LeastRecentlyHeardTest {
     private Us(long seed, boolean trusting) {
       stage =
           new Stage(Stage.options(2, List.of(THERE), trusting ? List.of(THERE) : List.of()), seed);
-      heartbeats = new Heartbeats(HeartbeatOptions.DEFAULT, new SplittableRandom(seed), this);
+      heartbeats =
+          new HeartbeatRegistry(HeartbeatOptions.DEFAULT, new SplittableRandom(seed), this);
       stage.live(2);
       goneAt = stage.now;
       tickAt = stage.now;
@@ -188,14 +189,15 @@ class LeastRecentlyHeardTest {
     public void disarm(ConnectionToken which) {}
 
     @Override
-    public void ping(PingOrder order) {}
+    public void ping(PingCommand order) {}
 
     @Override
     public void measured(ConnectionToken which, Rtt rtt) {}
 
     @Override
-    public void became(ConnectionToken which, Heartbeat.State state, long now, String why) {
-      if (state == Heartbeat.State.ASKED) {
+    public void became(
+        ConnectionToken which, ConnectionHeartbeat.State state, long now, String why) {
+      if (state == ConnectionHeartbeat.State.ASKED) {
         heardAt = now;
       }
     }

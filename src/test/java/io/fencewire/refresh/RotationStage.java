@@ -6,14 +6,14 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Lease;
 import io.fencewire.refresh.ConnectedPeers.Peer;
-import io.fencewire.refresh.Rotation.Phase;
+import io.fencewire.refresh.PeerRotation.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** One rotation, the connections it is shown, and what it did. */
-abstract class RotationStage implements Rotation.Port {
+abstract class RotationStage implements PeerRotation.Port {
   final List<Holding> held = new ArrayList<>();
   final List<DialTarget> candidates = new ArrayList<>();
   final List<DialTarget> dialed = new ArrayList<>();
@@ -23,7 +23,7 @@ abstract class RotationStage implements Rotation.Port {
   final RefreshOptions options = Stage.options(3);
   long now;
   private long sequence;
-  Rotation rotation = newRotation(options, 1);
+  PeerRotation rotation = newRotation(options, 1);
 
   @Override
   public List<Peer> removable() {
@@ -55,8 +55,8 @@ abstract class RotationStage implements Rotation.Port {
     return phases.isEmpty() ? Phase.WAITING : phases.get(phases.size() - 1);
   }
 
-  Rotation newRotation(RefreshOptions its, long seed) {
-    return new Rotation(its, new SplittableRandom(seed), peers, this, now);
+  PeerRotation newRotation(RefreshOptions its, long seed) {
+    return new PeerRotation(its, new SplittableRandom(seed), peers, this, now);
   }
 
   void livePeers(int count) {
@@ -82,7 +82,7 @@ abstract class RotationStage implements Rotation.Port {
   /** After the longest interval that there can be. */
   void stepAfterAnInterval() {
     look();
-    now += (long) (options.interval().toNanos() * (1 + Rotation.JITTER));
+    now += (long) (options.interval().toNanos() * (1 + PeerRotation.JITTER));
     step();
   }
 

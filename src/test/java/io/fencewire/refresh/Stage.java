@@ -32,13 +32,13 @@ final class Stage {
   /** A peer that does not say where it listens: its port is 0. */
   static final int NO_LISTENER = -5000;
 
-  final Refresh refresh;
+  final PeerSelector refresh;
   final List<Holding> held = new ArrayList<>();
   long now = 5 * SECOND;
   private long sequence;
 
   Stage(RefreshOptions options, long seed) {
-    refresh = new Refresh(options, new SplittableRandom(seed), line -> {}, now);
+    refresh = new PeerSelector(options, new SplittableRandom(seed), line -> {}, now);
   }
 
   /** So many peers to dial, and a rotation every 100 s or so. */
@@ -121,11 +121,11 @@ final class Stage {
     }
   }
 
-  Refresh.Actions tick() {
+  PeerSelector.Actions tick() {
     return refresh.tick(List.of(new Snapshot(SERVER, "", SELF, List.of(), held, now)), now);
   }
 
-  Refresh.Actions tickAfter(long seconds) {
+  PeerSelector.Actions tickAfter(long seconds) {
     now += seconds * SECOND;
     return tick();
   }
@@ -133,7 +133,7 @@ final class Stage {
   /** Lets time pass in which every dial reaches a peer and every close is carried out. */
   void live(int ticks, long secondsEach) {
     for (int i = 0; i < ticks; i++) {
-      Refresh.Actions plan = tickAfter(secondsEach);
+      PeerSelector.Actions plan = tickAfter(secondsEach);
       plan.dials().forEach(this::dialed);
       plan.closes().forEach(close -> gone(close.token()));
     }

@@ -48,7 +48,8 @@ class TrustedOnlyTest {
     stage.live(200);
     stage.refresh.exchange().peerAsked(asker, stage.now);
 
-    assertThat(stage.tick().answers()).containsExactly(new Refresh.Answer(asker, List.of(TRUSTED)));
+    assertThat(stage.tick().answers())
+        .containsExactly(new PeerSelector.Answer(asker, List.of(TRUSTED)));
   }
 
   @Test

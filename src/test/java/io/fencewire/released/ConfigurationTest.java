@@ -3,7 +3,7 @@ package io.fencewire.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.Settings;
+import io.fencewire.options.NodeSettings;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,9 +24,9 @@ class ConfigurationTest {
 
   @Test
   void everyKeyHasItsNameItsVariableAndItsDefault() throws Exception {
-    Settings settings = Settings.read(new JsonObject());
+    NodeSettings settings = NodeSettings.read(new JsonObject());
     Map<String, Object> defaults = values(settings.toJson());
-    Map<String, Object> inAleo = values(Settings.read(ALEO).toJson());
+    Map<String, Object> inAleo = values(NodeSettings.read(ALEO).toJson());
     Set<String> now = new TreeSet<>();
     defaults.forEach((key, value) -> {
       now.add(key + " = " + Json.encode(value));
@@ -44,7 +44,7 @@ class ConfigurationTest {
       strings = {"configuration.json", "aleo-configuration.json", "second/configuration.json"})
   void aFileOfTheReleaseMeansTheSameHereAndInTheEnvironment(String name) throws Exception {
     JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(name)));
-    Settings settings = Settings.read(file);
+    NodeSettings settings = NodeSettings.read(file);
     Map<String, String> variables = new TreeMap<>();
     values(file)
         .forEach((key, value) -> variables.put(
@@ -54,7 +54,8 @@ class ConfigurationTest {
                 : String.valueOf(value)));
 
     assertThat(values(settings.toJson())).containsAllEntriesOf(values(file));
-    assertThat(Settings.read(new JsonObject(), variables).toJson()).isEqualTo(settings.toJson());
+    assertThat(NodeSettings.read(new JsonObject(), variables).toJson())
+        .isEqualTo(settings.toJson());
   }
 
   @Test
@@ -76,7 +77,7 @@ class ConfigurationTest {
   }
 
   /** As the program explains it to people. */
-  private static String variable(Settings settings, String key) {
+  private static String variable(NodeSettings settings, String key) {
     return settings
         .explain(key)
         .lines()

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
 import io.fencewire.protocol.identity.KeyFile;
-import io.fencewire.protocol.identity.KeyForm;
-import io.fencewire.protocol.identity.Starts;
-import io.fencewire.protocol.identity.aleo.AleoKeyForm;
+import io.fencewire.protocol.identity.KeyFormat;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.identity.StartCounter;
+import io.fencewire.protocol.identity.aleo.AleoKeyFormat;
 import io.fencewire.server.ListedPeers;
 import io.fencewire.server.flight.FlightFile;
-import io.fencewire.server.flight.FlightLines;
-import io.fencewire.server.flight.Invariant;
+import io.fencewire.server.flight.FlightFormatter;
+import io.fencewire.server.flight.FlightInvariant;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class FilesTest {
 
   @Test
   void aKeyGivesTheSameIdentity() throws IOException {
-    Identity identity = load("node.key", Ed25519Identity.KEY_FORM);
+    SigningIdentity identity = load("node.key", Ed25519Identity.KEY_FORM);
 
     assertThat(identity.peerId())
         .hasToString("336c5f4a7e4a54045eaa2b7f7ef3d5134622e0a8a365c7244dea6604250b2c2b");
@@ -51,12 +51,12 @@ class FilesTest {
 
   @Test
   void theKeyOfAnAleoAccountGivesTheSameAddress() throws IOException {
-    assertThat(load("aleo.key", AleoKeyForm.FORM))
+    assertThat(load("aleo.key", AleoKeyFormat.FORM))
         .hasToString("aleo1tel3x024la84zm6k3yqw5eqfykzv2ewrxh60s4peraanfjw2n5qsgf4g87");
   }
 
   /** As its owner has it: others may not read it. */
-  private Identity load(String name, KeyForm form) throws IOException {
+  private SigningIdentity load(String name, KeyFormat form) throws IOException {
     Path key = Files.copy(FOLDER.resolve(name), folder.resolve(name));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
     return KeyFile.loadOrCreate(key, form, new SecureRandom());
@@ -66,14 +66,16 @@ class FilesTest {
   void theNextStartHasAHigherNumber() throws IOException {
     Files.copy(FOLDER.resolve("node.key.starts"), folder.resolve("node.key.starts"));
 
-    assertThat(new Starts(folder.resolve("node.key"), null).next(false, 0)).isEqualTo(511_680);
+    assertThat(new StartCounter(folder.resolve("node.key"), null).next(false, 0))
+        .isEqualTo(511_680);
   }
 
   @Test
   void theStartNumberOfTheSecondReleaseIsContinued() throws IOException {
     Files.copy(FOLDER.resolve("second/node.key.starts"), folder.resolve("node.key.starts"));
 
-    assertThat(new Starts(folder.resolve("node.key"), null).next(false, 0)).isEqualTo(515_968);
+    assertThat(new StartCounter(folder.resolve("node.key"), null).next(false, 0))
+        .isEqualTo(515_968);
   }
 
   @Test
@@ -90,11 +92,11 @@ class FilesTest {
     assertThat(flight.torn()).isFalse();
     assertThat(flight.records()).hasSize(2).allSatisfy(record -> {
       assertThat(record.header().node()).isEqualTo("stall-7");
-      assertThat(Invariant.check(record)).isEmpty();
+      assertThat(FlightInvariant.check(record)).isEmpty();
     });
     List<String> written = Files.readAllLines(file);
     List<String> now =
-        flight.records().stream().map(FlightLines::of).flatMap(List::stream).toList();
+        flight.records().stream().map(FlightFormatter::of).flatMap(List::stream).toList();
     assertThat(now).hasSameSizeAs(written);
     for (int i = 0; i < written.size(); i++) {
       JsonObject before = new JsonObject(written.get(i));

@@ -8,15 +8,15 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.Role;
-import io.fencewire.protocol.handshake.Profile;
-import io.fencewire.protocol.handshake.Protocol;
+import io.fencewire.protocol.handshake.NetworkParameters;
+import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.wire.AddressRequest;
 import io.fencewire.protocol.wire.AddressResponse;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +37,9 @@ class AleoRatesTest {
 
   private static final long SECOND = 1_000_000_000L;
   private static final Bytes BYTES = Bytes.wrap(new byte[32]);
-  private static final Message ITEM = new UnconfirmedTransaction(BYTES, BYTES);
-  private static final Profile ALEO =
-      new Profile("aleo", Protocol.ALEO, Bytes.wrap(new byte[280]), BYTES, null);
+  private static final WireMessage ITEM = new UnconfirmedTransaction(BYTES, BYTES);
+  private static final NetworkParameters ALEO =
+      new NetworkParameters("aleo", ProtocolFamily.ALEO, Bytes.wrap(new byte[280]), BYTES, null);
 
   private final ToyNetwork network = new ToyNetwork();
   private final ToyServer a = server(1);
@@ -47,7 +47,7 @@ class AleoRatesTest {
 
   @Test
   void whatIsTooMuchForAPeerIsRefusedAsFullAndGoesLater() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     List<Outcome> outcomes = new ArrayList<>();
     for (int i = 0; i < SNARKOS_MESSAGES; i++) {
       outcomes.add(a.send(gossip(dialled), ITEM));
@@ -66,8 +66,8 @@ class AleoRatesTest {
 
   @Test
   void solutionsAreCountedApart() {
-    Connection dialled = a.dial(b);
-    Message solution = new UnconfirmedSolution(1, BYTES);
+    ServerConnection dialled = a.dial(b);
+    WireMessage solution = new UnconfirmedSolution(1, BYTES);
     int written = 0;
     for (int i = 0; i < SNARKOS_SOLUTIONS; i++) {
       written += a.send(gossip(dialled), solution) == Outcome.WRITTEN ? 1 : 0;
@@ -100,7 +100,7 @@ class AleoRatesTest {
 
   @Test
   void nobodyButGossipSendsItemsAndNobodySendsExtensions() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     assertThat(a.send(a.permit(dialled), ITEM)).isEqualTo(Outcome.UNSUPPORTED);
     assertThat(a.send(a.permit(dialled), new UnconfirmedSolution(1, BYTES)))
         .isEqualTo(Outcome.UNSUPPORTED);
@@ -110,7 +110,7 @@ class AleoRatesTest {
   /** Its decoders take an empty answer in the form of 2024, or in that of 2025, not in both. */
   @Test
   void anEmptyAnswerStaysUnwritten() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.send(a.permit(dialled), new AddressRequest());
     assertThat(b.send(b.permit(b.only()), new AddressResponse(List.of())))
         .isEqualTo(Outcome.UNSUPPORTED);
@@ -125,8 +125,8 @@ class AleoRatesTest {
         network, number, number, ServerOptions.at(address).withProfile(ALEO, NodeType.CLIENT));
   }
 
-  private Sending.Permit gossip(Connection connection) {
-    return new Sending.Permit(
+  private MessageSender.Permit gossip(ServerConnection connection) {
+    return new MessageSender.Permit(
         connection.token(), connection.leases().lease(Role.GOSSIP), a.now() + 5 * SECOND);
   }
 }

@@ -7,19 +7,19 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.handshake.Profile;
-import io.fencewire.protocol.handshake.Protocol;
+import io.fencewire.protocol.handshake.NetworkParameters;
+import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.wire.BlockLocators;
 import io.fencewire.protocol.wire.BlockRequest;
 import io.fencewire.protocol.wire.BlockResponse;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.PuzzleRequest;
 import io.fencewire.protocol.wire.PuzzleResponse;
 import io.fencewire.protocol.wire.SampleChain;
+import io.fencewire.protocol.wire.WireMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 /** Requests that an application alone can answer, in a server of an Aleo network. */
 class ChainRequestsTest {
   private static final Bytes HASH = Bytes.wrap(new byte[32]);
-  private static final Message PUZZLE = new PuzzleResponse(HASH, Bytes.wrap(new byte[280]));
-  private static final Profile ALEO =
-      new Profile("aleo", Protocol.ALEO, Bytes.wrap(new byte[280]), HASH, null);
+  private static final WireMessage PUZZLE = new PuzzleResponse(HASH, Bytes.wrap(new byte[280]));
+  private static final NetworkParameters ALEO =
+      new NetworkParameters("aleo", ProtocolFamily.ALEO, Bytes.wrap(new byte[280]), HASH, null);
 
   private final ToyNetwork network = new ToyNetwork();
 
@@ -38,12 +38,12 @@ class ChainRequestsTest {
   void anAnswerGoesOutThroughTheFenceOnceAndAStaleOneHarmsNobody() {
     ToyServer a = server(1, ALEO);
     ToyServer b = server(2, ALEO);
-    Connection first = a.dial(b);
-    Sending.Permit old = a.permit(first);
+    ServerConnection first = a.dial(b);
+    MessageSender.Permit old = a.permit(first);
     ask(a, first, new BlockRequest(7, 8));
     a.server().close(old, io.fencewire.peer.CloseReason.REQUESTED, a.now());
     network.settle();
-    Connection second = a.dial(b);
+    ServerConnection second = a.dial(b);
     ask(a, second, new BlockRequest(7, 8));
     assertThat(a.send(old, response(7, 10))).isEqualTo(Outcome.STALE);
     assertThat(a.send(a.permit(second), response(9, 10))).isEqualTo(Outcome.UNSUPPORTED);
@@ -56,7 +56,7 @@ class ChainRequestsTest {
   @Test
   void whatCanNeverLeaveIsTooLargeAndMayBeAnsweredWithLess() {
     ToyServer a = server(1, ALEO);
-    Connection connection = a.dial(server(2, ALEO));
+    ServerConnection connection = a.dial(server(2, ALEO));
     ask(a, connection, new BlockRequest(7, 8));
     int most = 256 * 1024 - 4 - 2 - 8 - 5;
     assertThat(a.send(a.permit(connection), response(7, most + 1))).isEqualTo(Outcome.TOO_LARGE);
@@ -67,7 +67,7 @@ class ChainRequestsTest {
   @Test
   void everyBoundHasItsCounter() {
     ToyServer a = server(1, ALEO);
-    Connection connection = a.dial(server(2, ALEO));
+    ServerConnection connection = a.dial(server(2, ALEO));
     for (int i = 1; i <= 20; i++) {
       ask(a, connection, new BlockRequest(i, i + 1));
     }
@@ -89,7 +89,7 @@ class ChainRequestsTest {
   @Test
   void aPeersPingsAreToldToTheHeartbeatWithoutTheirBlocks() {
     ToyServer a = server(1, ALEO);
-    Connection connection = a.dial(server(2, ALEO));
+    ServerConnection connection = a.dial(server(2, ALEO));
     a.received.clear();
     BlockLocators chain = SampleChain.upTo(1_234_567, HASH);
     ask(a, connection, new Ping(33, NodeType.CLIENT, chain, 7L));
@@ -97,8 +97,8 @@ class ChainRequestsTest {
     assertThat(connection.protocol().height()).isEqualTo(1_234_567);
     assertThat(connection.protocol().landmarks()).isEqualTo(chain.landmarks());
 
-    ToyServer own = server(3, Profile.ofPrivate("ours"));
-    Connection private_ = own.dial(server(4, Profile.ofPrivate("ours")));
+    ToyServer own = server(3, NetworkParameters.ofPrivate("ours"));
+    ServerConnection private_ = own.dial(server(4, NetworkParameters.ofPrivate("ours")));
     own.received.clear();
     ask(own, private_, new Ping(17, NodeType.CLIENT, null));
     assertThat(own.received).as("in a private network").isEmpty();
@@ -116,7 +116,7 @@ class ChainRequestsTest {
   private static void refuses(byte[] frame, String why) {
     ToyNetwork own = new ToyNetwork();
     ToyServer a = server(own, 1, ALEO);
-    Connection connection = a.dial(server(own, 2, ALEO));
+    ServerConnection connection = a.dial(server(own, 2, ALEO));
     a.server().received(connection, frame, a.now());
     assertThat(a.endings).singleElement().satisfies(end -> {
       assertThat(end.reason()).isEqualTo(CloseReason.PROTOCOL_VIOLATION);
@@ -127,14 +127,14 @@ class ChainRequestsTest {
   @Test
   void peersAreCountedByWhatTheySayOfThemselves() {
     ToyServer a = server(1, ALEO);
-    Census census = new Census(33);
+    PeerVersionStats census = new PeerVersionStats(33);
     for (int i = 2; i <= 6; i++) {
       assertThat(census.isOutdated(a.server().table().listLive())).isFalse();
-      Connection connection = a.dial(server(i, ALEO.announcing(i < 4 ? 33 : 34)));
+      ServerConnection connection = a.dial(server(i, ALEO.announcing(i < 4 ? 33 : 34)));
       Bytes first = Bytes.parse((i == 2 ? "ee" : "ab").repeat(32));
       ask(a, connection, new Ping(33, NodeType.CLIENT, SampleChain.upTo(0, first)));
     }
-    List<Connection> live = a.server().table().listLive();
+    List<ServerConnection> live = a.server().table().listLive();
     assertThat(census.isOutdated(live)).as("three are newer").isTrue();
     assertThat(census.isOutdated(live)).as("said once").isFalse();
     assertThat(census.figures(live))
@@ -147,8 +147,8 @@ class ChainRequestsTest {
 
   @Test
   void inAPrivateNetworkARequestIsPassedOverAndNobodyAnswersOne() {
-    ToyServer a = server(1, Profile.ofPrivate("ours"));
-    Connection connection = a.dial(server(2, Profile.ofPrivate("ours")));
+    ToyServer a = server(1, NetworkParameters.ofPrivate("ours"));
+    ServerConnection connection = a.dial(server(2, NetworkParameters.ofPrivate("ours")));
     ask(a, connection, new PuzzleRequest());
     assertThat(a.server().counted())
         .containsEntry("ignored", 1L)
@@ -160,13 +160,13 @@ class ChainRequestsTest {
   }
 
   /** The toy at the other end takes no blocks, so nothing of what is sent is carried there. */
-  private static Outcome send(ToyServer server, Connection connection, Message message) {
+  private static Outcome send(ToyServer server, ServerConnection connection, WireMessage message) {
     return server
         .server()
         .send(server.permit(connection), message, Frame.encode(message), server.now());
   }
 
-  private static void ask(ToyServer server, Connection connection, Message request) {
+  private static void ask(ToyServer server, ServerConnection connection, WireMessage request) {
     server.server().received(connection, Frame.encode(request), server.now());
   }
 
@@ -174,11 +174,11 @@ class ChainRequestsTest {
     return new BlockResponse(height, height + 1, Bytes.wrap(new byte[size]));
   }
 
-  private ToyServer server(int number, Profile profile) {
+  private ToyServer server(int number, NetworkParameters profile) {
     return server(network, number, profile);
   }
 
-  private static ToyServer server(ToyNetwork network, int number, Profile profile) {
+  private static ToyServer server(ToyNetwork network, int number, NetworkParameters profile) {
     ListenAddress address = new ListenAddress("127.0.0.1", 4000 + number);
     return new ToyServer(
         network, number, number, ServerOptions.at(address).withProfile(profile, NodeType.CLIENT));

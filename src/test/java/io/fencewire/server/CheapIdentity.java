@@ -2,14 +2,14 @@ package io.fencewire.server;
 
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Random;
 
 /** An identity for thousands of handshakes; anybody could forge its signatures. */
-record CheapIdentity(PeerId peerId) implements Identity {
+record CheapIdentity(PeerId peerId) implements SigningIdentity {
   static CheapIdentity draw(Random random) {
     byte[] bytes = new byte[PeerId.SIZE];
     random.nextBytes(bytes);

@@ -71,7 +71,7 @@ class ConnectionLogTest {
   @Test
   void whatWasConnectedIsSaidToBeOverAlsoWhereThatIsNormal() {
     ToyNetwork network = new ToyNetwork();
-    Connection connection = new ToyServer(network, 1).dial(new ToyServer(network, 2));
+    ServerConnection connection = new ToyServer(network, 1).dial(new ToyServer(network, 2));
     new ConnectionLog()
         .disconnected(
             connection, new ServerPort.Ending(CloseReason.TIE_BREAK, CloseOrigin.SERVER, ""));

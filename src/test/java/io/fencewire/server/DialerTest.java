@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.server.net.Dialer;
+import io.fencewire.server.net.SocketDialer;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
@@ -35,7 +35,8 @@ class DialerTest {
   private static String dialledFrom(String listening) throws IOException {
     Vertx vertx = Vertx.vertx();
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Dialer dialer = new Dialer(vertx, Duration.ofSeconds(10), new ListenAddress(listening, 0));
+      SocketDialer dialer =
+          new SocketDialer(vertx, Duration.ofSeconds(10), new ListenAddress(listening, 0));
       await(dialer.dial(new ListenAddress("127.0.0.1", listener.getLocalPort()), true));
       try (Socket accepted = listener.accept()) {
         return accepted.getInetAddress().getHostAddress();
@@ -57,7 +58,7 @@ class DialerTest {
       String ip = own.get().getHostAddress().replaceFirst("%.*", "");
 
       NetSocket socket =
-          await(new Dialer(vertx, Duration.ofSeconds(10), new ListenAddress("127.0.0.1", 0))
+          await(new SocketDialer(vertx, Duration.ofSeconds(10), new ListenAddress("127.0.0.1", 0))
               .dial(new ListenAddress(ip, listener.getLocalPort()), false));
 
       assertThat(socket.remoteAddress().port()).isEqualTo(listener.getLocalPort());

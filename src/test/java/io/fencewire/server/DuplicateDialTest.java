@@ -24,16 +24,16 @@ class DuplicateDialTest {
 
   @Test
   void whenBothDialAtOnceTheSameOneConnectionSurvivesAtBothEnds() {
-    Connection fromA = a.server().dial(b.address(), network.now());
-    Connection fromB = b.server().dial(a.address(), network.now());
+    ServerConnection fromA = a.server().dial(b.address(), network.now());
+    ServerConnection fromB = b.server().dial(a.address(), network.now());
     network.settle();
 
     assertThat(a.live()).hasSize(1);
     assertThat(b.live()).hasSize(1);
     assertThat(a.only().facts().session()).isEqualTo(b.only().facts().session());
     boolean aIsLower = a.identity().peerId().compareTo(b.identity().peerId()) < 0;
-    Connection winner = aIsLower ? fromA : fromB;
-    Connection loser = aIsLower ? fromB : fromA;
+    ServerConnection winner = aIsLower ? fromA : fromB;
+    ServerConnection loser = aIsLower ? fromB : fromA;
     assertThat(winner.state()).isEqualTo(ConnectionState.LIVE);
     assertThat(loser.state()).isEqualTo(ConnectionState.CLOSED);
     assertThat(loser.ending().reason()).isEqualTo(CloseReason.TIE_BREAK);
@@ -78,10 +78,10 @@ class DuplicateDialTest {
     boolean isLower = one.identity().peerId().compareTo(other.identity().peerId()) < 0;
     ToyServer stronger = isLower ? one : other;
     ToyServer weaker = isLower ? other : one;
-    Connection givenUp = stronger.dial(weaker);
+    ServerConnection givenUp = stronger.dial(weaker);
     stronger.socketOf(givenUp).cut = true;
     stronger.server().socketClosed(givenUp, CloseReason.SOCKET_FAILED, "unheard of", network.now());
-    Connection taken = weaker.dial(stronger);
+    ServerConnection taken = weaker.dial(stronger);
     network.advance(Duration.ofSeconds(3));
 
     assertThat(weaker.live()).containsExactly(taken.token());
@@ -95,8 +95,8 @@ class DuplicateDialTest {
       ToyNetwork another = new ToyNetwork();
       ToyServer first = new ToyServer(another, key);
       ToyServer second = new ToyServer(another, 3 - key);
-      Connection used = first.dial(second);
-      Connection later = second.dial(first);
+      ServerConnection used = first.dial(second);
+      ServerConnection later = second.dial(first);
 
       assertThat(later.ending().reason()).isEqualTo(CloseReason.ALREADY_CONNECTED);
       assertThat(first.live()).containsExactly(used.token());
@@ -112,7 +112,7 @@ class DuplicateDialTest {
     ConnectionToken used = hub.only().token();
     ToyServer beside = new ToyServer(network, 3, 1, options(3));
     for (int i = 0; i < 8; i++) { // which of two has the smaller session is chance
-      Connection later = beside.dial(hub);
+      ServerConnection later = beside.dial(hub);
       network.advance(Duration.ofMillis(100));
 
       assertThat(later.ending().reason()).isEqualTo(CloseReason.ALREADY_CONNECTED);
@@ -127,7 +127,7 @@ class DuplicateDialTest {
     a.dial(b);
     ToyServer copy = new ToyServer(network, 3, 1, options(3));
     copy.ip = "10.0.0.3";
-    for (int i = 0; i < Twins.MEETINGS - 1; i++) {
+    for (int i = 0; i < DuplicateKeyDetector.MEETINGS - 1; i++) {
       redial(copy);
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
@@ -142,7 +142,7 @@ class DuplicateDialTest {
   @Test
   void aNodeThatDialsAgainFromItsOwnAddressIsNoTwin() {
     a.dial(b);
-    for (int i = 0; i < 3 * Twins.MEETINGS; i++) {
+    for (int i = 0; i < 3 * DuplicateKeyDetector.MEETINGS; i++) {
       redial(a);
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
@@ -156,7 +156,7 @@ class DuplicateDialTest {
     ToyServer again = new ToyServer(network, 3, 1, options(3));
     again.ip =
         ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
-    for (int i = 0; i < 3 * Twins.MEETINGS; i++) {
+    for (int i = 0; i < 3 * DuplicateKeyDetector.MEETINGS; i++) {
       redial(again);
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
@@ -174,7 +174,7 @@ class DuplicateDialTest {
     ConnectionToken old = b.only().token();
     network.advance(Duration.ofSeconds(10));
     ToyServer again = new ToyServer(network, 3, 1, options(3));
-    Connection redial = again.dial(b);
+    ServerConnection redial = again.dial(b);
     network.advance(Duration.ofMillis(200));
 
     assertThat(redial.state()).isEqualTo(ConnectionState.CLOSED);
@@ -184,13 +184,13 @@ class DuplicateDialTest {
 
   @Test
   void aRedialSupersedesAConnectionThatIsDeadAndItsCommandsAreStale() {
-    Connection dead = a.dial(b);
+    ServerConnection dead = a.dial(b);
     ConnectionToken old = b.only().token();
     network.advance(Duration.ofSeconds(10));
     a.socketOf(dead).cut = true;
     b.socketOf(b.only()).cut = true;
     ToyServer again = new ToyServer(network, 3, 1, options(3));
-    Connection redial = again.dial(b);
+    ServerConnection redial = again.dial(b);
     assertThat(redial.state()).isEqualTo(ConnectionState.HANDSHAKING);
 
     network.advance(Duration.ofMillis(2_100));
@@ -207,10 +207,10 @@ class DuplicateDialTest {
   /** Its other end may wait as long for an older one, and answer only then. */
   @Test
   void aConnectionThatIsNewHasALittleLongerToAnswer() {
-    Connection dead = a.dial(b);
+    ServerConnection dead = a.dial(b);
     a.socketOf(dead).cut = true;
     b.socketOf(b.only()).cut = true;
-    Connection redial = new ToyServer(network, 3, 1, options(3)).dial(b);
+    ServerConnection redial = new ToyServer(network, 3, 1, options(3)).dial(b);
 
     network.advance(Duration.ofMillis(2_300));
     assertThat(redial.state()).isEqualTo(ConnectionState.HANDSHAKING);
@@ -221,13 +221,13 @@ class DuplicateDialTest {
   /** As what waited in the socket of a process that stood still. */
   @Test
   void whatWasSaidBeforeTheProbeIsNoAnswerToIt() {
-    Connection dead = a.dial(b);
-    Connection old = b.only();
+    ServerConnection dead = a.dial(b);
+    ServerConnection old = b.only();
     network.advance(Duration.ofSeconds(10));
     a.socketOf(dead).cut = true;
     b.socketOf(old).cut = true;
     ToyServer again = new ToyServer(network, 3, 1, options(3));
-    Connection redial = again.dial(b);
+    ServerConnection redial = again.dial(b);
     assertThat(redial.state()).isEqualTo(ConnectionState.HANDSHAKING);
 
     b.server().received(old, Frame.encode(new NoncePing(1)), b.now());
@@ -240,11 +240,11 @@ class DuplicateDialTest {
 
   @Test
   void aRedialIsAdmittedAtOnceWhenTheOlderConnectionEndsMeanwhile() {
-    Connection old = a.dial(b);
+    ServerConnection old = a.dial(b);
     network.advance(Duration.ofSeconds(10));
     b.socketOf(b.only()).cut = true;
     ToyServer again = new ToyServer(network, 3, 1, options(3));
-    Connection redial = again.dial(b);
+    ServerConnection redial = again.dial(b);
     network.advance(Duration.ofMillis(100));
     assertThat(redial.state()).isEqualTo(ConnectionState.HANDSHAKING);
 
@@ -261,7 +261,7 @@ class DuplicateDialTest {
     network.advance(Duration.ofSeconds(10));
     b.socketOf(b.only()).cut = true;
     new ToyServer(network, 3, 1, options(3)).dial(b);
-    Connection third = new ToyServer(network, 4, 1, options(4)).dial(b);
+    ServerConnection third = new ToyServer(network, 4, 1, options(4)).dial(b);
 
     assertThat(third.ending().reason()).isEqualTo(CloseReason.ALREADY_CONNECTING);
   }
@@ -272,7 +272,7 @@ class DuplicateDialTest {
     network.advance(Duration.ofSeconds(10));
     b.socketOf(b.only()).cut = true;
     ToyServer again = new ToyServer(network, 3, 1, options(3));
-    Connection redial = again.dial(b);
+    ServerConnection redial = again.dial(b);
     again.socketOf(redial).close();
     network.advance(Duration.ofSeconds(3));
 
@@ -285,7 +285,7 @@ class DuplicateDialTest {
   @Test
   void aPendingDialNeverRefusesAnInbound() {
     b.server().dial(new ListenAddress("127.0.0.1", 4001), network.now());
-    Connection fromA = a.dial(b);
+    ServerConnection fromA = a.dial(b);
     network.settle();
 
     assertThat(a.live()).hasSize(1);
@@ -295,7 +295,7 @@ class DuplicateDialTest {
 
   @Test
   void aNodeThatDialsItselfIsToldSo() {
-    Connection self = a.dial(a);
+    ServerConnection self = a.dial(a);
 
     assertThat(self.ending().reason()).isEqualTo(CloseReason.SELF_CONNECTION);
     assertThat(a.server().table().size()).isZero();
@@ -305,7 +305,7 @@ class DuplicateDialTest {
   @Test
   void aPeerOfAnotherNetworkIsToldSo() {
     ToyServer stranger = new ToyServer(network, 5, 5, options(5).withNetwork("another"));
-    Connection dialled = stranger.dial(b);
+    ServerConnection dialled = stranger.dial(b);
 
     assertThat(dialled.ending().reason()).isEqualTo(CloseReason.OTHER_NETWORK);
     assertThat(b.server().table().size()).isZero();
@@ -315,7 +315,7 @@ class DuplicateDialTest {
   void whoComesBeyondTheMaximumIsToldThatThereAreTooManyPeers() {
     ToyServer small = new ToyServer(network, 6, 6, options(6).withInbound(1));
     a.dial(small);
-    Connection refused = b.dial(small);
+    ServerConnection refused = b.dial(small);
 
     assertThat(refused.ending().reason()).isEqualTo(CloseReason.SURPLUS);
     assertThat(small.live()).hasSize(1);
@@ -326,7 +326,7 @@ class DuplicateDialTest {
 
   @Test
   void aBannedPeerLosesItsConnectionAndIsRefusedUntilTheBanIsOver() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     b.server().ban(a.identity().peerId(), Duration.ofSeconds(30).toNanos(), network.now());
     network.settle();
     assertThat(dialled.ending().reason()).isEqualTo(CloseReason.BANNED);

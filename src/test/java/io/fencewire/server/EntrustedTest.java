@@ -22,7 +22,7 @@ class EntrustedTest {
 
   @Test
   void whatASilentInstanceLookedAfterGoesToAnotherUnderANewLease() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     Lease before = dialled.leases().lease(Role.GOSSIP);
     a.shown.clear();
     for (int second = 0; second < 8; second++) {
@@ -41,7 +41,7 @@ class EntrustedTest {
 
   @Test
   void oneThatWakesUpAfterItWasTakenForGoneHoldsNothingUntilItIsNearer() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.server().present(FAR, network.now());
     a.server().gone(NEAR, network.now());
     Lease elsewhere = dialled.leases().lease(Role.GOSSIP);
@@ -55,7 +55,7 @@ class EntrustedTest {
   @Test
   void aConnectionIsNotHeldBackByAnInstanceThatGoesWhileItPrepares() {
     a.silent.add(Role.GOSSIP);
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     assertThat(dialled.state()).isEqualTo(ConnectionState.PREPARING);
 
     a.server().gone(NEAR, network.now());
@@ -68,7 +68,7 @@ class EntrustedTest {
   @Test
   void anotherIsPreparedInPlaceOfOneThatGoes() {
     a.silent.add(Role.GOSSIP);
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.silent.clear();
     a.server().present(FAR, network.now());
 
@@ -84,7 +84,7 @@ class EntrustedTest {
   @Test
   void oneThatComesWhileAConnectionPreparesIsWaitedForToo() {
     a.silent.addAll(List.of(Role.GOSSIP, Role.HEARTBEAT));
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     RoleInstance heartbeat = dialled.leases().holder(Role.HEARTBEAT);
     a.server().gone(heartbeat, network.now());
     a.silent.remove(Role.GOSSIP);

@@ -8,7 +8,7 @@ import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.PortListener;
 import io.fencewire.server.net.TlsLayer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -136,21 +136,21 @@ class FailedWriteTest implements SocketEvents {
     var identity = Ed25519Identity.fromSeed(new byte[32]);
     var tls = await(TlsLayer.prepare(HERE, transport, Duration.ofSeconds(1), identity, loop));
     var engine = tls == null ? null : await(tls.initiator());
-    onLoop(() -> new Listener(HERE)
+    onLoop(() -> new PortListener(HERE)
         .listen(vertx, open -> {
           channel = channel(open);
           socket =
               new PeerSocket(this, new TimerSet<>(vertx, System::nanoTime), loop, tls, gone -> {});
           socket.carry(open);
-          socket.ownedBy(new Connection(
+          socket.ownedBy(new ServerConnection(
               socket,
               null,
               Direction.INBOUND,
               HERE,
               ServerOptions.at(HERE),
               new ByteBudget(1),
-              ReceiveRate.ofAll(),
-              new LocalHealth(0)));
+              ReceiveRateLimiter.ofAll(),
+              new LocalPauseDetector(0)));
         })
         .compose(server -> client.connect(server.actualPort(), HERE.ip()))
         .compose(open -> {
@@ -178,7 +178,7 @@ class FailedWriteTest implements SocketEvents {
   }
 
   @Override
-  public void received(Connection connection, byte[] bytes) {
+  public void received(ServerConnection connection, byte[] bytes) {
     if (!closed.future().isComplete()) {
       received.addAndGet(bytes.length);
     }
@@ -189,7 +189,7 @@ class FailedWriteTest implements SocketEvents {
   }
 
   @Override
-  public void closed(Connection connection, CloseReason reason, String why) {
+  public void closed(ServerConnection connection, CloseReason reason, String why) {
     closed.complete(reason + " " + why);
   }
 
@@ -197,11 +197,11 @@ class FailedWriteTest implements SocketEvents {
   public void accepted(SocketPort accepted, ListenAddress remote) {}
 
   @Override
-  public void opened(Connection connection) {}
+  public void opened(ServerConnection connection) {}
 
   @Override
-  public void written(Connection connection) {}
+  public void written(ServerConnection connection) {}
 
   @Override
-  public void wake(Connection connection) {}
+  public void wake(ServerConnection connection) {}
 }

@@ -14,7 +14,7 @@ final class FairEnds {
    * @param answeredNanos how long ago the last ping was written that the peer has answered
    */
   static @Nullable String objection(
-      Connection connection, long answeredNanos, ServerOptions.Times times) {
+      ServerConnection connection, long answeredNanos, ServerOptions.Times times) {
     CloseReason reason = connection.ending().reason();
     if (reason == CloseReason.SUPERSEDED && answeredNanos < times.probe().toNanos()) {
       return "was superseded, and had answered the probe";

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ServerId;
+import io.fencewire.server.flight.FlightEvent;
+import io.fencewire.server.flight.FlightEvent.Ended;
 import io.fencewire.server.flight.FlightFile;
+import io.fencewire.server.flight.FlightInvariant;
 import io.fencewire.server.flight.FlightOptions;
-import io.fencewire.server.flight.Invariant;
-import io.fencewire.server.flight.Note;
-import io.fencewire.server.flight.Note.Ended;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -41,7 +41,8 @@ class FlightLogTest {
   private Path folder;
 
   private final ToyNetwork network = new ToyNetwork();
-  private final Connection connection = new ToyServer(network, 1).dial(new ToyServer(network, 2));
+  private final ServerConnection connection =
+      new ToyServer(network, 1).dial(new ToyServer(network, 2));
   private final AtomicLong now = new AtomicLong(7);
   private Context context;
 
@@ -53,7 +54,7 @@ class FlightLogTest {
   @Test
   void whatLedToAWrongfulCloseIsWritten() throws Exception {
     FlightLog desk = desk(folder.resolve("flights"));
-    note(desk, new Note.Connected());
+    note(desk, new FlightEvent.Connected());
     note(desk, WRONG);
     awaitCount(desk, "flight_files", 1);
 
@@ -64,7 +65,7 @@ class FlightLogTest {
     assertThat(written.records().get(0).header().why())
         .contains(connection.token().toString(), "TOO_MANY_FAILURES");
     assertThat(written.records().get(0).entries()).hasSize(2);
-    assertThat(Invariant.check(written.records().get(0)))
+    assertThat(FlightInvariant.check(written.records().get(0)))
         .extracting(breach -> breach.invariant().name())
         .containsExactly("WRONGFUL_CLOSE");
   }
@@ -116,7 +117,7 @@ class FlightLogTest {
         (connection, note) -> {});
   }
 
-  private void note(FlightLog desk, Note note) throws Exception {
+  private void note(FlightLog desk, FlightEvent note) throws Exception {
     turn(() -> {
       desk.note(connection, note);
       return true;

@@ -24,7 +24,7 @@ class GuestTest {
 
   @Test
   void syncIsNoUseByTheApplicationAndKeepsItOnlyWhileItLasts() {
-    Connection connection = guest.dial(host);
+    ServerConnection connection = guest.dial(host);
     Ask ask = new Ask(
         host.identity().peerId(),
         TopicMessage.OF_KEEPERS + "sync",
@@ -44,7 +44,7 @@ class GuestTest {
 
   @Test
   void itStaysForAMinuteAfterTheLastRequestHoweverShortThatWas() {
-    Connection connection = guest.dial(host);
+    ServerConnection connection = guest.dial(host);
     network.advance(Duration.ofSeconds(4));
     Ask ask =
         new Ask(host.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);

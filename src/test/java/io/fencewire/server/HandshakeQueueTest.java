@@ -19,7 +19,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.net.HandshakeWorkers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -81,7 +81,7 @@ class HandshakeQueueTest {
         Frame.encode(new ChallengeRequest(17, 4130, NodeType.CLIENT, PEER.peerId(), 111));
     crowd(Transport.PLAIN, request);
 
-    Message answer = new ChallengeResponse(
+    WireMessage answer = new ChallengeResponse(
         Bytes.wrap(new byte[ChallengeResponse.GENESIS_SIZE]),
         Bytes.wrap(new byte[ChallengeResponse.RESTRICTIONS_SIZE]),
         Bytes.wrap(new byte[64]),

@@ -7,8 +7,8 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.WireMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ class LatenessTest {
   /** What stands around the message of a batch on the topic "t". */
   private static final int FRAME = 142;
 
-  private static final Message SMALL = Batches.of(4_096 - FRAME);
+  private static final WireMessage SMALL = Batches.of(4_096 - FRAME);
   private static final long SECOND = 1_000_000_000L;
 
   private final ToyNetwork network = new ToyNetwork();
@@ -26,7 +26,7 @@ class LatenessTest {
 
   @Test
   void whatWasHeardInAPauseTooShortToBeSeenIsReadBeforeThePeerIsCalledSilent() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     network.advance(Duration.ofSeconds(59));
     a.send(a.permit(dialled), SMALL);
     b.server().send(b.permit(b.only()), SMALL, Frame.encode(SMALL), network.now());
@@ -39,7 +39,7 @@ class LatenessTest {
 
   @Test
   void aWriteThatLeftInAPauseTooShortToBeSeenIsNotCalledStalled() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).untold = true;
     a.send(a.permit(dialled), SMALL);
     network.advance(Duration.ofSeconds(9));
@@ -53,7 +53,7 @@ class LatenessTest {
 
   @Test
   void aWriteThatLeftInAPauseBetweenTwoLooksIsNotCalledStalled() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).untold = true;
     a.send(a.permit(dialled), SMALL);
     network.advance(Duration.ofMillis(10_005)); // the first look was after 10 s
@@ -68,7 +68,7 @@ class LatenessTest {
   @Test
   void whatAPeerSaidBeforeItLeftIsHeardThoughWeWereNotLiveYet() {
     b.silent.add(Role.GOSSIP);
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.send(a.permit(dialled), SMALL);
 
     a.server().close(a.permit(dialled), CloseReason.ROTATION, network.now());
@@ -81,7 +81,7 @@ class LatenessTest {
   void aPeerThatFilledUsBeforeWeWereLiveIsReadAgainASecondAfter() {
     b.silent.add(Role.GOSSIP);
     b.gossipTakes = false;
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     for (int i = 0; i < 70; i++) {
       a.send(a.permit(dialled), SMALL);
     }
@@ -98,7 +98,7 @@ class LatenessTest {
 
   @Test
   void aPeerThatWeDoNotReadIsNotBlamedForAProbe() {
-    LocalHealth health = new LocalHealth(0);
+    LocalPauseDetector health = new LocalPauseDetector(0);
     PeerActivity vigil = new PeerActivity(health);
     vigil.pauseReading(0);
     vigil.probed(SECOND);

@@ -150,7 +150,7 @@ class ListedPeersTest {
 
   private PeerServerVerticle server() {
     ServerOptions options = ServerOptions.at(new ListenAddress("127.0.0.1", 0))
-        .withAccess(new Access(true, false, Map.of()), file);
+        .withAccess(new AccessRules(true, false, Map.of()), file);
     return new PeerServerVerticle("node", options, RawPeer.identity(1));
   }
 }

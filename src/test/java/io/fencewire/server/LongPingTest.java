@@ -9,10 +9,10 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.protocol.aleo.AleoProtocol;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
+import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.handshake.PeerProtocol;
-import io.fencewire.protocol.handshake.Profile;
-import io.fencewire.protocol.handshake.Protocol;
+import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.wire.BlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 class LongPingTest {
   private static final Bytes FIRST = Bytes.parse("ab".repeat(32));
   private static final BlockLocators MANY = SampleChain.upTo(23_000_000, FIRST);
-  private static final Profile ALEO = new Profile(
-      "aleo", Protocol.ALEO, Bytes.wrap(new byte[280]), Bytes.wrap(new byte[32]), FIRST);
+  private static final NetworkParameters ALEO = new NetworkParameters(
+      "aleo", ProtocolFamily.ALEO, Bytes.wrap(new byte[280]), Bytes.wrap(new byte[32]), FIRST);
 
   private final ToyNetwork network = new ToyNetwork();
 
@@ -35,8 +35,8 @@ class LongPingTest {
   void aProbeNamesTheBlocksAndItsAnswerKeepsTheOlderConnection() {
     ToyServer a = server(1, 1);
     ToyServer b = server(2, 2);
-    Connection older = b.dial(a);
-    Connection probed = a.only();
+    ServerConnection older = b.dial(a);
+    ServerConnection probed = a.only();
     assertThat(a.server().tellBlocks(MANY, a.now())).isEmpty();
     network.advance(Duration.ofSeconds(10));
     server(3, 2).dial(a);
@@ -52,7 +52,7 @@ class LongPingTest {
     ToyServer a = server(1, 1);
     ToyServer b = server(2, 2);
     b.dial(a);
-    Connection probed = a.only();
+    ServerConnection probed = a.only();
     a.server().tellBlocks(MANY, a.now());
     network.advance(Duration.ofSeconds(10));
     a.socketOf(probed).stuck = true;
@@ -69,7 +69,8 @@ class LongPingTest {
     ServerOptions.Queues queues =
         ServerOptions.at(new ListenAddress("127.0.0.1", 0)).queues();
     SendQueue queue = new SendQueue(queues, new ByteBudget(queues.totalBytes()));
-    var terms = new HandshakeTerms(CheapIdentity.draw(new Random(1)), ALEO, 4130, NodeType.CLIENT);
+    var terms =
+        new HandshakeSettings(CheapIdentity.draw(new Random(1)), ALEO, 4130, NodeType.CLIENT);
     AleoProtocol network = new AleoProtocol(terms, queues.outboundBytes());
     PeerProtocol peer = network.with(new PeerTraits(NodeType.CLIENT, 33, 0));
     byte[] bare = Frame.encode(peer.ping(0, 0));

@@ -22,7 +22,7 @@ class OrphanedPeersTest {
   private static final ServerId B = new ServerId(0x2222_9999_0000L, 78);
   private static final ServerId C = new ServerId(0x3333_0000_5678L, 79);
 
-  private final Counters counters = new Counters();
+  private final ServerCounters counters = new ServerCounters();
 
   @Test
   void eachPeerIsDialledByOneServerAtATimeAndByAllInTheEnd() {

@@ -6,19 +6,19 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Batches;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.WireMessage;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Silence, stalls, pauses of our own, and queues that are full. */
 class PatienceTest {
-  private static final Message LARGE = Batches.of(100 * 1024);
+  private static final WireMessage LARGE = Batches.of(100 * 1024);
   /** What stands around the message of a batch on the topic "t". */
   private static final int FRAME = 142;
 
-  private static final Message SMALL = Batches.of(4_096 - FRAME);
+  private static final WireMessage SMALL = Batches.of(4_096 - FRAME);
 
   private final ToyNetwork network = new ToyNetwork();
   private final ToyServer a = new ToyServer(network, 1);
@@ -26,7 +26,7 @@ class PatienceTest {
 
   @Test
   void aPeerThatIsSilentForTheLimitIsClosedAndNotBefore() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     cut(dialled);
 
     network.advance(Duration.ofSeconds(59));
@@ -38,7 +38,7 @@ class PatienceTest {
 
   @Test
   void whoeverIsHeardIsNotSilent() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     for (int i = 0; i < 4; i++) {
       network.advance(Duration.ofSeconds(50));
       b.send(b.permit(b.only()), SMALL);
@@ -50,7 +50,7 @@ class PatienceTest {
 
   @Test
   void aPauseOfOurOwnIsNotCountedAsThePeersSilence() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     network.advance(Duration.ofSeconds(20));
 
     network.pauseFor(Duration.ofMinutes(10));
@@ -64,7 +64,7 @@ class PatienceTest {
 
   @Test
   void aWriteThatMakesNoProgressForItsGraceClosesTheConnection() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).stuck = true;
     a.send(a.permit(dialled), SMALL);
 
@@ -77,7 +77,7 @@ class PatienceTest {
 
   @Test
   void aFullQueueRefusesAndClosesNothingAndPingsStillGetThrough() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).stuck = true;
     assertThat(a.send(a.permit(dialled), LARGE)).isEqualTo(Outcome.WRITTEN);
     assertThat(a.send(a.permit(dialled), LARGE)).isEqualTo(Outcome.WRITTEN);
@@ -89,7 +89,7 @@ class PatienceTest {
 
   @Test
   void theLastWordDoesNotWaitForAWriteThatIsInFlight() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).untold = true;
     a.send(a.permit(dialled), SMALL);
     a.server().close(a.permit(dialled), CloseReason.ROTATION, network.now());
@@ -102,7 +102,7 @@ class PatienceTest {
 
   @Test
   void thereIsRoomAgainOnceTheKernelHasTakenTheBytes() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     for (int i = 0; i < 20; i++) {
       assertThat(a.send(a.permit(dialled), LARGE)).isEqualTo(Outcome.WRITTEN);
     }
@@ -115,8 +115,8 @@ class PatienceTest {
     ServerOptions.Queues tiny =
         new ServerOptions.Queues(256 * 1024, 150 * 1024, 4096, 64, 256 * 1024);
     ToyServer c = new ToyServer(network, 3, 3, ServerOptions.at(a.address()).withQueues(tiny));
-    Connection toA = c.dial(a);
-    Connection toB = c.dial(b);
+    ServerConnection toA = c.dial(a);
+    ServerConnection toB = c.dial(b);
     c.socketOf(toA).stuck = true;
     c.socketOf(toB).stuck = true;
 
@@ -130,7 +130,7 @@ class PatienceTest {
 
   @Test
   void readingPausesWhenGossipDoesNotKeepUpAndGoesOnWhenItDoes() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     b.gossipTakes = false;
     for (int i = 0; i < 70; i++) {
       a.send(a.permit(dialled), SMALL);
@@ -144,7 +144,7 @@ class PatienceTest {
 
   @Test
   void afterASecondOfThatGossipIsShedAndPingsAreAnswered() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     b.gossipTakes = false;
     for (int i = 0; i < 70; i++) {
       a.send(a.permit(dialled), SMALL);
@@ -163,14 +163,14 @@ class PatienceTest {
 
   @Test
   void aDialThatNobodyAnswersEndsInTime() {
-    Connection dialled = a.server().dial(b.address(), network.now());
+    ServerConnection dialled = a.server().dial(b.address(), network.now());
     network.pauseFor(Duration.ofSeconds(4));
 
     assertThat(a.said).contains("dial failed DIAL_TIMEOUT");
     assertThat(dialled.state()).isEqualTo(ConnectionState.CLOSED);
   }
 
-  private void cut(Connection connection) {
+  private void cut(ServerConnection connection) {
     a.socketOf(connection).cut = true;
     b.socketOf(b.only()).cut = true;
   }

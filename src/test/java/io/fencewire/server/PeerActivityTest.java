@@ -10,22 +10,22 @@ class PeerActivityTest {
   private static final long MILLI = 1_000_000L;
 
   private long now = Long.MAX_VALUE - MILLI; // the clock may wrap around
-  private final PeerActivity vigil = new PeerActivity(new LocalHealth(now));
+  private final PeerActivity vigil = new PeerActivity(new LocalPauseDetector(now));
 
   @ParameterizedTest
   @EnumSource(
-      value = Timeout.class,
+      value = TimeoutKind.class,
       names = {"PROBE", "SILENCE", "STALL"})
-  void aPeerIsToBlameAtTheSecondLookAndNotAtTheFirst(Timeout wake) {
+  void aPeerIsToBlameAtTheSecondLookAndNotAtTheFirst(TimeoutKind wake) {
     assertThat(vigil.blames(wake, now)).isFalse();
     assertThat(vigil.blames(wake, now + 10 * MILLI)).isTrue();
   }
 
   @ParameterizedTest
   @EnumSource(
-      value = Timeout.class,
+      value = TimeoutKind.class,
       names = {"PROBE", "SILENCE"})
-  void nobodyIsBlamedForWhatWeDidNotRead(Timeout wake) {
+  void nobodyIsBlamedForWhatWeDidNotRead(TimeoutKind wake) {
     vigil.blames(wake, now);
     vigil.pauseReading(now + 5 * MILLI);
     assertThat(vigil.blames(wake, now + 10 * MILLI)).isFalse();
@@ -34,9 +34,9 @@ class PeerActivityTest {
 
   @ParameterizedTest
   @EnumSource(
-      value = Timeout.class,
+      value = TimeoutKind.class,
       names = {"PROBE", "SILENCE"})
-  void afterAPauseOfReadingThePeerHasATurnAgain(Timeout wake) {
+  void afterAPauseOfReadingThePeerHasATurnAgain(TimeoutKind wake) {
     vigil.blames(wake, now);
     vigil.pauseReading(now + 3 * MILLI);
     vigil.resumeReading(now + 6 * MILLI);
@@ -46,14 +46,14 @@ class PeerActivityTest {
 
   @Test
   void whoDoesNotTakeWhatWeWriteIsBlamedWhetherWeReadOrNot() {
-    vigil.blames(Timeout.STALL, now);
+    vigil.blames(TimeoutKind.STALL, now);
     vigil.pauseReading(now + 5 * MILLI);
-    assertThat(vigil.blames(Timeout.STALL, now + 10 * MILLI)).isTrue();
+    assertThat(vigil.blames(TimeoutKind.STALL, now + 10 * MILLI)).isTrue();
   }
 
   @Test
   void aLookLongAgoDoesNotCount() {
-    vigil.blames(Timeout.PROBE, now);
-    assertThat(vigil.blames(Timeout.PROBE, now + 251 * MILLI)).isFalse();
+    vigil.blames(TimeoutKind.PROBE, now);
+    assertThat(vigil.blames(TimeoutKind.PROBE, now + 251 * MILLI)).isFalse();
   }
 }

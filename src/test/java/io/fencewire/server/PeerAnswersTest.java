@@ -17,7 +17,7 @@ class PeerAnswersTest {
 
   @Test
   void aSecondAnswerToOneQuestionIsNotWritten() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.send(a.permit(dialled), new AddressRequest());
 
     assertThat(answer()).isEqualTo(Outcome.WRITTEN);
@@ -29,7 +29,7 @@ class PeerAnswersTest {
 
   @Test
   void anAnswerToNoQuestionIsNotWritten() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
 
     assertThat(answer()).isEqualTo(Outcome.UNSUPPORTED);
 

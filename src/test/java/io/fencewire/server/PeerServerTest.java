@@ -35,7 +35,7 @@ class PeerServerTest {
 
   @Test
   void aDialEndsLiveAtBothEndsAndIsAnnouncedOnce() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
 
     assertThat(dialled.state()).isEqualTo(ConnectionState.LIVE);
     assertThat(b.only().state()).isEqualTo(ConnectionState.LIVE);
@@ -49,7 +49,7 @@ class PeerServerTest {
   @Test
   void untilTheRolesArePreparedASendIsNotReadyAndNothingIsAnnounced() {
     a.silent.add(Role.GOSSIP);
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
 
     assertThat(dialled.state()).isEqualTo(ConnectionState.PREPARING);
     assertThat(a.publish(dialled.token(), Lease.NONE, FAR)).isEqualTo(Outcome.NOT_READY);
@@ -64,7 +64,7 @@ class PeerServerTest {
   @Test
   void aSilentRoleHoldsAConnectionBackForTwoSecondsAndNoLonger() {
     a.silent.add(Role.HEARTBEAT);
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
 
     network.advance(Duration.ofMillis(1_900));
     assertThat(dialled.state()).isEqualTo(ConnectionState.PREPARING);
@@ -76,13 +76,17 @@ class PeerServerTest {
   @Test
   void aCommandForAnEarlierGenerationIsStaleAndTheNewOneFeelsNothing() {
     ConnectionToken old = a.dial(b).token();
-    a.server().close(new Sending.Permit(old, Lease.NONE, FAR), CloseReason.ROTATION, network.now());
+    a.server()
+        .close(new MessageSender.Permit(old, Lease.NONE, FAR), CloseReason.ROTATION, network.now());
     network.settle();
-    Connection young = a.dial(b);
+    ServerConnection young = a.dial(b);
 
     assertThat(a.publish(old, Lease.NONE, FAR)).isEqualTo(Outcome.STALE);
     assertThat(a.server()
-            .close(new Sending.Permit(old, Lease.NONE, FAR), CloseReason.ROTATION, network.now()))
+            .close(
+                new MessageSender.Permit(old, Lease.NONE, FAR),
+                CloseReason.ROTATION,
+                network.now()))
         .isEqualTo(Outcome.STALE);
     assertThat(young.state()).isEqualTo(ConnectionState.LIVE);
     assertThat(b.received).isEmpty();
@@ -101,7 +105,7 @@ class PeerServerTest {
   @Test
   void outcomesAreCheckedInTheirOrder() {
     a.silent.add(Role.GOSSIP);
-    Connection preparing = a.dial(b);
+    ServerConnection preparing = a.dial(b);
     long past = network.now() - 1;
 
     assertThat(a.publish(preparing.token(), new Lease(999), past)).isEqualTo(Outcome.STALE);
@@ -118,8 +122,8 @@ class PeerServerTest {
 
   @Test
   void whileItIsClosingASendIsAnsweredSo() {
-    Connection dialled = a.dial(b);
-    Sending.Permit permit = a.permit(dialled);
+    ServerConnection dialled = a.dial(b);
+    MessageSender.Permit permit = a.permit(dialled);
     a.server().close(permit, CloseReason.ROTATION, network.now());
 
     Batch message = Batches.of(1);
@@ -130,7 +134,7 @@ class PeerServerTest {
 
   @Test
   void aNewInstanceOfARoleMakesTheOldOnesLeaseStale() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     Lease before = dialled.leases().lease(Role.GOSSIP);
     assertThat(a.publish(dialled.token(), before, FAR)).isEqualTo(Outcome.WRITTEN);
 
@@ -143,8 +147,8 @@ class PeerServerTest {
 
   @Test
   void bothEndsLearnWhyAConnectionEndsAndItIsCleanedUpOnce() {
-    Connection dialled = a.dial(b);
-    Sending.Permit permit = a.permit(dialled);
+    ServerConnection dialled = a.dial(b);
+    MessageSender.Permit permit = a.permit(dialled);
     a.server().close(permit, CloseReason.ROTATION, network.now());
     a.server().close(permit, CloseReason.REQUESTED, network.now());
     network.settle();
@@ -163,7 +167,7 @@ class PeerServerTest {
 
   @Test
   void whatWasAcceptedBeforeTheCloseStillGoesOut() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     Batch message = Batches.of(1);
     a.server().send(a.permit(dialled), message, Frame.encode(message), network.now());
     a.server().close(a.permit(dialled), CloseReason.ROTATION, network.now());
@@ -175,7 +179,7 @@ class PeerServerTest {
 
   @Test
   void aPeerThatDoesNotCloseIsCutOffAfterTheFlushTime() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).cut = true;
     a.server().close(a.permit(dialled), CloseReason.ROTATION, network.now());
 
@@ -188,7 +192,7 @@ class PeerServerTest {
   @Test
   void theServerItselfAnswersPingsAlsoWhilePreparing() {
     b.silent.addAll(List.of(Role.GOSSIP, Role.HEARTBEAT));
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     assertThat(b.only().state()).isEqualTo(ConnectionState.PREPARING);
 
     a.server().ping(a.permit(dialled), 42, network.now());
@@ -200,7 +204,7 @@ class PeerServerTest {
   @Test
   void messagesThatComeBeforeThisEndIsLiveAreKeptAndHandledInOrder() {
     b.silent.add(Role.GOSSIP);
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     Batch first = Batches.of(1, Bytes.EMPTY);
     Batch second = Batches.of(2, Bytes.EMPTY);
     a.send(a.permit(dialled), first);
@@ -214,7 +218,7 @@ class PeerServerTest {
 
   @Test
   void aPeerResponseIsWelcomeOnlyWhenItWasAskedFor() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.send(a.permit(dialled), new AddressRequest());
     b.send(b.permit(b.only()), new AddressResponse(List.of()));
     assertThat(a.received).containsExactly(new AddressResponse(List.of()));
@@ -227,7 +231,7 @@ class PeerServerTest {
 
   @Test
   void aHandshakeMessageOnALiveConnectionIsAViolation() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     ChallengeRequest late = new ChallengeRequest(
         17, 1, dialled.facts().traits().nodeType(), b.identity().peerId(), 5);
     a.socketOf(dialled).inject(Frame.encode(late));
@@ -238,7 +242,7 @@ class PeerServerTest {
 
   @Test
   void junkInsteadOfAHandshakeIsCutOffWithoutAWord() {
-    Connection dialled = a.server().dial(b.address(), network.now());
+    ServerConnection dialled = a.server().dial(b.address(), network.now());
     a.socketOf(dialled).inject(new byte[] {1, 2, 3, 4, 5, 6, 7});
 
     assertThat(b.server().table().size()).isZero();
@@ -248,7 +252,7 @@ class PeerServerTest {
 
   @Test
   void aHandshakeThatTakesTooLongIsEndedWhateverArrivesMeanwhile() {
-    Connection dialled = a.server().dial(b.address(), network.now());
+    ServerConnection dialled = a.server().dial(b.address(), network.now());
     b.silent.add(Role.GOSSIP);
     a.socketOf(dialled).cut = true;
     network.settle();
@@ -262,7 +266,7 @@ class PeerServerTest {
 
   @Test
   void aPongThatNobodyAskedForGoesNoFurtherThanTheServer() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     a.server().ping(a.permit(dialled), 7, network.now());
     network.settle();
     b.socketOf(b.only()).inject(Frame.encode(new NoncePong(8)));
@@ -275,7 +279,7 @@ class PeerServerTest {
 
   @Test
   void aPeerThatAsksForPeersWithoutPauseIsPassedOnFourTimesASecond() {
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     for (int i = 0; i < 100; i++) {
       a.send(a.permit(dialled), new AddressRequest());
       network.advance(Duration.ofMillis(10));
@@ -289,7 +293,7 @@ class PeerServerTest {
     a.dial(b);
     b.server().closeAll(network.now());
     network.settle();
-    Connection refused = a.dial(b);
+    ServerConnection refused = a.dial(b);
 
     assertThat(refused.state()).isEqualTo(ConnectionState.CLOSED);
     assertThat(a.endings.get(0).reason()).isEqualTo(CloseReason.SHUTDOWN);

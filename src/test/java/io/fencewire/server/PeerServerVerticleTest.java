@@ -23,7 +23,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Batches;
@@ -32,13 +32,13 @@ import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
-import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -99,9 +99,9 @@ class PeerServerVerticleTest {
   void whatIsSentInOneWriteWithTheEndOfTheHandshakeIsNotLost() throws IOException {
     try (RawPeer peer = RawPeer.dial(server.listening(), 7)) {
       Batch item = Batches.of(2);
-      peer.send(peer.challenge(HandshakeTerms.EXTENSION_VERSION), new NoncePing(9), item);
+      peer.send(peer.challenge(HandshakeSettings.EXTENSION_VERSION), new NoncePing(9), item);
 
-      assertThat(peer.next(Verdict.class).accepted()).isTrue();
+      assertThat(peer.next(HandshakeVerdict.class).accepted()).isTrue();
       assertThat(peer.next(NoncePong.class).nonce()).isEqualTo(9);
       assertThat(gossip.next(RoleMessage.Arrivals.class).all().get(0).message()).isEqualTo(item);
     }
@@ -236,7 +236,7 @@ class PeerServerVerticleTest {
     return options.withTime(ServerOptions.Time.STALL, Duration.ofSeconds(1));
   }
 
-  private Outcome outcome(PeerConnection connection, Message message) {
+  private Outcome outcome(PeerConnection connection, WireMessage message) {
     long deadline = System.nanoTime() + 5_000_000_000L;
     return await(ask(
             new ServerCommand.Send(connection.token(), Lease.NONE, deadline, message),

@@ -9,7 +9,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.server.net.HandshakeWorkers;
-import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.PortListener;
 import io.fencewire.server.net.TlsLayer;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -95,7 +95,7 @@ class PeerSocketTest {
           test.completeNow();
           return null;
         });
-    vertx.runOnContext(loop -> new Listener(HERE)
+    vertx.runOnContext(loop -> new PortListener(HERE)
         .listen(vertx, open -> {
           PeerSocket socket = socket(vertx, events);
           socket.carry(open);
@@ -110,16 +110,16 @@ class PeerSocketTest {
     return new PeerSocket(events, new TimerSet<>(vertx, System::nanoTime), loop, null, gone -> {});
   }
 
-  private static Connection connection(PeerSocket socket) {
-    return new Connection(
+  private static ServerConnection connection(PeerSocket socket) {
+    return new ServerConnection(
         socket,
         null,
         Direction.OUTBOUND,
         HERE,
         ServerOptions.at(HERE),
         new ByteBudget(1),
-        ReceiveRate.ofAll(),
-        new LocalHealth(0));
+        ReceiveRateLimiter.ofAll(),
+        new LocalPauseDetector(0));
   }
 
   @Test
@@ -127,7 +127,7 @@ class PeerSocketTest {
     AtomicInteger sockets = new AtomicInteger();
     AtomicInteger reads = new AtomicInteger();
     NetClient peers = vertx.createNetClient();
-    vertx.runOnContext(loop -> new Listener(HERE)
+    vertx.runOnContext(loop -> new PortListener(HERE)
         .listen(vertx, open -> {
           if (sockets.incrementAndGet() == 1) {
             pause(vertx, open, reads);

@@ -23,19 +23,19 @@ class PlacesTest {
 
   @Test
   void whileThereIsRoomOneAddressMayTakeEveryPlace() {
-    assertThat(fill("12.1.0.1")).allMatch(Connection::isHeld);
+    assertThat(fill("12.1.0.1")).allMatch(ServerConnection::isHeld);
   }
 
   @Test
   void aNewcomerFromElsewhereGetsThePlaceOfTheYoungestWhoIsToldWhy() {
-    List<Connection> strangers = fill("12.1.0.1");
+    List<ServerConnection> strangers = fill("12.1.0.1");
 
     assertThat(newcomer("13.1.0.1").dial(full).isHeld()).isTrue();
 
-    Connection evicted = strangers.get(PLACES - 1);
+    ServerConnection evicted = strangers.get(PLACES - 1);
     assertThat(evicted.ending().reason()).isEqualTo(CloseReason.EVICTED);
     assertThat(evicted.ending().origin()).isEqualTo(CloseOrigin.PEER);
-    assertThat(strangers.subList(0, PLACES - 1)).allMatch(Connection::isHeld);
+    assertThat(strangers.subList(0, PLACES - 1)).allMatch(ServerConnection::isHeld);
     assertThat(full.live()).hasSize(PLACES);
 
     ToyServer stranger = ((ToyNetwork.ToySocket) evicted.socket()).server();
@@ -51,7 +51,7 @@ class PlacesTest {
       newcomer("12." + i + ".0.1").dial(full);
     }
     ToyServer content = newcomer("13.1.0.1");
-    for (int i = 0; i < Admission.COMPANY; i++) {
+    for (int i = 0; i < AdmissionControl.COMPANY; i++) {
       content.dial(newcomer("13.2.0.1"));
     }
 
@@ -61,22 +61,22 @@ class PlacesTest {
 
   @Test
   void whoeverOnlyLooksSeesWhoIsThereAndTakesNobodysPlace() {
-    List<Connection> strangers = fill("12.1.0.1");
+    List<ServerConnection> strangers = fill("12.1.0.1");
     ToyServer passing = newcomer("13.1.0.1");
 
-    Connection look = passing.server().dial(full.address(), passing.now());
+    ServerConnection look = passing.server().dial(full.address(), passing.now());
     look.looks(true);
     network.settle();
 
     assertThat(look.handshake().proven().peer()).isEqualTo(full.identity().peerId());
     assertThat(look.ending().reason()).isEqualTo(CloseReason.LOOKED);
-    assertThat(strangers).allMatch(Connection::isHeld);
+    assertThat(strangers).allMatch(ServerConnection::isHeld);
     assertThat(full.strangers).last().matches(end -> end.reason() == CloseReason.LOOKED);
   }
 
   @Test
   void aTrustedPeerIsNeverEvicted() {
-    Connection trusted = friend.dial(full);
+    ServerConnection trusted = friend.dial(full);
     fill("12.1.0.1");
 
     for (int i = 0; i < 2 * PLACES; i++) {
@@ -89,7 +89,7 @@ class PlacesTest {
   @Test
   void aPeerThatWeHaveDialledIsNeverEvicted() {
     ToyServer chosen = newcomer("12.1.0.1");
-    Connection dialled = full.dial(chosen);
+    ServerConnection dialled = full.dial(chosen);
     fill("12.1.0.1");
 
     for (int i = 0; i < 2 * PLACES; i++) {
@@ -114,8 +114,8 @@ class PlacesTest {
     assertThat(newcomer("13.1.0.1").dial(full).isHeld()).isTrue();
   }
 
-  private List<Connection> fill(String ip) {
-    List<Connection> inside = new ArrayList<>();
+  private List<ServerConnection> fill(String ip) {
+    List<ServerConnection> inside = new ArrayList<>();
     while (full.server().table().inbound() < PLACES) {
       inside.add(newcomer(ip).dial(full));
     }
@@ -137,6 +137,8 @@ class PlacesTest {
         .withInbound(PLACES)
         .withAdmission(new ServerOptions.AdmissionLimits(PLACES, 100, Duration.ofSeconds(10)))
         .withAccess(
-            new Access(false, false, Map.of(friend.address(), friend.identity().peerId())), null);
+            new AccessRules(
+                false, false, Map.of(friend.address(), friend.identity().peerId())),
+            null);
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
-import io.fencewire.protocol.handshake.Proof;
+import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class ProofTest {
   @Test
   void whatComesMeanwhileWaitsAndIsTakenInItsTurn() {
     b.busy = true;
-    Connection dialled = a.dial(b);
+    ServerConnection dialled = a.dial(b);
     proveOne();
     a.socketOf(dialled).inject(Frame.encode(new Disconnect(9, 0)));
     assertThat(arrived().state()).isEqualTo(ConnectionState.HANDSHAKING);
@@ -56,7 +56,7 @@ class ProofTest {
     for (int i = 0; i < provedBefore; i++) {
       proveOne();
     }
-    Connection gone = arrived();
+    ServerConnection gone = arrived();
     a.server().closeAll(network.now());
     network.advance(Duration.ofSeconds(1));
     assertThat(b.server().table().size()).isZero();
@@ -94,7 +94,7 @@ class ProofTest {
     b.busy = true;
     a.dial(b);
     b.proofs.clear();
-    b.server().proved(arrived(), Proof.Result.undone("no room"), network.now());
+    b.server().proved(arrived(), HandshakeComputation.Result.undone("no room"), network.now());
     network.settle();
 
     assertThat(b.strangers)
@@ -104,7 +104,7 @@ class ProofTest {
     assertThat(b.server().table().size()).isZero();
   }
 
-  private Connection arrived() {
+  private ServerConnection arrived() {
     return b.server().table().list().get(0);
   }
 

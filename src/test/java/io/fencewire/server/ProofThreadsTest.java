@@ -10,7 +10,7 @@ import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
@@ -70,10 +70,10 @@ class ProofThreadsTest {
   }
 
   /** An identity that notes who has it work. */
-  private final class Observed implements Identity {
-    private final Identity identity;
+  private final class Observed implements SigningIdentity {
+    private final SigningIdentity identity;
 
-    private Observed(Identity identity) {
+    private Observed(SigningIdentity identity) {
       this.identity = identity;
     }
 

@@ -12,7 +12,7 @@ class RoleInstancesTest {
   private static final RoleInstance FAR = new RoleInstance(Role.HEARTBEAT, 2, "there");
   private static final RoleInstance FARTHER = new RoleInstance(Role.HEARTBEAT, 3, "yonder");
 
-  private final LocalHealth health = new LocalHealth(0);
+  private final LocalPauseDetector health = new LocalPauseDetector(0);
   private final RoleInstances supervision = new RoleInstances("here", health);
 
   @Test

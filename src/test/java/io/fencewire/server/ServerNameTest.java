@@ -13,9 +13,9 @@ import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Certificates;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.TlsIdentity;
-import io.fencewire.server.net.FirstByte;
 import io.fencewire.server.net.HandshakeWorkers;
 import io.fencewire.server.net.TlsLayer;
+import io.fencewire.server.net.TransportDetector;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.handler.ssl.SslHandler;
@@ -100,7 +100,7 @@ class ServerNameTest {
 
     assertThat(await(below.future()))
         .hasAtLeastOneElementOfType(SslHandler.class)
-        .hasAtLeastOneElementOfType(FirstByte.class)
+        .hasAtLeastOneElementOfType(TransportDetector.class)
         .doesNotHaveAnyElementsOfTypes(AbstractSniHandler.class);
   }
 

@@ -25,16 +25,16 @@ class SiegeTest {
   private final ToyNetwork network = new ToyNetwork();
   private final List<ToyServer> strangers = new ArrayList<>();
   private final List<Guest> guests = new ArrayList<>();
-  private final ToyServer friend = peer("11.1.0.1", Access.ANYONE);
+  private final ToyServer friend = peer("11.1.0.1", AccessRules.ANYONE);
   private final ToyServer server = peer(
       "11.2.0.1",
-      new Access(false, false, Map.of(friend.address(), friend.identity().peerId())));
+      new AccessRules(false, false, Map.of(friend.address(), friend.identity().peerId())));
   private int numbers;
   private int cameIn;
   private int stayed;
 
   /** An honest peer, and the second in which it came. */
-  private record Guest(ToyServer peer, Connection connection, int since) {}
+  private record Guest(ToyServer peer, ServerConnection connection, int since) {}
 
   @ParameterizedTest
   @CsvSource({"1, 1", "12, 3", "100, 25", "100, 100"})
@@ -43,8 +43,8 @@ class SiegeTest {
       int address = i % addresses;
       strangers.add(stranger("20.%d.0.%d".formatted(address % networks, 1 + address / networks)));
     }
-    Connection trusted = friend.dial(server);
-    Connection chosen = server.dial(stranger("20.0.0.1"));
+    ServerConnection trusted = friend.dial(server);
+    ServerConnection chosen = server.dial(stranger("20.0.0.1"));
 
     for (int second = 0; second < 60 * MINUTES; second++) {
       network.advance(Duration.ofMillis(500));
@@ -70,7 +70,7 @@ class SiegeTest {
 
   private void come(int second) {
     ToyServer peer = stranger("60.%d.0.1".formatted(guests.size()));
-    Connection connection = peer.dial(server);
+    ServerConnection connection = peer.dial(server);
     cameIn += connection.isHeld() ? 1 : 0;
     guests.add(new Guest(peer, connection, second));
   }
@@ -82,18 +82,18 @@ class SiegeTest {
         stayed++;
       }
       if (guest.connection.isHeld() && stay == STAY_SECONDS) {
-        Sending.Permit permit = guest.peer.permit(guest.connection);
+        MessageSender.Permit permit = guest.peer.permit(guest.connection);
         guest.peer.server().close(permit, CloseReason.REQUESTED, guest.peer.now());
       }
     }
   }
 
   private ToyServer stranger(String ip) {
-    return peer(ip, Access.ANYONE);
+    return peer(ip, AccessRules.ANYONE);
   }
 
   /** No peer says anything here, and none is closed for that. */
-  private ToyServer peer(String ip, Access access) {
+  private ToyServer peer(String ip, AccessRules access) {
     int number = ++numbers;
     ServerOptions usual = ServerOptions.at(new ListenAddress("127.0.0.1", 4000 + number));
     ToyServer peer = new ToyServer(

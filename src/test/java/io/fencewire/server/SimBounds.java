@@ -4,8 +4,8 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
-import io.fencewire.protocol.wire.Limits;
 import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.Mark;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class SimBounds {
   private static final int LAST_WORD_BYTES = 64;
 
   // The message that fills the credit may be the longest there is.
-  private static final int GOSSIP_MAX = 4 + Limits.PRIVATE.max(MessageType.BATCH);
+  private static final int GOSSIP_MAX = 4 + WireLimits.PRIVATE.max(MessageType.BATCH);
 
   /** Dial and handshake take seconds of the time in which the server is awake. */
   private static final long HALF_THERE_NANOS = 60_000_000_000L;
@@ -30,9 +30,9 @@ final class SimBounds {
   private final Actor actor;
   private final ServerOptions.Queues queues;
   private final ServerOptions.Times times;
-  private final Map<Connection, Mark> halfThere = new LinkedHashMap<>();
-  private final Set<Connection> over = new HashSet<>();
-  private final List<Connection> tied = new ArrayList<>();
+  private final Map<ServerConnection, Mark> halfThere = new LinkedHashMap<>();
+  private final Set<ServerConnection> over = new HashSet<>();
+  private final List<ServerConnection> tied = new ArrayList<>();
 
   SimBounds(Actor actor, ServerOptions options) {
     this.actor = actor;
@@ -42,7 +42,7 @@ final class SimBounds {
 
   /** S7, after a turn. */
   void check(PeerServer server) {
-    for (Connection connection : server.table().list()) {
+    for (ServerConnection connection : server.table().list()) {
       int bytes = connection.queue().bytes();
       long open = connection.credit().open();
       if (bytes > queues.outboundBytes() + queues.controlBytes() + LAST_WORD_BYTES
@@ -51,8 +51,8 @@ final class SimBounds {
       }
       checkAge(connection);
     }
-    for (Connection loser : tied) {
-      Connection winner = server.table().of(loser.handshake().proven().peer());
+    for (ServerConnection loser : tied) {
+      ServerConnection winner = server.table().of(loser.handshake().proven().peer());
       if (winner != null) {
         actor.world().ties().broken(session(winner), session(loser));
       }
@@ -61,7 +61,7 @@ final class SimBounds {
   }
 
   /** S2: what is written behind the last word is for nobody. */
-  void checkWritten(Connection connection, byte[] frame) {
+  void checkWritten(ServerConnection connection, byte[] frame) {
     if (over.contains(connection)) {
       fail("S2", connection, "was written to after its last word");
     }
@@ -71,7 +71,7 @@ final class SimBounds {
   }
 
   /** S1, where an end was this server's own judgement. */
-  void checkEnd(Connection connection, @Nullable BusRecord command, long answeredNanos) {
+  void checkEnd(ServerConnection connection, @Nullable BusRecord command, long answeredNanos) {
     if (command instanceof ServerCommand.Yield yield) {
       actor.world().ties().broken(yield.stronger().session(), session(connection));
     } else if (connection.ending().reason() == CloseReason.TIE_BREAK) {
@@ -83,7 +83,7 @@ final class SimBounds {
     }
   }
 
-  private void checkAge(Connection connection) {
+  private void checkAge(ServerConnection connection) {
     if (connection.state().compareTo(ConnectionState.PREPARING) >= 0) {
       halfThere.remove(connection);
       return;
@@ -96,11 +96,11 @@ final class SimBounds {
     }
   }
 
-  private static long session(Connection connection) {
+  private static long session(ServerConnection connection) {
     return connection.handshake().proven().session();
   }
 
-  private void fail(String rule, Connection connection, String what) {
+  private void fail(String rule, ServerConnection connection, String what) {
     actor.world().fail(rule, actor + ": " + connection + " " + what);
   }
 }

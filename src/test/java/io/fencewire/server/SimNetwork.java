@@ -10,12 +10,12 @@ import io.vertx.core.Future;
 import java.util.function.BiConsumer;
 
 /** One server's part of the simulated network. */
-final class SimNetwork implements Network {
+final class SimNetwork implements SocketProvider {
   private final Actor actor;
   private final SimNet net;
   private final int host;
   private final ServerOptions options;
-  private final BiConsumer<Connection, byte[]> written;
+  private final BiConsumer<ServerConnection, byte[]> written;
   private SocketEvents events;
   private TimerSet<SimSocket> timers;
   private int sockets;
@@ -25,7 +25,7 @@ final class SimNetwork implements Network {
       SimNet net,
       int host,
       ServerOptions options,
-      BiConsumer<Connection, byte[]> written) {
+      BiConsumer<ServerConnection, byte[]> written) {
     this.actor = actor;
     this.net = net;
     this.host = host;

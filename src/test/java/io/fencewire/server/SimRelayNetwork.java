@@ -1,7 +1,7 @@
 package io.fencewire.server;
 
 import io.fencewire.api.PeerStream;
-import io.fencewire.bus.Environment;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@link RelayedNetwork} without TLS, which is neither cheap nor deterministic. */
-final class SimRelayNetwork implements Network {
+/** {@link RelayedSocketProvider} without TLS, which is neither cheap nor deterministic. */
+final class SimRelayNetwork implements SocketProvider {
   private final Map<ListenAddress, PeerStream> ready = new HashMap<>();
   private Context context;
   private SocketEvents events;
@@ -29,7 +29,7 @@ final class SimRelayNetwork implements Network {
   public Future<ListenAddress> listen(Context loop, SocketEvents told) {
     context = loop;
     events = told;
-    timers = new TimerSet<>(loop.owner(), Environment.of(loop.owner()).nanoTime());
+    timers = new TimerSet<>(loop.owner(), RuntimeEnvironment.of(loop.owner()).nanoTime());
     return Future.succeededFuture(ListenAddress.NOWHERE);
   }
 
@@ -74,7 +74,7 @@ final class SimRelayNetwork implements Network {
 
   private final class StreamSocket implements SocketPort {
     private final PeerStream stream;
-    private @Nullable Connection connection;
+    private @Nullable ServerConnection connection;
     private boolean isClosed;
 
     private StreamSocket(PeerStream stream) {
@@ -89,7 +89,7 @@ final class SimRelayNetwork implements Network {
       return this;
     }
 
-    private void later(Consumer<Connection> event) {
+    private void later(Consumer<ServerConnection> event) {
       context.runOnContext(turn -> {
         if (!isClosed && connection != null) {
           event.accept(connection);
@@ -105,7 +105,7 @@ final class SimRelayNetwork implements Network {
     }
 
     @Override
-    public void ownedBy(Connection owner) {
+    public void ownedBy(ServerConnection owner) {
       connection = owner;
     }
 

@@ -11,7 +11,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.MessageType;
-import io.fencewire.server.flight.Invariant;
+import io.fencewire.server.flight.FlightInvariant;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.Mark;
 import io.fencewire.sim.SimEnd;
@@ -47,7 +47,7 @@ final class SimRules implements Actor.Observer {
       CloseReason.ALREADY_CONNECTING);
 
   /** What a server may believe of one pause before it notices: two ticks and a bit. */
-  private static final long UNNOTICED_NANOS = 3 * LocalHealth.TICK_NANOS;
+  private static final long UNNOTICED_NANOS = 3 * LocalPauseDetector.TICK_NANOS;
 
   /** A write that the kernel took over long ago is no stall, however long we did not look. */
   private static final Duration NEVER = Duration.ofDays(365);
@@ -114,7 +114,7 @@ final class SimRules implements Actor.Observer {
   }
 
   /** A frame goes out on a connection. */
-  void written(Connection connection, byte[] frame) {
+  void written(ServerConnection connection, byte[] frame) {
     bounds.checkWritten(connection, frame);
     pingsOn(connection).wrote(frame, world.now());
     MessageType type = MessageType.ofId((frame[4] & 0xff) | ((frame[5] & 0xff) << 8));
@@ -144,7 +144,7 @@ final class SimRules implements Actor.Observer {
     }
   }
 
-  void promoted(Connection connection) {
+  void promoted(ServerConnection connection) {
     ConnectionToken token = connection.token();
     if (!connection.is(ConnectionState.LIVE) || !promoted.add(token) || ended.contains(token)) {
       world.fail(
@@ -152,7 +152,7 @@ final class SimRules implements Actor.Observer {
     }
   }
 
-  void ended(Connection connection, boolean announced) {
+  void ended(ServerConnection connection, boolean announced) {
     ConnectionToken token = connection.token();
     if (!ended.add(token)) {
       world.fail("S5", actor + " ended " + connection + " twice");
@@ -165,7 +165,7 @@ final class SimRules implements Actor.Observer {
     }
   }
 
-  void became(Connection connection, ConnectionState from, String why) {
+  void became(ServerConnection connection, ConnectionState from, String why) {
     hasBegun = true;
     changed = true;
     ConnectionState state = connection.state();
@@ -191,7 +191,7 @@ final class SimRules implements Actor.Observer {
     }
     changed = false;
     ConnectionTable table = server.table();
-    for (Connection connection : table.list()) {
+    for (ServerConnection connection : table.list()) {
       if (connection.is(ConnectionState.CLOSED)) {
         world.fail("S5", actor + " keeps " + connection + ", which is CLOSED");
       }
@@ -230,11 +230,11 @@ final class SimRules implements Actor.Observer {
   }
 
   private void checkRecord() {
-    Invariant.check(verticle.flight().record("the end"))
+    FlightInvariant.check(verticle.flight().record("the end"))
         .forEach(breach -> world.fail("S8", actor + ": " + breach));
   }
 
-  private void checkClose(Connection connection, ServerPort.Ending ending) {
+  private void checkClose(ServerConnection connection, ServerPort.Ending ending) {
     CloseReason reason = ending.reason();
     if (ending.origin() == CloseOrigin.COMMAND && !isMeant(connection)) {
       world.fail("S1", actor + " closed " + connection + ", and was told " + command);
@@ -250,14 +250,14 @@ final class SimRules implements Actor.Observer {
   }
 
   /** Gossip has taken something in, so reading goes on, and finds what the peer has said since. */
-  private boolean hasReadOn(Connection connection, ServerPort.Ending ending) {
+  private boolean hasReadOn(ServerConnection connection, ServerPort.Ending ending) {
     return ending.origin() == CloseOrigin.PEER
         && command instanceof ServerCommand.Writes writes
         && connection.hasToken()
         && writes.taken().containsKey(connection.token());
   }
 
-  private boolean isMeant(Connection connection) {
+  private boolean isMeant(ServerConnection connection) {
     if (command instanceof ServerCommand.CloseConnection close) {
       return connection.hasToken() && close.token().equals(connection.token());
     }
@@ -268,7 +268,7 @@ final class SimRules implements Actor.Observer {
   }
 
   /** A peer is blamed only for time in which we could have noticed what it did. */
-  private void checkBlame(Connection connection) {
+  private void checkBlame(ServerConnection connection) {
     SimEnd end = ((SimSocket) connection.socket()).end();
     ServerOptions.Times times = options.times();
     bounds.checkEnd(connection, command, pingsOn(connection).ageNanos(world.now()));
@@ -291,7 +291,7 @@ final class SimRules implements Actor.Observer {
     }
   }
 
-  private void checkBlame(Connection connection, Mark since, Duration limit) {
+  private void checkBlame(ServerConnection connection, Mark since, Duration limit) {
     if (since.awakeNanos() < limit.toNanos() - UNNOTICED_NANOS * since.pauses()) {
       world.fail(
           "S1",
@@ -301,7 +301,7 @@ final class SimRules implements Actor.Observer {
     }
   }
 
-  private void pinged(Connection connection, @Nullable ConnectionToken meant) {
+  private void pinged(ServerConnection connection, @Nullable ConnectionToken meant) {
     if (meant == null) {
       return; // a probe of the server's own
     }
@@ -334,7 +334,7 @@ final class SimRules implements Actor.Observer {
     return false;
   }
 
-  private static AnsweredPings pingsOn(Connection connection) {
+  private static AnsweredPings pingsOn(ServerConnection connection) {
     return ((SimSocket) connection.socket()).pings();
   }
 }

@@ -5,10 +5,10 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.handshake.Profile;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.handshake.NetworkParameters;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.server.flight.Note;
+import io.fencewire.server.flight.FlightEvent;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.SimNet;
 import io.vertx.core.Context;
@@ -30,7 +30,7 @@ public final class SimServer implements Deployable {
   public SimServer(
       String node,
       ServerOptions options,
-      Identity identity,
+      SigningIdentity identity,
       boolean extensions,
       Actor actor,
       SimNet net,
@@ -53,10 +53,10 @@ public final class SimServer implements Deployable {
   }
 
   /** The same network, as a node says it that knows no extensions. */
-  private static Profile plain(Profile profile) {
+  private static NetworkParameters plain(NetworkParameters profile) {
     byte[] genesis = profile.genesis().toArray();
     genesis[32] = 0;
-    return new Profile(
+    return new NetworkParameters(
         profile.network(),
         profile.protocol(),
         Bytes.wrap(genesis),
@@ -93,7 +93,7 @@ public final class SimServer implements Deployable {
         ? List.of()
         : verticle.server().table().listHeld().stream()
             .filter(connection -> connection.is(ConnectionState.LIVE))
-            .map(Connection::facts)
+            .map(ServerConnection::facts)
             .toList();
   }
 
@@ -107,15 +107,15 @@ public final class SimServer implements Deployable {
     return rules.pingedAt(token);
   }
 
-  private void noted(@Nullable Connection connection, Note note) {
+  private void noted(@Nullable ServerConnection connection, FlightEvent note) {
     if (connection == null) {
       return;
     }
-    if (note instanceof Note.Became became) {
+    if (note instanceof FlightEvent.Became became) {
       rules.became(connection, became.from(), became.why());
-    } else if (note instanceof Note.Connected) {
+    } else if (note instanceof FlightEvent.Connected) {
       rules.promoted(connection);
-    } else if (note instanceof Note.Ended ended && connection.hasToken()) {
+    } else if (note instanceof FlightEvent.Ended ended && connection.hasToken()) {
       rules.ended(connection, ended.announced());
     }
   }

@@ -2,15 +2,15 @@ package io.fencewire.server;
 
 import io.fencewire.api.PeerStream;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.ServerOptions.Purpose;
-import io.fencewire.server.flight.Note;
+import io.fencewire.server.flight.FlightEvent;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.SimNet;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimServers implements ReachVerticle.Guests {
   private final String node;
   private final ServerOptions options;
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final SimNet net;
   private final int host;
   private final Deployer deployer;
@@ -46,7 +46,7 @@ public final class SimServers implements ReachVerticle.Guests {
   public SimServers(
       String node,
       ServerOptions options,
-      Identity identity,
+      SigningIdentity identity,
       SimNet net,
       int host,
       Deployer deployer) {
@@ -62,7 +62,7 @@ public final class SimServers implements ReachVerticle.Guests {
   public Future<PeerServerVerticle> start(Purpose purpose) {
     ServerOptions own = purpose == Purpose.PEERS ? options : options.forGuests(purpose);
     return deployer.deploy(
-        Word.of(purpose),
+        EnumNames.of(purpose),
         actor -> new PeerServerVerticle(
             node,
             own,
@@ -86,8 +86,9 @@ public final class SimServers implements ReachVerticle.Guests {
         .orElse(Long.MAX_VALUE);
   }
 
-  private void noted(Actor actor, Purpose purpose, @Nullable Connection connection, Note note) {
-    if (connection == null || !(note instanceof Note.Became became)) {
+  private void noted(
+      Actor actor, Purpose purpose, @Nullable ServerConnection connection, FlightEvent note) {
+    if (connection == null || !(note instanceof FlightEvent.Became became)) {
       return;
     }
     boolean isLive = connection.is(ConnectionState.LIVE);

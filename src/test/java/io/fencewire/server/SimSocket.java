@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 final class SimSocket implements SocketPort, SimEnd.User {
   private final SocketEvents events;
   private final TimerSet<SimSocket> timers;
-  private final BiConsumer<Connection, byte[]> written;
+  private final BiConsumer<ServerConnection, byte[]> written;
   private final SimEnd end;
   private final IntConsumer counted;
   private final AnsweredPings pings = new AnsweredPings();
-  private @Nullable Connection connection;
+  private @Nullable ServerConnection connection;
   private boolean open;
   private boolean ended;
 
   SimSocket(
       SocketEvents events,
       TimerSet<SimSocket> timers,
-      BiConsumer<Connection, byte[]> written,
+      BiConsumer<ServerConnection, byte[]> written,
       SimEnd end,
       IntConsumer counted) {
     this.events = events;
@@ -53,7 +53,7 @@ final class SimSocket implements SocketPort, SimEnd.User {
   }
 
   @Override
-  public void ownedBy(Connection owner) {
+  public void ownedBy(ServerConnection owner) {
     connection = owner;
   }
 
@@ -154,7 +154,7 @@ final class SimSocket implements SocketPort, SimEnd.User {
         && connection.state().compareTo(ConnectionState.LIVE) <= 0;
   }
 
-  private Connection owner() {
+  private ServerConnection owner() {
     return Objects.requireNonNull(connection, "a socket is owned before anything happens on it");
   }
 }

@@ -33,7 +33,7 @@ class SlowDialTest {
   }
 
   /** Lets a busy server prove who it is, and no more. */
-  private void show(ToyServer busy, Connection dial) {
+  private void show(ToyServer busy, ServerConnection dial) {
     while (!dial.isProven()) {
       busy.proofs.remove().run();
       network.settle();
@@ -48,7 +48,7 @@ class SlowDialTest {
     ToyServer slow = server(20, PEER);
     slow.busy = true;
     show(slow, node.dial(slow));
-    Connection good = node.dial(server(21, PEER));
+    ServerConnection good = node.dial(server(21, PEER));
 
     network.advance(Duration.ofMillis(1_100));
 
@@ -60,11 +60,11 @@ class SlowDialTest {
   @MethodSource("pairs")
   void aDialThatWasTakenOnIsNoTieWithAConnectionThatIsAskedForASignOfLife(int number) {
     ToyServer node = server(number, NODE);
-    Connection dead = node.dial(server(20, PEER));
+    ServerConnection dead = node.dial(server(20, PEER));
     node.socketOf(dead).cut = true;
     node.socketOf(dead).other().cut = true;
     server(21, PEER).dial(node); // is why the dead one is asked
-    Connection good = node.dial(server(22, PEER));
+    ServerConnection good = node.dial(server(22, PEER));
 
     network.advance(Duration.ofMillis(2_600));
 
@@ -75,13 +75,13 @@ class SlowDialTest {
   @MethodSource("pairs")
   void aDialIsNotGivenUpWhileItWaitsForAnOlderConnectionsSignOfLife(int number) {
     ToyServer node = server(number, NODE);
-    Connection dead = node.dial(server(20, PEER));
+    ServerConnection dead = node.dial(server(20, PEER));
     network.advance(Duration.ofSeconds(10));
     node.socketOf(dead).cut = true;
     node.socketOf(dead).other().cut = true;
     ToyServer restarted = server(21, PEER);
     restarted.busy = true;
-    Connection good = node.dial(restarted);
+    ServerConnection good = node.dial(restarted);
     show(restarted, good);
     network.advance(Duration.ofSeconds(2)); // a slow handshake
     restarted.busy = false;
@@ -95,12 +95,12 @@ class SlowDialTest {
   @Test
   void aDialIsNotGivenUpWhileThePeerWaitsForAnOlderConnectionsSignOfLife() {
     ToyServer peer = server(2, PEER);
-    Connection dead = server(20, NODE).dial(peer);
+    ServerConnection dead = server(20, NODE).dial(peer);
     network.advance(Duration.ofSeconds(10));
     peer.socketOf(peer.only()).cut = true;
     peer.socketOf(peer.only()).other().cut = true;
     peer.busy = true;
-    Connection good = server(21, NODE).dial(peer);
+    ServerConnection good = server(21, NODE).dial(peer);
     show(peer, good);
     network.advance(Duration.ofSeconds(2)); // a slow handshake
     peer.busy = false;
@@ -123,7 +123,7 @@ class SlowDialTest {
     server(21, NODE).dial(peer);
     network.advance(Duration.ofMillis(2_100));
     peer.socketOf(peer.only()).cut = true;
-    Connection next = server(22, NODE).dial(peer);
+    ServerConnection next = server(22, NODE).dial(peer);
 
     network.advance(Duration.ofMillis(2_300));
     assertThat(next.state()).isEqualTo(ConnectionState.HANDSHAKING);
@@ -140,11 +140,11 @@ class SlowDialTest {
     bus.join(node);
     bus.join(sibling);
     bus.tellAll();
-    Connection dead = node.dial(server(20, PEER));
+    ServerConnection dead = node.dial(server(20, PEER));
     node.socketOf(dead).cut = true;
     node.socketOf(dead).other().cut = true;
     server(21, PEER).dial(node); // is why the dead one is asked
-    Connection good = server(22, PEER).dial(sibling);
+    ServerConnection good = server(22, PEER).dial(sibling);
 
     network.advance(Duration.ofMillis(2_600));
 

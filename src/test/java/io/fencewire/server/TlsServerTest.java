@@ -20,14 +20,14 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Certificates;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
-import io.fencewire.protocol.wire.Verdict;
-import io.fencewire.server.net.Listener;
+import io.fencewire.server.net.PortListener;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -124,9 +124,9 @@ class TlsServerTest {
   void aKeyThatIsNotTheAddressIsRefusedAndToldSo() throws IOException {
     RawTls tls = RawTls.with(OTHER, Certificates.good(OTHER));
     try (RawPeer peer = RawPeer.over(tls.dial(server.listening()), PEER)) {
-      peer.send(peer.challenge(HandshakeTerms.EXTENSION_VERSION));
+      peer.send(peer.challenge(HandshakeSettings.EXTENSION_VERSION));
 
-      assertThat(peer.next(Verdict.class)).isEqualTo(new Verdict(false, 72));
+      assertThat(peer.next(HandshakeVerdict.class)).isEqualTo(new HandshakeVerdict(false, 72));
     }
     try (RawPeer peer = RawPeer.over(tls.dial(server.listening()), PEER)) {
       peer.send(peer.challenge(0));
@@ -248,7 +248,8 @@ class TlsServerTest {
   void aNodeThatIsRefusedForTooManyAttemptsIsToldSo() {
     ServerOptions options =
         ServerOptions.at(new ListenAddress("127.0.0.1", 0)).withTransport(Transport.TLS);
-    TcpNetwork full = new TcpNetwork(new Listener(options.listen()), options, PEER);
+    TcpSocketProvider full =
+        new TcpSocketProvider(new PortListener(options.listen()), options, PEER);
     OneContext loop = new OneContext(vertx);
     Promise<ListenAddress> listening = Promise.promise();
     loop.call(() -> full.listen(vertx.getOrCreateContext(), refusing()).onComplete(listening));

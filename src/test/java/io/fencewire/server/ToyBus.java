@@ -54,7 +54,7 @@ final class ToyBus {
     for (ToyServer from : servers) {
       List<PeerConnection> live = from.server().table().listHeld().stream()
           .filter(connection -> connection.is(ConnectionState.LIVE))
-          .map(Connection::facts)
+          .map(ServerConnection::facts)
           .toList();
       var home = new SiblingMessage.Home(from.jvm(), from.identity().peerId());
       publish(from, new SiblingMessage.Holds(from.id(), home, live, from.now()));

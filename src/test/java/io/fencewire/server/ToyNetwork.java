@@ -104,7 +104,7 @@ final class ToyNetwork {
   final class ToySocket implements SocketPort {
     private final ToyServer server;
     private ToySocket other;
-    private Connection connection;
+    private ServerConnection connection;
     private final Queue<Runnable> transit = new ArrayDeque<>();
     private final Queue<byte[]> unread = new ArrayDeque<>();
     private boolean open = true;
@@ -130,7 +130,7 @@ final class ToyNetwork {
     }
 
     @Override
-    public void ownedBy(Connection owner) {
+    public void ownedBy(ServerConnection owner) {
       connection = owner;
     }
 
@@ -206,7 +206,7 @@ final class ToyNetwork {
       return server;
     }
 
-    Connection connection() {
+    ServerConnection connection() {
       return Objects.requireNonNull(connection);
     }
 

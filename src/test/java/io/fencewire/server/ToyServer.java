@@ -11,14 +11,14 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.handshake.HandshakeTerms;
-import io.fencewire.protocol.handshake.Proof;
-import io.fencewire.protocol.handshake.Proven;
+import io.fencewire.protocol.handshake.AuthenticatedPeer;
+import io.fencewire.protocol.handshake.HandshakeComputation;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +33,7 @@ import java.util.Set;
 final class ToyServer implements ServerPort {
   private final ToyNetwork network;
   private final ListenAddress address;
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final ServerId id;
   private final PeerServer server;
   private long lastTick;
@@ -56,7 +56,7 @@ final class ToyServer implements ServerPort {
   final Queue<Runnable> proofs = new ArrayDeque<>();
   final List<String> said = new ArrayList<>();
   final List<RoleInstance> shown = new ArrayList<>();
-  final List<Message> received = new ArrayList<>();
+  final List<WireMessage> received = new ArrayList<>();
   final List<Ending> endings = new ArrayList<>();
   final List<Ending> strangers = new ArrayList<>();
   final List<Ending> refused = new ArrayList<>();
@@ -70,7 +70,7 @@ final class ToyServer implements ServerPort {
     this(network, number, identity(key), options);
   }
 
-  ToyServer(ToyNetwork network, int number, Identity identity, ServerOptions options) {
+  ToyServer(ToyNetwork network, int number, SigningIdentity identity, ServerOptions options) {
     this.network = network;
     this.address = new ListenAddress("127.0.0.1", 4000 + number);
     this.identity = identity;
@@ -78,7 +78,7 @@ final class ToyServer implements ServerPort {
     this.lastTick = now();
     this.server = new PeerServer(
         options,
-        new HandshakeTerms(identity, options.profile(), address.port(), NodeType.CLIENT),
+        new HandshakeSettings(identity, options.profile(), address.port(), NodeType.CLIENT),
         id,
         this,
         new Random(number),
@@ -107,7 +107,7 @@ final class ToyServer implements ServerPort {
     return address;
   }
 
-  Identity identity() {
+  SigningIdentity identity() {
     return identity;
   }
 
@@ -116,15 +116,15 @@ final class ToyServer implements ServerPort {
   }
 
   /** Dials and lets everything happen. */
-  Connection dial(ToyServer other) {
-    Connection connection = server.dial(other.address, now());
+  ServerConnection dial(ToyServer other) {
+    ServerConnection connection = server.dial(other.address, now());
     network.settle();
     return connection;
   }
 
   /** The one connection that is PREPARING or LIVE. */
-  Connection only() {
-    List<Connection> held = server.table().listHeld();
+  ServerConnection only() {
+    List<ServerConnection> held = server.table().listHeld();
     if (held.size() != 1) {
       throw new AssertionError("one connection was expected, not " + held);
     }
@@ -132,11 +132,11 @@ final class ToyServer implements ServerPort {
   }
 
   Outcome publish(ConnectionToken token, Lease lease, long deadline) {
-    Message message = Batches.of(3);
-    return send(new Sending.Permit(token, lease, deadline), message);
+    WireMessage message = Batches.of(3);
+    return send(new MessageSender.Permit(token, lease, deadline), message);
   }
 
-  Outcome send(Sending.Permit permit, Message message) {
+  Outcome send(MessageSender.Permit permit, WireMessage message) {
     Outcome outcome = server.send(permit, message, Frame.encode(message), now());
     network.settle();
     return outcome;
@@ -148,12 +148,12 @@ final class ToyServer implements ServerPort {
   }
 
   /** A permit that an application would have. */
-  Sending.Permit permit(Connection connection) {
-    return new Sending.Permit(connection.token(), Lease.NONE, now() + 5_000_000_000L);
+  MessageSender.Permit permit(ServerConnection connection) {
+    return new MessageSender.Permit(connection.token(), Lease.NONE, now() + 5_000_000_000L);
   }
 
   /** The silent roles answer at last. */
-  void rolesAnswer(Connection connection) {
+  void rolesAnswer(ServerConnection connection) {
     silent.clear();
     for (Role role : List.of(Role.HEARTBEAT, Role.GOSSIP)) {
       server.prepared(connection.token(), role, connection.leases().lease(role), now());
@@ -161,12 +161,12 @@ final class ToyServer implements ServerPort {
     network.settle();
   }
 
-  ToyNetwork.ToySocket socketOf(Connection connection) {
+  ToyNetwork.ToySocket socketOf(ServerConnection connection) {
     return (ToyNetwork.ToySocket) connection.socket();
   }
 
   void tickIfDue() {
-    if (now() - lastTick >= LocalHealth.TICK_NANOS) {
+    if (now() - lastTick >= LocalPauseDetector.TICK_NANOS) {
       lastTick = now();
       server.tick(lastTick);
     }
@@ -178,8 +178,8 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void prove(Connection connection, Proof proof) {
-    Proof.Result result = proof.run();
+  public void prove(ServerConnection connection, HandshakeComputation proof) {
+    HandshakeComputation.Result result = proof.run();
     Runnable done = () -> server.proved(connection, result, now());
     if (busy) {
       proofs.add(done);
@@ -189,7 +189,7 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void prepare(Role role, Connection connection) {
+  public void prepare(Role role, ServerConnection connection) {
     Lease lease = connection.leases().lease(role);
     said.add("prepare " + role);
     network.later(() -> {
@@ -205,7 +205,7 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void promoted(Connection connection) {
+  public void promoted(ServerConnection connection) {
     said.add("promoted " + connection.token().sequence());
     if (bus != null) {
       bus.gained(this, connection.facts());
@@ -213,7 +213,7 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void ended(Connection connection, boolean announced, Ending ending) {
+  public void ended(ServerConnection connection, boolean announced, Ending ending) {
     said.add((announced ? "ended " : "abandoned ") + connection.token().sequence());
     endings.add(ending);
     if (announced && bus != null) {
@@ -222,7 +222,7 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void abandoned(Proven proven, Ending ending) {
+  public void abandoned(AuthenticatedPeer proven, Ending ending) {
     said.add("turned away " + ending.reason());
     endings.add(ending);
   }
@@ -238,22 +238,22 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void turnedAway(Connection connection, Ending ending) {
+  public void turnedAway(ServerConnection connection, Ending ending) {
     strangers.add(ending);
   }
 
   @Override
-  public void dialSucceeded(Connection connection) {
+  public void dialSucceeded(ServerConnection connection) {
     said.add("dial succeeded");
   }
 
   @Override
-  public void dialFailed(Connection connection, Ending ending) {
+  public void dialFailed(ServerConnection connection, Ending ending) {
     said.add("dial failed " + ending.reason());
   }
 
   @Override
-  public void received(Role role, Connection connection, Message message) {
+  public void received(Role role, ServerConnection connection, WireMessage message) {
     received.add(message);
     if (role == Role.GOSSIP && gossipTakes) {
       long all = connection.credit().received();
@@ -268,18 +268,18 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public void became(Connection connection, ConnectionState from, String why) {}
+  public void became(ServerConnection connection, ConnectionState from, String why) {}
 
   /** The tokens of everything LIVE, oldest first. */
   List<ConnectionToken> live() {
     return server.table().listHeld().stream()
         .filter(c -> c.is(ConnectionState.LIVE))
-        .map(Connection::token)
+        .map(ServerConnection::token)
         .sorted(Comparator.comparing(ConnectionToken::sequence))
         .toList();
   }
 
-  private static Identity identity(int key) {
+  private static SigningIdentity identity(int key) {
     byte[] seed = new byte[32];
     seed[0] = (byte) key;
     return Ed25519Identity.fromSeed(seed);

@@ -37,7 +37,7 @@ class TrustedNameTest {
     await(vertx.deployVerticle(impostor));
     Map<DialTarget, PeerId> trusted = Map.of(name(), RawPeer.identity(3).peerId());
     ServerOptions options = ServerOptions.at(new ListenAddress("127.0.0.1", 0))
-        .withAccess(new Access(false, false, trusted), null);
+        .withAccess(new AccessRules(false, false, trusted), null);
     asker = new PeerServerVerticle("asker", options, RawPeer.identity(1), name -> addresses());
     await(vertx.deployVerticle(asker));
   }

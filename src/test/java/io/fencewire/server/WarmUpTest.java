@@ -8,10 +8,10 @@ import io.fencewire.RawPeer;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.TlsIdentity;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.server.net.WarmUp;
+import io.fencewire.server.net.HandshakeWarmUp;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.time.InstantSource;
@@ -51,16 +51,16 @@ class WarmUpTest {
   void tlsIsSpokenToTheEndWithItself() throws SSLException {
     TlsIdentity identity = TlsIdentity.of(KEY, InstantSource.system());
 
-    assertThat(WarmUp.of(identity)).isEqualTo(KEY.peerId());
+    assertThat(HandshakeWarmUp.of(identity)).isEqualTo(KEY.peerId());
   }
 
-  private static PeerServerVerticle server(Identity identity) {
+  private static PeerServerVerticle server(SigningIdentity identity) {
     return new PeerServerVerticle(
         "node", ServerOptions.at(new ListenAddress("127.0.0.1", 0)), identity);
   }
 
   /** Notes where it is used. */
-  private final class Watched implements Identity {
+  private final class Watched implements SigningIdentity {
     private final boolean verifies;
 
     private Watched(boolean verifies) {

@@ -4,11 +4,11 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamCredit;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.sim.LongSet;
 import java.util.Arrays;
 
@@ -36,11 +36,11 @@ final class Wishes {
   }
 
   /** Whether this frame was asked for on this generation, or for whoever is at its other end. */
-  boolean has(Connection connection, byte[] frame) {
+  boolean has(ServerConnection connection, byte[] frame) {
     if (!connection.hasToken()) {
       return false;
     }
-    Message message = message(frame);
+    WireMessage message = message(frame);
     if (message instanceof Request request) {
       return all.contains(wish(connection.facts().peer(), Long.hashCode(request.call())));
     }
@@ -51,7 +51,7 @@ final class Wishes {
     return accepts || all.contains(wish(connection.token(), Arrays.hashCode(frame)));
   }
 
-  private static Message message(byte[] frame) {
+  private static WireMessage message(byte[] frame) {
     try {
       return Frame.decode(new ByteReader(frame, 0, frame.length));
     } catch (WireException e) {

@@ -7,7 +7,7 @@ import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.ServerOptions;
@@ -54,7 +54,7 @@ final class DrainHost implements SimServers.Deployer {
 
   /** Starts the node, which dials host 0 alone. Call it on {@link #main}. */
   Future<?> start(long startNumber, ReachOptions reach) {
-    Identity identity = new ToyIdentity(address);
+    SigningIdentity identity = new ToyIdentity(address);
     ServerOptions options =
         ServerOptions.at(SimNet.address(address)).withTransport(Transport.PLAIN);
     SimServers servers = new SimServers(node, options, identity, net, address, this);

@@ -8,7 +8,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.fencewire.sim.ReplicaNetwork.Node;
 import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.SimFolder;
 import io.fencewire.storage.journal.SimFolder.BatchRecord;
 import java.util.HashSet;
@@ -203,8 +203,8 @@ final class ReplicaHost {
 
   /** The records of a topic that are on disk and have surely not expired. */
   List<BatchRecord> stored(String topic) {
-    long keepMillis =
-        journal.keepMillis(Objects.requireNonNullElse(journal.rules().row(topic), Row.WANTED));
+    long keepMillis = journal.keepMillis(
+        Objects.requireNonNullElse(journal.rules().row(topic), RetentionClass.WANTED));
     if (keepMillis != Long.MAX_VALUE && network.has(Fault.WRONG_CLOCK)) {
       return List.of(); // any of them may look too old
     }

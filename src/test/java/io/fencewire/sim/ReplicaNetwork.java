@@ -1,7 +1,7 @@
 package io.fencewire.sim;
 
 import io.fencewire.peer.MessageId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.sim.SimNet.Uplink;
 import io.fencewire.storage.journal.JournalOptions;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class ReplicaNetwork {
   /** What the JVMs of one node share. */
   record Node(
       String name,
-      Identity identity,
+      SigningIdentity identity,
       SimCluster cluster,
       AtomicLong starts,
       Map<String, Set<MessageId>> handled) {}

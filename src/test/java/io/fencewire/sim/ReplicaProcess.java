@@ -1,15 +1,15 @@
 package io.fencewire.sim;
 
 import io.fencewire.api.ConfiguredTable;
-import io.fencewire.bus.Environment;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.gossip.GossipOptions;
-import io.fencewire.gossip.ItemForm;
+import io.fencewire.gossip.ItemFormat;
 import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.ServerOptions;
@@ -70,11 +70,11 @@ final class ReplicaProcess implements SimServers.Deployer {
   /** Starts the node, and then the application on its own event loop. */
   void start(long start, Consumer<SimContext> application) {
     String node = host.node.name();
-    Identity identity = host.node.identity();
+    SigningIdentity identity = host.node.identity();
     GossipOptions gossip = new GossipOptions(
         host.memoryBytes,
         GossipOptions.VALIDATE,
-        ItemForm.PRIVATE,
+        ItemFormat.PRIVATE,
         DEFAULTS.gossip().network());
     main.executeBlocking(() -> journal = openJournal(gossip), true)
         .onSuccess(opened -> scheduleWriter())
@@ -122,7 +122,7 @@ final class ReplicaProcess implements SimServers.Deployer {
     if (host.journal.folder() == null) {
       return null;
     }
-    Environment environment = jvm.environment();
+    RuntimeEnvironment environment = jvm.environment();
     JournalContext context = new JournalContext(
         new NetworkFilter(gossip.network(), batch -> true),
         host.node.identity().peerId(),

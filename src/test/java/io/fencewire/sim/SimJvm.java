@@ -3,7 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.SimVertx.handler;
 import static io.fencewire.sim.SimVertx.proxy;
 
-import io.fencewire.bus.Environment;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -36,7 +36,7 @@ final class SimJvm {
   private final SimCluster cluster;
   private final String name;
   private final long clockOffset;
-  private final Environment environment;
+  private final RuntimeEnvironment environment;
   private final EventBus bus;
   private final Vertx vertx = proxy(SimVertx.Simulated.class, this::invoke);
   private final SharedData sharedData = proxy(SharedData.class, this::invokeShared);
@@ -52,7 +52,8 @@ final class SimJvm {
     this.name = name;
     long offset = world.choices().among(0, -7_000_000_000L, 86_400_000_000_000L);
     this.clockOffset = offset;
-    this.environment = new Environment(() -> world.now() + offset, wallMillis, world.generator());
+    this.environment =
+        new RuntimeEnvironment(() -> world.now() + offset, wallMillis, world.generator());
     this.bus = cluster.join(this);
   }
 
@@ -60,7 +61,7 @@ final class SimJvm {
     return vertx;
   }
 
-  Environment environment() {
+  RuntimeEnvironment environment() {
     return environment;
   }
 

@@ -4,7 +4,7 @@ import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.SimServer;
 import io.vertx.core.Deployable;
@@ -23,7 +23,7 @@ final class SimNode {
 
   private final Ground ground;
   private final int host;
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final SimDisk disk;
   private final List<List<Part>> processes;
   private final List<Instance> parts = new ArrayList<>();

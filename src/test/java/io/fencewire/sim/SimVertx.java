@@ -1,6 +1,6 @@
 package io.fencewire.sim;
 
-import io.fencewire.bus.Environment;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -41,8 +41,8 @@ final class SimVertx {
   SimVertx(Actor actor, SimBus bus, SimDisk disk) {
     this.actor = actor;
     this.disk = disk;
-    Environment environment =
-        new Environment(actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()));
+    RuntimeEnvironment environment = new RuntimeEnvironment(
+        actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()));
     SimBus.Port port = bus.portOf(actor);
     SharedData sharedData = // nothing is shared: each actor has its own Vert.x
         proxy(SharedData.class, (proxy, method, args) -> new SimJvm.OrderedLocalMap());
@@ -80,7 +80,7 @@ final class SimVertx {
   }
 
   /** A Vert.x with simulated clocks and randomness. */
-  interface Simulated extends VertxInternal, Environment.Provider {}
+  interface Simulated extends VertxInternal, RuntimeEnvironment.Provider {}
 
   Context context() {
     return context;

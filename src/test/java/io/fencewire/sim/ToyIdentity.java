@@ -1,12 +1,12 @@
 package io.fencewire.sim;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.Arrays;
 
 /** A key pair that convinces only honest nodes: its signatures are hashes, and cheap. */
-final class ToyIdentity implements Identity {
+final class ToyIdentity implements SigningIdentity {
   private static final int SIGNATURE_BYTES = 64;
 
   private final PeerId peerId;

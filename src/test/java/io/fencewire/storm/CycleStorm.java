@@ -8,12 +8,12 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.NoncePing;
-import io.fencewire.protocol.wire.Verdict;
 import io.fencewire.storm.Visitor.Caller;
 import java.io.IOException;
 import java.util.Arrays;
@@ -136,7 +136,7 @@ final class CycleStorm {
 
   private static void giveUp(Visitor visitor, boolean midway) throws IOException {
     if (midway) {
-      visitor.peer().challenge(HandshakeTerms.EXTENSION_VERSION);
+      visitor.peer().challenge(HandshakeSettings.EXTENSION_VERSION);
     }
   }
 
@@ -148,10 +148,11 @@ final class CycleStorm {
 
   private static void beRefused(Visitor visitor, boolean banned) throws IOException {
     if (banned) {
-      assertThat(visitor.shakeHands()).isEqualTo(new Verdict(false, CloseReason.BANNED.code(true)));
+      assertThat(visitor.shakeHands())
+          .isEqualTo(new HandshakeVerdict(false, CloseReason.BANNED.code(true)));
       return;
     }
-    ChallengeResponse good = visitor.peer().challenge(HandshakeTerms.EXTENSION_VERSION);
+    ChallengeResponse good = visitor.peer().challenge(HandshakeSettings.EXTENSION_VERSION);
     byte[] signature = good.signature().toArray();
     signature[5] ^= 1;
     visitor.send(new ChallengeResponse(

@@ -4,7 +4,7 @@ import static io.fencewire.storm.EndingsNode.expect;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.storm.EndingsNode.Known;
 import java.io.IOException;
@@ -39,19 +39,19 @@ enum Ending {
   }),
   HANDSHAKING_BY_WORD(node -> {
     try (Visitor visitor = node.call()) {
-      visitor.peer().challenge(HandshakeTerms.EXTENSION_VERSION);
+      visitor.peer().challenge(HandshakeSettings.EXTENSION_VERSION);
       visitor.send(new Disconnect(9, 0));
       visitor.awaitEnd();
     }
   }),
   HANDSHAKING_BY_FIN(node -> {
     Visitor visitor = node.call();
-    visitor.peer().challenge(HandshakeTerms.EXTENSION_VERSION);
+    visitor.peer().challenge(HandshakeSettings.EXTENSION_VERSION);
     visitor.hangUp();
   }),
   HANDSHAKING_BY_RESET(node -> {
     Visitor visitor = node.call();
-    visitor.peer().challenge(HandshakeTerms.EXTENSION_VERSION);
+    visitor.peer().challenge(HandshakeSettings.EXTENSION_VERSION);
     visitor.close();
   }),
   HANDSHAKING_OUTBOUND_BY_RESET(node -> {

@@ -4,7 +4,7 @@ import static io.fencewire.Ear.await;
 
 import io.fencewire.Ear;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer.Prepared;
 import io.fencewire.bus.message.RoleAnswer.Taken;
@@ -54,8 +54,8 @@ final class EndingsNode implements AutoCloseable {
 
   EndingsNode() {
     StormNode.quiet(true);
-    var start = new Presence.Start(Role.GOSSIP, 1, System::nanoTime);
-    await(new Presence(vertx, bus, start, this::prepare).begin());
+    var start = new RoleAnnouncer.Start(Role.GOSSIP, 1, System::nanoTime);
+    await(new RoleAnnouncer(vertx, bus, start, this::prepare).begin());
     events = Ear.at(bus, bus.addresses().events());
     sessions = LiveSessions.of(bus);
     await(vertx.deployVerticle(server));

@@ -2,10 +2,10 @@ package io.fencewire.storm;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storm.Visitor.Caller;
 import java.io.IOException;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class PausePeer implements AutoCloseable {
   private void read() {
     try {
       while (true) {
-        Message message = visitor.peer().next(Message.class);
+        WireMessage message = visitor.peer().next(WireMessage.class);
         long now = System.nanoTime();
         if (message instanceof NoncePing ping) {
           pings.add(now);

@@ -3,7 +3,7 @@ package io.fencewire.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.ed25519.FrequentSigners;
+import io.fencewire.protocol.identity.ed25519.SignatureVerifierCache;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -39,7 +39,7 @@ class SignatureStormTest {
   }
 
   private static void storm(int signatures) {
-    FrequentSigners signers = new FrequentSigners();
+    SignatureVerifierCache signers = new SignatureVerifierCache();
     int turns = (signatures + OF_ONE_SIGNER - 1) / OF_ONE_SIGNER;
     Crowd.run("signers with " + OF_ONE_SIGNER + " signatures", THREADS, turns, (thread, number) -> {
       Random random = new Random(number);
@@ -70,7 +70,7 @@ class SignatureStormTest {
   }
 
   /** Until there is a table; that of another signer may be in the making. */
-  private static void introduce(FrequentSigners signers, PeerId signer, byte[] seed) {
+  private static void introduce(SignatureVerifierCache signers, PeerId signer, byte[] seed) {
     byte[] signature = sign(seed, new byte[0]);
     while (!signers.confirms(signer, new byte[0], signature)) {
       signers.noteGenuine(signer);

@@ -3,11 +3,11 @@ package io.fencewire.storm;
 import io.fencewire.RawPeer;
 import io.fencewire.RawTls;
 import io.fencewire.peer.ListenAddress;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Certificates;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.wire.Message;
-import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.protocol.wire.HandshakeVerdict;
+import io.fencewire.protocol.wire.WireMessage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -80,12 +80,12 @@ final class Visitor implements AutoCloseable {
   }
 
   /** A whole handshake with extensions, and what the node says of it. */
-  Verdict shakeHands() throws IOException {
-    peer.send(peer.challenge(HandshakeTerms.EXTENSION_VERSION));
-    return peer.next(Verdict.class);
+  HandshakeVerdict shakeHands() throws IOException {
+    peer.send(peer.challenge(HandshakeSettings.EXTENSION_VERSION));
+    return peer.next(HandshakeVerdict.class);
   }
 
-  void send(Message... messages) throws IOException {
+  void send(WireMessage... messages) throws IOException {
     peer.send(messages);
   }
 

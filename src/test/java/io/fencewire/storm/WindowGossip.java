@@ -1,7 +1,7 @@
 package io.fencewire.storm;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer.Prepared;
 import io.fencewire.bus.message.RoleAnswer.Taken;
@@ -16,9 +16,9 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.ArrayList;
@@ -67,15 +67,15 @@ final class WindowGossip extends VerticleBase {
   }
 
   /** What is sent once the connection is LIVE. */
-  static Message live() {
+  static WireMessage live() {
     return new UnconfirmedSolution(42, bytes(8));
   }
 
   @Override
   public Future<?> start() {
     bus = new NodeBus(vertx, node);
-    var start = new Presence.Start(Role.GOSSIP, 1, System::nanoTime);
-    return new Presence(vertx, bus, start, this::receive).begin();
+    var start = new RoleAnnouncer.Start(Role.GOSSIP, 1, System::nanoTime);
+    return new RoleAnnouncer(vertx, bus, start, this::receive).begin();
   }
 
   private void receive(io.vertx.core.eventbus.Message<BusRecord> message) {
@@ -157,7 +157,7 @@ final class WindowGossip extends VerticleBase {
         : ((ServerCommand.CloseConnection) command).token();
   }
 
-  private static ServerCommand send(ConnectionToken token, Message message) {
+  private static ServerCommand send(ConnectionToken token, WireMessage message) {
     return new ServerCommand.Send(token, Lease.NONE, StormNode.deadline(), message);
   }
 

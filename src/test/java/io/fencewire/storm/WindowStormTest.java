@@ -12,10 +12,10 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
+import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.storm.Visitor.Caller;
 import io.vertx.core.Vertx;
@@ -106,9 +106,9 @@ class WindowStormTest {
   }
 
   /** What the node says next, the pings of its heartbeat apart. */
-  private static Message next(Visitor visitor) throws IOException {
+  private static WireMessage next(Visitor visitor) throws IOException {
     while (true) {
-      Message message = visitor.peer().next(Message.class);
+      WireMessage message = visitor.peer().next(WireMessage.class);
       if (!(message instanceof NoncePing ping && ping.nonce() != WindowGossip.REFUSED_ID)) {
         return message;
       }

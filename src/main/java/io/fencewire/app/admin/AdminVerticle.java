@@ -27,7 +27,7 @@ public final class AdminVerticle extends VerticleBase {
   private final JsonObject configuration;
   private final Duration patience;
   private @Nullable HttpServer server;
-  private @Nullable Site site;
+  private @Nullable AdminRouter site;
 
   /**
    * The admin port of these nodes, of which the first is meant if a request names none.
@@ -43,7 +43,7 @@ public final class AdminVerticle extends VerticleBase {
       AdminOptions options, List<String> nodes, JsonObject configuration, Duration patience) {
     this.options = options;
     this.nodes = List.copyOf(nodes);
-    this.configuration = Masking.of(configuration);
+    this.configuration = SecretMasker.of(configuration);
     this.patience = patience;
   }
 
@@ -57,12 +57,12 @@ public final class AdminVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    Site built = new Site(vertx, options, nodes, configuration, patience);
+    AdminRouter built = new AdminRouter(vertx, options, nodes, configuration, patience);
     site = built;
     return vertx
         .createHttpServer(new HttpServerOptions()
             .setHttp2ClearTextEnabled(false)
-            .setMaxWebSocketFrameSize(Doorkeeper.BODY_MAX))
+            .setMaxWebSocketFrameSize(CsrfGuard.BODY_MAX))
         .connectionHandler(built::opened)
         .requestHandler(built.router())
         .listen(options.listen().port(), options.listen().ip())

@@ -67,7 +67,7 @@ final class LogLevels {
 
   private LogbackLevels backend() {
     if (backend == null) {
-      throw Problem.of(
+      throw HttpProblem.of(
           501,
           "this program logs by something else than Logback, whose levels are not ours to set");
     }
@@ -85,7 +85,7 @@ final class LogLevels {
 
   private static void require(boolean right, String key, String otherwise) {
     if (!right) {
-      throw Problem.of(400, otherwise).with("key", key);
+      throw HttpProblem.of(400, otherwise).with("key", key);
     }
   }
 }

@@ -2,7 +2,7 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fencewire.options.Quantity;
+import io.fencewire.options.QuantityFormatter;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
@@ -179,7 +179,8 @@ final class AdminClient {
     try {
       return asked.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException(target + " did not answer within " + Quantity.text(timeout) + doubt, e);
+      throw new IOException(
+          target + " did not answer within " + QuantityFormatter.text(timeout) + doubt, e);
     } catch (ExecutionException e) {
       throw new IOException(broken(e.getCause(), doubt), e);
     } catch (InterruptedException e) {
@@ -215,7 +216,7 @@ final class AdminClient {
           + " admin.enabled = true (FENCEWIRE_ADMIN_ENABLED=true), and --admin says where it is";
     }
     Throwable inner = cause instanceof UncheckedIOException ? cause.getCause() : cause;
-    String why = inner == null ? "" : Shown.line(String.valueOf(inner.getMessage()));
+    String why = inner == null ? "" : TerminalFormat.line(String.valueOf(inner.getMessage()));
     return cause instanceof UncheckedIOException
         ? "the answer of " + target + " broke off: " + why + doubt
         : target + " gave no answer (" + why + "); --admin takes a node's admin.port, not the port"
@@ -232,7 +233,7 @@ final class AdminClient {
           "what answers at " + target + " is no admin port of a node: HTTP status " + answer.status
               + ", and not the JSON that was expected");
     }
-    String said = Shown.line(detail);
+    String said = TerminalFormat.line(detail);
     if (ASKED_WRONGLY.contains(answer.status) || "node".equals(json.getValue("key"))) {
       throw new IllegalArgumentException(said);
     }

@@ -18,7 +18,7 @@ public final class BanCommand implements Callable<Integer> {
   private static final int IDENTITY_LENGTH = 64;
 
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       index = "0",
@@ -29,7 +29,7 @@ public final class BanCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "TIME", description = "For how long, from 1s to 8760h.")
   private Duration time = Duration.ZERO;
 
-  BanCommand(AdminAccess admin) {
+  BanCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 

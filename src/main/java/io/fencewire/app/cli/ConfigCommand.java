@@ -2,7 +2,7 @@ package io.fencewire.app.cli;
 
 import io.fencewire.app.launcher.JsonArgument;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.Settings;
+import io.fencewire.options.NodeSettings;
 import io.fencewire.server.ListedPeers;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class ConfigCommand implements Callable<Integer> {
     CommandSpec command = Objects.requireNonNull(spec);
     try {
       JsonObject given = conf == null ? new JsonObject() : JsonArgument.read("--conf", conf);
-      Settings settings = Settings.read(given, environment);
+      NodeSettings settings = NodeSettings.read(given, environment);
       NodeOptions options = NodeOptions.of(settings);
       settings.admin();
       Path listed = options.server().entry().listed();
@@ -83,7 +83,7 @@ public final class ConfigCommand implements Callable<Integer> {
     }
   }
 
-  private static String text(Settings settings, Instead instead) {
+  private static String text(NodeSettings settings, Instead instead) {
     if (instead.explain != null) {
       return settings.explain(instead.explain);
     }

@@ -15,14 +15,14 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class ConnectCommand implements Callable<Integer> {
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       paramLabel = "ADDRESS",
       description = "An IP address or a host name with a port: ip:port, [ipv6]:port or name:port.")
   private String address = "";
 
-  ConnectCommand(AdminAccess admin) {
+  ConnectCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 

@@ -1,11 +1,11 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.app.crawl.CrawlListener;
-import io.fencewire.app.crawl.Finding;
-import io.fencewire.app.crawl.Progress;
-import io.fencewire.common.Word;
+import io.fencewire.app.crawl.CrawlProgress;
+import io.fencewire.app.crawl.CrawlResult;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.DialTarget;
-import io.fencewire.protocol.aleo.Chains;
+import io.fencewire.protocol.aleo.ForkDetector;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.BlockLocators.Locator;
 import io.vertx.core.json.JsonArray;
@@ -33,9 +33,9 @@ final class CrawlReport implements CrawlListener {
   private final PrintWriter err;
   private final boolean json;
   private final boolean full;
-  private final boolean terminal = Terminal.isThere();
-  private final List<Finding> findings = new ArrayList<>();
-  private final Chains chains = new Chains();
+  private final boolean terminal = TerminalInfo.isThere();
+  private final List<CrawlResult> findings = new ArrayList<>();
+  private final ForkDetector chains = new ForkDetector();
   private final @Nullable Long version;
 
   /**
@@ -54,21 +54,21 @@ final class CrawlReport implements CrawlListener {
   }
 
   @Override
-  public void found(Finding finding) {
+  public void found(CrawlResult finding) {
     if (json) {
       clear();
       out.println(line(finding).encode());
       out.flush();
     } else {
       findings.add(finding);
-      if (finding instanceof Finding.Node node) {
+      if (finding instanceof CrawlResult.Node node) {
         chains.add(node.landmarks());
       }
     }
   }
 
   @Override
-  public void progress(Progress progress) {
+  public void progress(CrawlProgress progress) {
     if (terminal) {
       err.print(CLEAR_LINE + said(progress) + ", " + progress.underWay() + " under way");
       err.flush();
@@ -76,12 +76,12 @@ final class CrawlReport implements CrawlListener {
   }
 
   /** It is over. */
-  void end(Progress progress) {
+  void end(CrawlProgress progress) {
     clear();
     if (!json) {
       List<List<String>> rows = new ArrayList<>(List.of(HEAD));
       findings.forEach(finding -> rows.add(row(finding)));
-      out.println(Shown.table(rows));
+      out.println(TerminalFormat.table(rows));
       out.println(said(progress));
       if (version != null) {
         totals().forEach(out::println);
@@ -98,19 +98,19 @@ final class CrawlReport implements CrawlListener {
     }
   }
 
-  private static String said(Progress progress) {
+  private static String said(CrawlProgress progress) {
     return progress.reached() + " reached, " + progress.unreached() + " not reached, "
         + progress.waiting() + " known and not visited";
   }
 
-  private List<String> row(Finding finding) {
+  private List<String> row(CrawlResult finding) {
     String address = finding.lead().address().toString();
-    if (finding instanceof Finding.Node node) {
+    if (finding instanceof CrawlResult.Node node) {
       String peer = node.peer().toString();
       return List.of(
           address,
           full ? peer : peer.substring(0, BRIEF),
-          Word.of(node.traits().nodeType()),
+          EnumNames.of(node.traits().nodeType()),
           String.valueOf(node.traits().version()),
           Objects.toString(node.height(), UNKNOWN),
           rtt(node),
@@ -121,11 +121,11 @@ final class CrawlReport implements CrawlListener {
     while (row.size() < HEAD.size() - 1) {
       row.add(UNKNOWN);
     }
-    row.add(why((Finding.Nobody) finding));
+    row.add(why((CrawlResult.Nobody) finding));
     return row;
   }
 
-  private List<String> remarks(Finding.Node node) {
+  private List<String> remarks(CrawlResult.Node node) {
     List<String> remarks = new ArrayList<>();
     if (isOutdated(node)) {
       remarks.add("not upgraded");
@@ -136,23 +136,23 @@ final class CrawlReport implements CrawlListener {
           + AleoNetwork.blockName(other.hash()));
     }
     if (node.end() != null) {
-      remarks.add("it left: " + Word.of(node.end()));
+      remarks.add("it left: " + EnumNames.of(node.end()));
     }
     return remarks;
   }
 
-  private boolean isOutdated(Finding.Node node) {
+  private boolean isOutdated(CrawlResult.Node node) {
     return version != null && node.traits().version() < version;
   }
 
   /** How many nodes there are of each kind. */
   private List<String> totals() {
-    List<Finding.Node> nodes = findings.stream()
-        .filter(Finding.Node.class::isInstance)
-        .map(Finding.Node.class::cast)
+    List<CrawlResult.Node> nodes = findings.stream()
+        .filter(CrawlResult.Node.class::isInstance)
+        .map(CrawlResult.Node.class::cast)
         .toList();
     return List.of(
-        "types: " + counted(nodes, node -> Word.of(node.traits().nodeType())),
+        "types: " + counted(nodes, node -> EnumNames.of(node.traits().nodeType())),
         "message versions: "
             + counted(nodes, node -> String.valueOf(node.traits().version())),
         nodes.stream().filter(this::isOutdated).count() + " not upgraded to " + version + ", "
@@ -162,7 +162,8 @@ final class CrawlReport implements CrawlListener {
             + " on another chain");
   }
 
-  private static String counted(List<Finding.Node> nodes, Function<Finding.Node, String> kind) {
+  private static String counted(
+      List<CrawlResult.Node> nodes, Function<CrawlResult.Node, String> kind) {
     Map<String, Long> counts =
         nodes.stream().collect(Collectors.groupingBy(kind, TreeMap::new, Collectors.counting()));
     return counts.entrySet().stream()
@@ -171,41 +172,41 @@ final class CrawlReport implements CrawlListener {
   }
 
   /** Where no Pong came, the time from the dial to the end of the handshake is a bound. */
-  private static String rtt(Finding.Node node) {
+  private static String rtt(CrawlResult.Node node) {
     Long rtt = node.rttNanos();
     return (rtt == null ? "<" : "")
         + String.format(Locale.ROOT, "%.1fms", (rtt == null ? node.connectNanos() : rtt) / 1e6);
   }
 
-  private static String why(Finding.Nobody nobody) {
-    String reason = nobody.reason() == null ? "not dialled" : Word.of(nobody.reason());
+  private static String why(CrawlResult.Nobody nobody) {
+    String reason = nobody.reason() == null ? "not dialled" : EnumNames.of(nobody.reason());
     return nobody.detail().isEmpty() ? reason : reason + ": " + nobody.detail();
   }
 
-  private static JsonObject line(Finding finding) {
+  private static JsonObject line(CrawlResult finding) {
     DialTarget source = finding.lead().source();
     JsonObject line = new JsonObject()
         .put("address", finding.lead().address().toString())
         .put("toldBy", source == null ? null : source.toString());
-    if (finding instanceof Finding.Node node) {
+    if (finding instanceof CrawlResult.Node node) {
       return line.put("reached", true)
           .put("peer", node.peer().toString())
-          .put("nodeType", Word.of(node.traits().nodeType()))
+          .put("nodeType", EnumNames.of(node.traits().nodeType()))
           .put("version", node.traits().version())
           .put("height", node.height())
           .put("blocks", blocks(node))
           .put("rttMicros", node.rttNanos() == null ? null : node.rttNanos() / 1_000)
           .put("connectMicros", node.connectNanos() / 1_000)
           .put("peersTold", node.told())
-          .put("left", node.end() == null ? null : Word.of(node.end()));
+          .put("left", node.end() == null ? null : EnumNames.of(node.end()));
     }
-    Finding.Nobody nobody = (Finding.Nobody) finding;
+    CrawlResult.Nobody nobody = (CrawlResult.Nobody) finding;
     return line.put("reached", false)
-        .put("reason", nobody.reason() == null ? null : Word.of(nobody.reason()))
+        .put("reason", nobody.reason() == null ? null : EnumNames.of(nobody.reason()))
         .put("detail", nobody.detail());
   }
 
-  private static JsonArray blocks(Finding.Node node) {
+  private static JsonArray blocks(CrawlResult.Node node) {
     return new JsonArray(node.landmarks().stream()
         .map(block -> new JsonObject()
             .put("height", block.height())

@@ -1,10 +1,10 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.app.devnet.Devnet;
 import io.fencewire.app.devnet.DevnetOptions;
 import io.fencewire.app.devnet.DevnetReport;
-import io.fencewire.app.devnet.Summary;
-import io.fencewire.app.launcher.PlatformFiles;
+import io.fencewire.app.devnet.DevnetRunner;
+import io.fencewire.app.devnet.ReportFormatter;
+import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.peer.Transport;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -117,7 +117,7 @@ public final class DevnetCommand implements Callable<Integer> {
     writable(report);
     PrintStream out = System.out;
     DevnetReport result = run(options, out);
-    new Summary(result).lines().forEach(out::println);
+    new ReportFormatter(result).lines().forEach(out::println);
     if (report != null) {
       Files.writeString(report, result.toJson().encodePrettily() + System.lineSeparator());
     }
@@ -142,11 +142,11 @@ public final class DevnetCommand implements Callable<Integer> {
   }
 
   private DevnetReport run(DevnetOptions options, PrintStream out) throws TimeoutException {
-    Runnable logsAsBefore = Terminal.quiet();
-    Vertx vertx = Vertx.vertx(PlatformFiles.alone(new VertxOptions()));
+    Runnable logsAsBefore = TerminalInfo.quiet();
+    Vertx vertx = Vertx.vertx(VertxFileSettings.alone(new VertxOptions()));
     try {
       Duration patience = options.time().plus(OVERHEAD_MAX);
-      return Devnet.run(vertx, options, out, Terminal.isThere())
+      return DevnetRunner.run(vertx, options, out, TerminalInfo.isThere())
           .await(patience.toMillis(), TimeUnit.MILLISECONDS);
     } finally {
       vertx.close().await(10, TimeUnit.SECONDS);

@@ -24,14 +24,14 @@ public final class DisconnectCommand implements Callable<Integer> {
   private static final Pattern SHORT = Pattern.compile("[0-9]{1,18}@[0-9a-f]{8,31}");
 
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       paramLabel = "TOKEN",
       description = "The connection's token, whole or short as in the list of 'fencewire peers'.")
   private String token = "";
 
-  DisconnectCommand(AdminAccess admin) {
+  DisconnectCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 

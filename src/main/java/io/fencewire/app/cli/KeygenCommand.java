@@ -1,8 +1,8 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.options.NetworkProfile;
-import io.fencewire.protocol.identity.Identity;
 import io.fencewire.protocol.identity.KeyFile;
+import io.fencewire.protocol.identity.SigningIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -42,7 +42,7 @@ public final class KeygenCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Identity identity = KeyFile.make(out, network.keys(), new SecureRandom());
+    SigningIdentity identity = KeyFile.make(out, network.keys(), new SecureRandom());
     Objects.requireNonNull(spec)
         .commandLine()
         .getOut()

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class LogCommand implements Callable<Integer> {
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       index = "0",
@@ -33,7 +33,7 @@ public final class LogCommand implements Callable<Integer> {
       description = "off, error, warn, info, debug, trace, or inherit.")
   private @Nullable String level;
 
-  LogCommand(AdminAccess admin) {
+  LogCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 
@@ -55,6 +55,6 @@ public final class LogCommand implements Callable<Integer> {
       JsonObject one = (JsonObject) each;
       rows.add(List.of(one.getString("logger"), one.getString("level")));
     }
-    return Shown.table(rows);
+    return TerminalFormat.table(rows);
   }
 }

@@ -7,8 +7,8 @@ import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
-import io.fencewire.server.Access;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.server.AccessRules;
 import io.fencewire.server.ServerOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -36,8 +36,8 @@ final class PairingCode {
   private static final String NETWORK = "fencewire files";
 
   private final String text;
-  private final Identity receiver;
-  private final Identity sender;
+  private final SigningIdentity receiver;
+  private final SigningIdentity sender;
 
   private PairingCode(String text) {
     this.text = text;
@@ -78,22 +78,23 @@ final class PairingCode {
   }
 
   /** The node that receives, and lets in only the sender. */
-  OwnNode receiver(ListenAddress listen) throws IOException {
+  TemporaryNode receiver(ListenAddress listen) throws IOException {
     DialTarget nowhere = new HostAddress("sender", 1); // it is never dialled
-    return new OwnNode(options(listen, nowhere, sender), receiver);
+    return new TemporaryNode(options(listen, nowhere, sender), receiver);
   }
 
   /** The node that sends, and accepts only the receiver at this address. */
-  OwnNode sender(DialTarget target) throws IOException {
+  TemporaryNode sender(DialTarget target) throws IOException {
     ListenAddress unused = new ListenAddress("127.0.0.1", 0);
-    return new OwnNode(options(unused, target, receiver).withInbound(0), sender);
+    return new TemporaryNode(options(unused, target, receiver).withInbound(0), sender);
   }
 
-  private static ServerOptions options(ListenAddress listen, DialTarget target, Identity other) {
+  private static ServerOptions options(
+      ListenAddress listen, DialTarget target, SigningIdentity other) {
     return ServerOptions.at(listen)
         .withNetwork(NETWORK)
         .withTransport(Transport.TLS)
-        .withAccess(new Access(false, true, Map.of(target, other.peerId())), null);
+        .withAccess(new AccessRules(false, true, Map.of(target, other.peerId())), null);
   }
 
   /** As it is typed. */

@@ -33,7 +33,7 @@ public final class PeersCommand implements Callable<Integer> {
   private static final String UNKNOWN = "-";
 
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Option(names = "--full", description = "Print tokens and identities whole.")
   private boolean full;
@@ -49,9 +49,9 @@ public final class PeersCommand implements Callable<Integer> {
       exclusive = false,
       heading =
           "%nWalk a network instead, from some of its addresses, without a node of one's own:%n")
-  private @Nullable CrawlRequest crawl;
+  private @Nullable CrawlCommandOptions crawl;
 
-  PeersCommand(AdminAccess admin) {
+  PeersCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 
@@ -67,7 +67,7 @@ public final class PeersCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void crawl(CrawlRequest request) throws IOException {
+  private void crawl(CrawlCommandOptions request) throws IOException {
     List<String> inVain = new ArrayList<>(admin.given());
     if (who != null) {
       inVain.add("--explain");
@@ -88,7 +88,7 @@ public final class PeersCommand implements Callable<Integer> {
     }
     List<List<String>> rows = new ArrayList<>(List.of(HEAD));
     connections.forEach(connection -> rows.add(connectionRow((JsonObject) connection)));
-    return Shown.table(rows);
+    return TerminalFormat.table(rows);
   }
 
   private List<String> connectionRow(JsonObject connection) {
@@ -100,7 +100,7 @@ public final class PeersCommand implements Callable<Integer> {
         place(connection, connection.getString("address")),
         connection.getString("direction"),
         connection.getString("state"),
-        age == null ? UNKNOWN : Shown.duration(Duration.ofMillis(age)),
+        age == null ? UNKNOWN : TerminalFormat.duration(Duration.ofMillis(age)),
         rtt == null ? UNKNOWN : millis(rtt.getLong("smoothedMicros")),
         bytes(connection, "bytesIn"),
         bytes(connection, "bytesOut"),
@@ -109,12 +109,12 @@ public final class PeersCommand implements Callable<Integer> {
 
   private String story(JsonObject story) {
     List<String> parts = new ArrayList<>();
-    parts.add(Shown.line(story.getString("peer") + ": " + story.getString("summary")));
+    parts.add(TerminalFormat.line(story.getString("peer") + ": " + story.getString("summary")));
     JsonArray history = story.getJsonArray("history");
     if (!history.isEmpty()) {
       List<List<String>> rows = new ArrayList<>(List.of(List.of("AT", "EVENT", "TOKEN", "WHY")));
       history.forEach(event -> rows.add(eventRow((JsonObject) event)));
-      parts.add(Shown.table(rows));
+      parts.add(TerminalFormat.table(rows));
     }
     return String.join(System.lineSeparator(), parts);
   }
@@ -146,7 +146,7 @@ public final class PeersCommand implements Callable<Integer> {
 
   private static String bytes(JsonObject connection, String field) {
     Long count = connection.getLong(field);
-    return count == null ? UNKNOWN : Shown.bytes(count);
+    return count == null ? UNKNOWN : TerminalFormat.bytes(count);
   }
 
   private static String millis(long micros) {

@@ -1,18 +1,18 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.NodeVerticle;
-import io.fencewire.app.launcher.Backlog;
-import io.fencewire.app.launcher.BusGuard;
-import io.fencewire.app.launcher.Clustering;
+import io.fencewire.app.launcher.BusSecurityCheck;
+import io.fencewire.app.launcher.ClusterSetup;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
-import io.fencewire.app.launcher.PlatformFiles;
-import io.fencewire.app.launcher.PlatformMetrics;
-import io.fencewire.app.launcher.Signals;
+import io.fencewire.app.launcher.OutputBuffer;
+import io.fencewire.app.launcher.SignalHandler;
+import io.fencewire.app.launcher.VertxFileSettings;
+import io.fencewire.app.launcher.VertxMetricsSetup;
 import io.fencewire.bus.BusCodec;
-import io.fencewire.bus.StopWaits;
+import io.fencewire.bus.StopWaitTracker;
+import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.StartRefused;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Deployable;
 import io.vertx.core.Vertx;
@@ -44,11 +44,11 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   private static final int RUNS = -1;
 
   private final Launch launch;
-  private final Backlog log;
+  private final OutputBuffer log;
   private int failure = ExitCode.SOFTWARE;
   private volatile @Nullable Vertx vertx;
 
-  private ProgramLauncher(Launch launch, Backlog log) {
+  private ProgramLauncher(Launch launch, OutputBuffer log) {
     super(launch.rest().toArray(String[]::new), null, false, false);
     this.launch = launch;
     this.log = log;
@@ -56,10 +56,10 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
 
   /** Starts it. Exit codes: 0 done, 1 it failed, 2 it was asked for wrongly. */
   public static void main(String[] args) {
-    Backlog log = Backlog.ofErrors();
-    Backlog output = Backlog.ofOutput();
+    OutputBuffer log = OutputBuffer.ofErrors();
+    OutputBuffer output = OutputBuffer.ofOutput();
     Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle());
-    int code = Commands.run(args, around, launch -> new ProgramLauncher(launch, log).start());
+    int code = CommandParser.run(args, around, launch -> new ProgramLauncher(launch, log).start());
     if (code != RUNS) {
       output.drain();
       System.exit(code);
@@ -84,13 +84,13 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   @Override
   public VertxBuilder createVertxBuilder(VertxOptions options) {
     if (launch.admin().enabled()) {
-      PlatformMetrics.in(options);
+      VertxMetricsSetup.in(options);
     }
     if (launch.node() != null) {
-      PlatformFiles.alone(options);
+      VertxFileSettings.alone(options);
     }
     VertxBuilder builder = Vertx.builder().with(options);
-    return launch.guard() != null ? Clustering.with(builder) : builder;
+    return launch.guard() != null ? ClusterSetup.with(builder) : builder;
   }
 
   /**
@@ -98,7 +98,7 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
    */
   @Override
   public void beforeStartingVertx(HookContext context) {
-    BusGuard guard = launch.guard();
+    BusSecurityCheck guard = launch.guard();
     try {
       if (guard != null) {
         guard.check(context.vertxOptions().getEventBusOptions());
@@ -117,7 +117,7 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   public void afterVertxStarted(HookContext context) {
     vertx = context.vertx();
     if (launch.admin().enabled()) {
-      PlatformMetrics.count(log);
+      VertxMetricsSetup.count(log);
     }
     if (launch.guard() != null) {
       BusCodec.refuseSerialized(context.vertx());
@@ -144,7 +144,7 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
 
   @Override
   public void afterFailureToDeployVerticle(HookContext context, @Nullable Throwable problem) {
-    failure = problem instanceof StartRefused ? ExitCode.USAGE : ExitCode.SOFTWARE;
+    failure = problem instanceof ConfigurationException ? ExitCode.USAGE : ExitCode.SOFTWARE;
     say(
         problem instanceof BindException && launch.node() != null
             ? listening(launch.node().server().listen(), problem)
@@ -153,9 +153,9 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   }
 
   private int start() {
-    Signals.install(() -> {
+    SignalHandler.install(() -> {
       Vertx started = vertx;
-      return started != null && StopWaits.isAnyRunning(started);
+      return started != null && StopWaitTracker.isAnyRunning(started);
     });
     return launch() == 0 ? RUNS : failure;
   }
@@ -172,7 +172,8 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   }
 
   private static void say(String line) {
-    Terminal.writer(System.err, properties()).println("fencewire: " + line.replaceAll("\\R", " "));
+    TerminalInfo.writer(System.err, properties())
+        .println("fencewire: " + line.replaceAll("\\R", " "));
   }
 
   /** The manifest's, so that an application may put its own verticle into a jar of its own. */

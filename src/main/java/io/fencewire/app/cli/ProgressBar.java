@@ -35,7 +35,7 @@ final class ProgressBar {
     }
     next = now + PAUSE_NANOS;
     if (size == 0) { // not known, as that of a pipe
-      out.print("\r" + Shown.bytes(bytes) + "  " + rate(bytes, now) + "\u001b[K");
+      out.print("\r" + TerminalFormat.bytes(bytes) + "  " + rate(bytes, now) + "\u001b[K");
       out.flush();
       return;
     }
@@ -48,10 +48,10 @@ final class ProgressBar {
         "#".repeat(full),
         "-".repeat(WIDTH - full),
         (int) (share * 100),
-        Shown.bytes(bytes),
-        Shown.bytes(size),
+        TerminalFormat.bytes(bytes),
+        TerminalFormat.bytes(size),
         rate(bytes, now),
-        Shown.duration(Duration.ofNanos(Math.max(0, left))));
+        TerminalFormat.duration(Duration.ofNanos(Math.max(0, left))));
     out.flush();
   }
 
@@ -62,12 +62,12 @@ final class ProgressBar {
       out.flush();
     }
     long now = nanoTime.getAsLong();
-    return Shown.bytes(bytes) + " in " + Shown.duration(Duration.ofNanos(now - start)) + ", "
-        + rate(bytes, now);
+    return TerminalFormat.bytes(bytes) + " in "
+        + TerminalFormat.duration(Duration.ofNanos(now - start)) + ", " + rate(bytes, now);
   }
 
   private String rate(long bytes, long now) {
     double seconds = Math.max(1, now - start) / 1e9;
-    return Shown.bytes((long) (bytes / seconds)) + "/s";
+    return TerminalFormat.bytes((long) (bytes / seconds)) + "/s";
   }
 }

@@ -2,7 +2,7 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -30,12 +30,12 @@ public final class PublishCommand implements Callable<Integer> {
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      parameterConsumer = TextConsumer.class,
+      parameterConsumer = RawArgumentConsumer.class,
       description = "The topic, 1 to 255 bytes long.")
   private String topic = "";
 
@@ -43,7 +43,7 @@ public final class PublishCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "TEXT",
-      parameterConsumer = TextConsumer.class,
+      parameterConsumer = RawArgumentConsumer.class,
       description = "The body, sent as UTF-8; standard input if it is not given.")
   private @Nullable String text;
 
@@ -63,16 +63,16 @@ public final class PublishCommand implements Callable<Integer> {
       description = "A node whose copy counts; may be repeated. Implies --copies 1.")
   private @Nullable List<String> replicas;
 
-  PublishCommand(AdminAccess admin) {
+  PublishCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 
   @Override
   public Integer call() throws IOException {
     byte[] bytes = bytes();
-    if (bytes.length > Limits.PRIVATE_BODY_MAX) {
-      throw new IllegalArgumentException(
-          "the body is longer than " + Limits.PRIVATE_BODY_MAX + " bytes, the most an item has");
+    if (bytes.length > WireLimits.PRIVATE_BODY_MAX) {
+      throw new IllegalArgumentException("the body is longer than " + WireLimits.PRIVATE_BODY_MAX
+          + " bytes, the most an item has");
     }
     JsonObject item =
         new JsonObject().put("topic", topic).put("body", Base64.getEncoder().encodeToString(bytes));
@@ -111,6 +111,6 @@ public final class PublishCommand implements Callable<Integer> {
 
   /** Reads one byte more than an item may have: that is enough to refuse it. */
   private static byte[] start(InputStream in) throws IOException {
-    return in.readNBytes(Limits.PRIVATE_BODY_MAX + 1);
+    return in.readNBytes(WireLimits.PRIVATE_BODY_MAX + 1);
   }
 }

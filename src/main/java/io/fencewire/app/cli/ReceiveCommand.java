@@ -60,8 +60,8 @@ public final class ReceiveCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--listen: " + wrong.getMessage());
     }
     PairingCode code = PairingCode.draw(new SecureRandom());
-    try (OwnNode node = code.receiver(address)) {
-      Incoming incoming = new Incoming(node.vertx(), folder.toAbsolutePath(), out);
+    try (TemporaryNode node = code.receiver(address)) {
+      FileReceiver incoming = new FileReceiver(node.vertx(), folder.toAbsolutePath(), out);
       node.await(incoming::listen);
       invite(out, code, node.listening());
       String line = node.await(network -> incoming.received());

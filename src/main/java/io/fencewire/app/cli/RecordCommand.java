@@ -21,12 +21,12 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class RecordCommand implements Callable<Integer> {
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(paramLabel = "FILE", description = "The file to make.")
   private Path file = Path.of("");
 
-  RecordCommand(AdminAccess admin) {
+  RecordCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 

@@ -1,12 +1,12 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.server.flight.Breach;
-import io.fencewire.server.flight.Entry;
+import io.fencewire.server.flight.ConnectionTimeline;
+import io.fencewire.server.flight.EntryFormatter;
+import io.fencewire.server.flight.FlightEntry;
 import io.fencewire.server.flight.FlightFile;
+import io.fencewire.server.flight.FlightInvariant;
 import io.fencewire.server.flight.FlightRecord;
-import io.fencewire.server.flight.Invariant;
-import io.fencewire.server.flight.Sentence;
-import io.fencewire.server.flight.Tale;
+import io.fencewire.server.flight.InvariantViolation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -71,14 +71,16 @@ public final class ReplayCommand implements Callable<Integer> {
   }
 
   /** The record of one server: its tales as far as they are asked for, and all that is wrong. */
-  private record Chapter(FlightRecord record, List<Tale> tales, List<Breach> breaches) {
+  private record Chapter(
+      FlightRecord record, List<ConnectionTimeline> tales, List<InvariantViolation> breaches) {
     private static Chapter of(FlightRecord record, String who) {
-      List<Tale> tales =
-          Tale.of(record).stream().filter(tale -> tale.isAbout(who)).toList();
-      return new Chapter(record, tales, Invariant.check(record));
+      List<ConnectionTimeline> tales = ConnectionTimeline.of(record).stream()
+          .filter(tale -> tale.isAbout(who))
+          .toList();
+      return new Chapter(record, tales, FlightInvariant.check(record));
     }
 
-    private List<Breach> at(Entry entry) {
+    private List<InvariantViolation> at(FlightEntry entry) {
       return breaches.stream()
           .filter(breach -> breach.entry().number() == entry.number())
           .toList();
@@ -106,7 +108,8 @@ public final class ReplayCommand implements Callable<Integer> {
     }
     lines.add(
         broken == 0 ? "No invariant is broken." : "Broken invariants: " + broken + ", marked !!.");
-    return String.join(System.lineSeparator(), lines.stream().map(Shown::line).toList());
+    return String.join(
+        System.lineSeparator(), lines.stream().map(TerminalFormat::line).toList());
   }
 
   private static String heading(FlightRecord record) {
@@ -123,7 +126,7 @@ public final class ReplayCommand implements Callable<Integer> {
         header.wallMillis() - TimeUnit.NANOSECONDS.toMillis(header.at() - at));
   }
 
-  private static void tell(Chapter chapter, Tale tale, List<String> lines) {
+  private static void tell(Chapter chapter, ConnectionTimeline tale, List<String> lines) {
     lines.add("");
     lines.add("connection " + Objects.requireNonNullElse(tale.token(), "without a token")
         + ", peer " + Objects.requireNonNullElse(tale.peer(), "not proven"));
@@ -131,12 +134,12 @@ public final class ReplayCommand implements Callable<Integer> {
     lines.add("  from " + wallTime(chapter.record.header(), begin) + " on");
     int same = 0;
     for (int i = 0; i < tale.entries().size(); i++) {
-      Entry entry = tale.entries().get(i);
-      String says = Sentence.of(entry);
-      List<Breach> breaches = chapter.at(entry);
+      FlightEntry entry = tale.entries().get(i);
+      String says = EntryFormatter.of(entry);
+      List<InvariantViolation> breaches = chapter.at(entry);
       boolean more = i + 1 < tale.entries().size()
           && breaches.isEmpty()
-          && Sentence.of(tale.entries().get(i + 1)).equals(says);
+          && EntryFormatter.of(tale.entries().get(i + 1)).equals(says);
       same++;
       if (!more) {
         lines.add(String.format(
@@ -159,13 +162,13 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private static JsonObject json(Chapter chapter) {
     JsonArray connections = new JsonArray();
-    for (Tale tale : chapter.tales) {
+    for (ConnectionTimeline tale : chapter.tales) {
       JsonArray steps = new JsonArray();
       tale.entries()
           .forEach(entry -> steps.add(new JsonObject()
               .put("number", entry.number())
               .put("at", entry.at())
-              .put("says", Sentence.of(entry))));
+              .put("says", EntryFormatter.of(entry))));
       connections.add(new JsonObject()
           .put("token", tale.token() == null ? null : tale.token().text())
           .put("peer", tale.peer() == null ? null : tale.peer().toString())

@@ -5,14 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fencewire.api.Asking;
 import io.fencewire.api.DialException;
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.bus.JsonForm;
-import io.fencewire.common.Letters;
+import io.fencewire.bus.JsonMapper;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.wire.Limits;
+import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.server.ServerOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -52,13 +52,13 @@ public final class RequestCommand implements Callable<Integer> {
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       index = "0",
       arity = "0..1",
       paramLabel = "ADDRESS",
-      parameterConsumer = TextConsumer.class,
+      parameterConsumer = RawArgumentConsumer.class,
       description = "Where the node listens: ip:port, [ipv6]:port or name:port; not with --peer"
           + " or --topic.")
   private @Nullable String first;
@@ -67,7 +67,7 @@ public final class RequestCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "TOPIC",
-      parameterConsumer = TextConsumer.class,
+      parameterConsumer = RawArgumentConsumer.class,
       description = "The topic, 1 to 255 bytes long.")
   private @Nullable String second;
 
@@ -75,7 +75,7 @@ public final class RequestCommand implements Callable<Integer> {
       index = "2",
       arity = "0..1",
       paramLabel = "TEXT",
-      parameterConsumer = TextConsumer.class,
+      parameterConsumer = RawArgumentConsumer.class,
       description = "The request, sent as UTF-8; standard input if it is not given.")
   private @Nullable String third;
 
@@ -116,7 +116,7 @@ public final class RequestCommand implements Callable<Integer> {
       description = "What the node speaks over; tls if not given.")
   private @Nullable Transport transport;
 
-  RequestCommand(AdminAccess admin) {
+  RequestCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 
@@ -187,7 +187,7 @@ public final class RequestCommand implements Callable<Integer> {
     if (who != null) {
       question.put("peer", client.explain(who).getString("peer"));
     }
-    return Buffer.buffer(JsonForm.bytes(client.post("/request", question).getString("body")));
+    return Buffer.buffer(JsonMapper.bytes(client.post("/request", question).getString("body")));
   }
 
   /** Asks this peer, or if none is named the node at the address. */
@@ -203,34 +203,38 @@ public final class RequestCommand implements Callable<Integer> {
       DialTarget target, BiFunction<PeerNetwork, PeerId, Future<Buffer>> question)
       throws IOException {
     JsonObject network = new JsonObject().put("profile", "private").put("name", name);
-    ServerOptions options = Crawler.options(network, transport).server();
-    try (OwnNode node = new OwnNode(options, OwnNode.identity(key, Ed25519Identity.KEY_FORM))) {
+    ServerOptions options = CrawlerNode.options(network, transport).server();
+    try (TemporaryNode node =
+        new TemporaryNode(options, TemporaryNode.identity(key, Ed25519Identity.KEY_FORM))) {
       PeerId there = connect(node, target);
       return node.await(own -> question.apply(own, there));
     }
   }
 
-  private PeerId connect(OwnNode node, DialTarget target) throws IOException {
+  private PeerId connect(TemporaryNode node, DialTarget target) throws IOException {
     try {
       return node.connect(target);
     } catch (IOException problem) {
       throw problem.getCause() instanceof DialException dial
               && dial.reason() == CloseReason.OTHER_NETWORK
           ? new IOException(
-              problem.getMessage() + "; --network-name is " + Letters.quoted(name), problem)
+              problem.getMessage() + "; --network-name is " + InvisibleCharacters.quoted(name),
+              problem)
           : problem;
     }
   }
 
   private static Buffer request(@Nullable String text) throws IOException {
     return Buffer.buffer(
-        text == null ? System.in.readNBytes(Limits.PRIVATE_BODY_MAX + 1) : text.getBytes(UTF_8));
+        text == null
+            ? System.in.readNBytes(WireLimits.PRIVATE_BODY_MAX + 1)
+            : text.getBytes(UTF_8));
   }
 
   /** Prints a text with a line end, and other bytes as they are. */
   private void print(Buffer answer) {
     if (admin.json()) {
-      admin.print(JsonForm.withBody(new JsonObject(), answer.getBytes()), JsonObject::encode);
+      admin.print(JsonMapper.withBody(new JsonObject(), answer.getBytes()), JsonObject::encode);
       return;
     }
     PrintWriter out = admin.line().getOut();
@@ -240,7 +244,7 @@ public final class RequestCommand implements Callable<Integer> {
       System.out.flush();
       return;
     }
-    out.print(Terminal.isThere() ? Shown.lines(read) : read);
+    out.print(TerminalInfo.isThere() ? TerminalFormat.lines(read) : read);
     if (!read.endsWith("\n")) {
       out.println();
     }

@@ -1,7 +1,7 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.api.DialException;
-import io.fencewire.common.Letters;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
@@ -75,12 +75,12 @@ public final class SendFileCommand implements Callable<Integer> {
     }
     if (!Files.exists(file)) {
       throw new IllegalArgumentException(
-          "FILE must be a file that exists, not " + Letters.shown(file.toString()));
+          "FILE must be a file that exists, not " + InvisibleCharacters.shown(file.toString()));
     }
     DialTarget target = DialTarget.parse(where.substring(at + 1));
     PairingCode code = PairingCode.parse(where.substring(0, at));
     try (InputStream in = open();
-        OwnNode node = code.sender(target)) {
+        TemporaryNode node = code.sender(target)) {
       out.println(send(node, connect(node, target), in, out));
     }
     return 0;
@@ -94,7 +94,7 @@ public final class SendFileCommand implements Callable<Integer> {
     }
   }
 
-  private static PeerId connect(OwnNode node, DialTarget target) throws IOException {
+  private static PeerId connect(TemporaryNode node, DialTarget target) throws IOException {
     try {
       return node.connect(target);
     } catch (IOException problem) {
@@ -108,28 +108,28 @@ public final class SendFileCommand implements Callable<Integer> {
     }
   }
 
-  /** The steps of {@link Incoming}; answers a line for people. */
-  private String send(OwnNode node, PeerId receiver, InputStream in, PrintWriter out)
+  /** The steps of {@link FileReceiver}; answers a line for people. */
+  private String send(TemporaryNode node, PeerId receiver, InputStream in, PrintWriter out)
       throws IOException {
     long size = Files.isRegularFile(file) ? Files.size(file) : UNKNOWN;
-    ProgressBar bar = new ProgressBar(out, Terminal.isThere(), size, System::nanoTime);
+    ProgressBar bar = new ProgressBar(out, TerminalInfo.isThere(), size, System::nanoTime);
     try {
-      node.await(network -> network.request(receiver, Incoming.OFFER, offer(size)));
-      Measured sent =
-          new Measured(node.await(network -> network.openStream(receiver, Incoming.BYTES)), bar);
+      node.await(network -> network.request(receiver, FileReceiver.OFFER, offer(size)));
+      DigestingStream sent = new DigestingStream(
+          node.await(network -> network.openStream(receiver, FileReceiver.BYTES)), bar);
       for (byte[] next = in.readNBytes(PIECE); next.length > 0; next = in.readNBytes(PIECE)) {
         Buffer piece = Buffer.buffer(next);
         node.await(network -> sent.write(piece));
       }
       node.await(network -> sent.end());
       if (size == UNKNOWN) {
-        node.await(network -> network.request(receiver, Incoming.OFFER, offer(sent.bytes())));
+        node.await(network -> network.request(receiver, FileReceiver.OFFER, offer(sent.bytes())));
       }
       String there = node.await(
-              network -> network.request(receiver, Incoming.SUM, sent.sum(), PATIENCE))
+              network -> network.request(receiver, FileReceiver.SUM, sent.sum(), PATIENCE))
           .toString();
       return "sent " + file + ": " + sent.told()
-          + (there.equals(name()) ? "" : "; it is '" + Shown.line(there) + "' there");
+          + (there.equals(name()) ? "" : "; it is '" + TerminalFormat.line(there) + "' there");
     } catch (IOException problem) {
       bar.end(0);
       throw problem;

@@ -24,12 +24,12 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class SubscribeCommand implements Callable<Integer> {
   @Mixin
-  private final AdminAccess admin;
+  private final AdminPortMixin admin;
 
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      parameterConsumer = TextConsumer.class,
+      parameterConsumer = RawArgumentConsumer.class,
       description = "The topic, 1 to 255 bytes long.")
   private String topic = "";
 
@@ -47,7 +47,7 @@ public final class SubscribeCommand implements Callable<Integer> {
   @Option(names = "--once", description = "End when all is printed that was there.")
   private boolean once;
 
-  SubscribeCommand(AdminAccess admin) {
+  SubscribeCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 
@@ -80,7 +80,7 @@ public final class SubscribeCommand implements Callable<Integer> {
 
   private static String line(JsonObject message) {
     String text = message.getString("text");
-    return text == null ? message.getString("body") : Shown.line(text);
+    return text == null ? message.getString("body") : TerminalFormat.line(text);
   }
 
   private void gap(JsonObject gap, PrintWriter out) {

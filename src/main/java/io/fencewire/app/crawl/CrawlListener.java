@@ -3,8 +3,8 @@ package io.fencewire.app.crawl;
 /** Hears of a crawl while it is under way, on its event loop. */
 public interface CrawlListener {
   /** A visit has ended, or is about to. */
-  void found(Finding finding);
+  void found(CrawlResult finding);
 
   /** It has come so far: said every second. */
-  void progress(Progress progress);
+  void progress(CrawlProgress progress);
 }

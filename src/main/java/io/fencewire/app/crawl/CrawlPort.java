@@ -5,7 +5,7 @@ import io.fencewire.peer.DialTarget;
 
 /** What a crawl does to the world. None of these calls back in the same turn. */
 interface CrawlPort {
-  /** Dials; how that ended is told to {@link Crawl#dialled}. */
+  /** Dials; how that ended is told to {@link CrawlScheduler#dialled}. */
   void dial(DialTarget target);
 
   /** Asks a node for the addresses of others; a second time if no answer came. */
@@ -15,8 +15,8 @@ interface CrawlPort {
   void leave(ConnectionToken token);
 
   /** Hears what a visit has found. */
-  void found(Finding finding);
+  void found(CrawlResult finding);
 
   /** Hears of every change of a visit's state. */
-  void became(DialTarget target, Visit.State state, String why);
+  void became(DialTarget target, CrawlVisit.State state, String why);
 }

@@ -1,7 +1,7 @@
 package io.fencewire.app.crawl;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Presence;
+import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.Announcement;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link Crawl} on the bus, as the refresher of a node that has one server and a heartbeat:
+ * Runs {@link CrawlScheduler} on the bus, as the refresher of a node that has one server and a heartbeat:
  * the server dials and says goodbye, the heartbeat pings, and what nodes tell of others comes here.
  */
 public final class CrawlVerticle extends VerticleBase {
@@ -50,7 +50,7 @@ public final class CrawlVerticle extends VerticleBase {
   private final CrawlOptions options;
   private final CrawlListener listener;
   private final LongSupplier nanoTime = System::nanoTime;
-  private final Promise<Progress> over = Promise.promise();
+  private final Promise<CrawlProgress> over = Promise.promise();
   private boolean looking;
 
   // Made in start(), which runs before anything else can.
@@ -64,14 +64,14 @@ public final class CrawlVerticle extends VerticleBase {
   private TimerSet<Timer> timers;
 
   @SuppressWarnings("NullAway.Init")
-  private Presence presence;
+  private RoleAnnouncer presence;
 
   @SuppressWarnings("NullAway.Init")
   private MessageConsumer<Announcement> events;
 
   // Both are there from the server's first word on.
   private @Nullable ServerId server;
-  private @Nullable Crawl crawl;
+  private @Nullable CrawlScheduler crawl;
 
   /** A crawl by the server of the node with this name, which begins as soon as that is heard of. */
   public CrawlVerticle(String node, CrawlOptions options, CrawlListener listener) {
@@ -81,7 +81,7 @@ public final class CrawlVerticle extends VerticleBase {
   }
 
   /** How far it had come when there was nothing left to do. */
-  public Future<Progress> over() {
+  public Future<CrawlProgress> over() {
     return over.future();
   }
 
@@ -100,8 +100,8 @@ public final class CrawlVerticle extends VerticleBase {
     client = new ServerClient(bus, nanoTime);
     timers = new TimerSet<>(vertx, nanoTime);
     events = bus.onEvent(this::announced);
-    var start = new Presence.Start(Role.REFRESH, new SplittableRandom().nextLong(), nanoTime);
-    presence = new Presence(vertx, bus, start, this::hear);
+    var start = new RoleAnnouncer.Start(Role.REFRESH, new SplittableRandom().nextLong(), nanoTime);
+    presence = new RoleAnnouncer(vertx, bus, start, this::hear);
     return events.completion().compose(registered -> presence.begin());
   }
 
@@ -128,7 +128,8 @@ public final class CrawlVerticle extends VerticleBase {
   }
 
   private void begin(RoleMessage.Snapshot snapshot) {
-    Crawl begun = new Crawl(options, new Effects(snapshot.serverId()), nanoTime.getAsLong());
+    CrawlScheduler begun =
+        new CrawlScheduler(options, new Effects(snapshot.serverId()), nanoTime.getAsLong());
     server = snapshot.serverId();
     crawl = begun;
     tick(begun);
@@ -141,7 +142,7 @@ public final class CrawlVerticle extends VerticleBase {
     }
   }
 
-  private void tick(Crawl begun) {
+  private void tick(CrawlScheduler begun) {
     begun.tick(nanoTime.getAsLong());
     if (begun.isOver()) {
       timers.disarmAll();
@@ -156,7 +157,7 @@ public final class CrawlVerticle extends VerticleBase {
     }
   }
 
-  private Future<?> lookAtRtts(Crawl begun) {
+  private Future<?> lookAtRtts(CrawlScheduler begun) {
     String heartbeat = bus.addresses().role(Role.HEARTBEAT);
     return bus.ask(heartbeat, new AskRtts(), ANSWER_MILLIS, RttsAnswer.class).onSuccess(answer -> {
       long now = nanoTime.getAsLong();
@@ -164,7 +165,7 @@ public final class CrawlVerticle extends VerticleBase {
     });
   }
 
-  private Future<?> lookAtHeights(Crawl begun, ServerId asked) {
+  private Future<?> lookAtHeights(CrawlScheduler begun, ServerId asked) {
     if (!options.blocks()) {
       return Future.succeededFuture();
     }
@@ -177,14 +178,14 @@ public final class CrawlVerticle extends VerticleBase {
     });
   }
 
-  private static void announce(Crawl begun, Holding held, long now) {
+  private static void announce(CrawlScheduler begun, Holding held, long now) {
     Long height = held.height();
     if (height != null) {
       begun.announced(held.connection().token(), height, held.landmarks(), now);
     }
   }
 
-  private void tellProgress(Crawl begun) {
+  private void tellProgress(CrawlScheduler begun) {
     listener.progress(begun.progress());
     timers.arm(Timer.PROGRESS, nanoTime.getAsLong() + PROGRESS_NANOS, () -> tellProgress(begun));
   }
@@ -203,7 +204,7 @@ public final class CrawlVerticle extends VerticleBase {
           .connect(server, target)
           .onSuccess(answer -> context.runOnContext(later -> {
             if (crawl != null) {
-              DialEnd end = new DialEnd(answer.token(), answer.refusal(), answer.detail());
+              DialResult end = new DialResult(answer.token(), answer.refusal(), answer.detail());
               crawl.dialled(target, end, nanoTime.getAsLong());
             }
           }));
@@ -222,12 +223,12 @@ public final class CrawlVerticle extends VerticleBase {
     }
 
     @Override
-    public void found(Finding finding) {
+    public void found(CrawlResult finding) {
       listener.found(finding);
     }
 
     @Override
-    public void became(DialTarget target, Visit.State state, String why) {
+    public void became(DialTarget target, CrawlVisit.State state, String why) {
       LOG.debug("{}: {}: {}", target, state, why);
     }
   }

@@ -9,14 +9,14 @@ import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.common.EnumNames;
 import io.fencewire.common.Sha256;
-import io.fencewire.common.Word;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -34,7 +34,7 @@ final class DevnetNode {
 
   private final Vertx vertx;
   private final int number;
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final NodeBus bus;
   private @Nullable NodeVerticle verticle;
 
@@ -75,7 +75,7 @@ final class DevnetNode {
     if (hidden) {
       peers.put("inbound", 0);
     }
-    String transport = Word.of(options.transport());
+    String transport = EnumNames.of(options.transport());
     return NodeOptions.fromJson(new JsonObject()
         .put("node", name)
         .put("network", new JsonObject().put("name", NETWORK))

@@ -1,6 +1,6 @@
 package io.fencewire.app.devnet;
 
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
 import io.fencewire.peer.CloseReason;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -230,7 +230,7 @@ public record DevnetReport(
         .put("rate", options.rate())
         .put("rotate_every_ms", options.rotateEvery().toMillis())
         .put("late", options.late())
-        .put("transport", Word.of(options.transport()))
+        .put("transport", EnumNames.of(options.transport()))
         .put("loops", options.loops())
         .put("seed", options.seed())
         .put("formed", formedJson())
@@ -241,7 +241,7 @@ public record DevnetReport(
         .put("sends", new JsonObject(new LinkedHashMap<>(sends)))
         .put("late_injected", lateJson());
     JsonObject reasons = new JsonObject();
-    closes.forEach((reason, count) -> reasons.put(Word.of(reason), count));
+    closes.forEach((reason, count) -> reasons.put(EnumNames.of(reason), count));
     return json.put("closes", reasons)
         .put("unexplained_closes", findings.unexplainedCloses)
         .put("contradictions", findings.contradictions)

@@ -23,13 +23,14 @@ final class ClusterCheck {
    *
    * @return what is left to check when all options of the event bus are known
    */
-  static BusGuard check(@Nullable String host, Map<String, String> properties, boolean insecure) {
-    if (host != null && !Hosts.areHere(host)) {
-      throw new BadStart(
+  static BusSecurityCheck check(
+      @Nullable String host, Map<String, String> properties, boolean insecure) {
+    if (host != null && !HostLookup.areHere(host)) {
+      throw new LaunchException(
           "-cluster-host", host, "an address of this machine, such as 127.0.0.1 or its own name");
     }
     HazelcastFile.Reach file = hasHazelcast() ? checkFile(properties.get(PROPERTY)) : null;
-    return BusGuard.of(file, properties, insecure);
+    return BusSecurityCheck.of(file, properties, insecure);
   }
 
   /** Whether Hazelcast is on the class path; asking loads none of it. */
@@ -63,7 +64,7 @@ final class ClusterCheck {
     return inside;
   }
 
-  private static BadStart wrong(@Nullable String named, String right) {
-    return new BadStart("-D" + PROPERTY, named == null ? "(not set)" : named, right);
+  private static LaunchException wrong(@Nullable String named, String right) {
+    return new LaunchException("-D" + PROPERTY, named == null ? "(not set)" : named, right);
   }
 }

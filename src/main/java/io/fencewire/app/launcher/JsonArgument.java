@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.fencewire.common.Letters;
-import io.fencewire.common.SavedText;
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.common.TextFileDecoder;
 import io.fencewire.options.PathParser;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
@@ -43,13 +43,13 @@ public final class JsonArgument {
    * Reads it.
    *
    * @param option the option's name, for errors
-   * @throws BadStart if there is no such file, or what is there is no JSON object
+   * @throws LaunchException if there is no such file, or what is there is no JSON object
    */
   public static JsonObject read(String option, String text) {
     String typed = text.startsWith(MARK) ? text.substring(MARK.length()) : text;
     String content = typed.stripLeading().startsWith("{") ? typed : content(option, text);
     if (content.isBlank()) {
-      throw new BadStart(option, text, "there is nothing in it; " + RIGHT);
+      throw new LaunchException(option, text, "there is nothing in it; " + RIGHT);
     }
     try {
       if (Json.decodeValue(content) instanceof JsonObject object) {
@@ -57,9 +57,9 @@ public final class JsonArgument {
         return object;
       }
     } catch (DecodeException e) {
-      throw new BadStart(option, text, "this is no JSON" + place(e, content) + "; " + RIGHT);
+      throw new LaunchException(option, text, "this is no JSON" + place(e, content) + "; " + RIGHT);
     }
-    throw new BadStart(option, text, "this is no JSON object; " + RIGHT);
+    throw new LaunchException(option, text, "this is no JSON object; " + RIGHT);
   }
 
   /** The last one counts, and all that was said before it is lost. */
@@ -84,21 +84,21 @@ public final class JsonArgument {
     try {
       Path file = PathParser.local().parse(text);
       if (Files.isDirectory(file)) {
-        throw new BadStart(option, text, "there is no such file, but a directory; " + RIGHT);
+        throw new LaunchException(option, text, "there is no such file, but a directory; " + RIGHT);
       }
       try (InputStream in = Files.newInputStream(file)) {
-        return SavedText.of(in.readNBytes(BYTES_MAX));
+        return TextFileDecoder.of(in.readNBytes(BYTES_MAX));
       }
     } catch (InvalidPathException e) {
-      throw new BadStart(option, text, RIGHT);
+      throw new LaunchException(option, text, RIGHT);
     } catch (NoSuchFileException e) {
-      throw new BadStart(option, text, "there is no such file; " + RIGHT);
+      throw new LaunchException(option, text, "there is no such file; " + RIGHT);
     } catch (IOException e) {
-      throw new BadStart(option, text, "it can't be read (" + e + ")");
-    } catch (BadStart e) {
+      throw new LaunchException(option, text, "it can't be read (" + e + ")");
+    } catch (LaunchException e) {
       throw e;
     } catch (IllegalArgumentException e) {
-      throw new BadStart(option, text, String.valueOf(e.getMessage()));
+      throw new LaunchException(option, text, String.valueOf(e.getMessage()));
     }
   }
 
@@ -116,6 +116,6 @@ public final class JsonArgument {
         .limit(1)
         .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
         .toString();
-    return " (line " + line + ", column " + column + Letters.hint(letter) + ")";
+    return " (line " + line + ", column " + column + InvisibleCharacters.hint(letter) + ")";
   }
 }

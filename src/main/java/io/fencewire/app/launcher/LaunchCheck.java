@@ -1,11 +1,11 @@
 package io.fencewire.app.launcher;
 
 import io.fencewire.NodeVerticle;
-import io.fencewire.app.admin.Requirements;
-import io.fencewire.common.Letters;
+import io.fencewire.app.admin.AdminDependencyCheck;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.options.Settings;
+import io.fencewire.options.NodeSettings;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
@@ -22,7 +22,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * Checks a start as a whole, before anything starts. The Vert.x launcher warns, or says nothing, in
- * most of the cases that end here in a {@link BadStart}.
+ * most of the cases that end here in a {@link LaunchException}.
  */
 public final class LaunchCheck {
   private static final String CONF = "-conf";
@@ -36,11 +36,11 @@ public final class LaunchCheck {
   private static final int VIRTUAL_THREADS_SINCE = 21;
 
   /** What the launcher takes from system properties, by the beginnings of their names. */
-  private static final List<PlatformOptions> PROPERTIES = List.of(
-      new PlatformOptions("vertx.options", VertxOptions.class),
-      new PlatformOptions("vertx.options", VertxOptions.class)
+  private static final List<VertxOptionsCheck> PROPERTIES = List.of(
+      new VertxOptionsCheck("vertx.options", VertxOptions.class),
+      new VertxOptionsCheck("vertx.options", VertxOptions.class)
           .group("vertx.eventBus.options", "eventBusOptions"),
-      new PlatformOptions("vertx.deployment.options", DeploymentOptions.class));
+      new VertxOptionsCheck("vertx.deployment.options", DeploymentOptions.class));
 
   /** What a number of an option must be: the launcher says no more than "not an int". */
   private static final Map<String, String> NUMBERS = Map.of(
@@ -86,7 +86,7 @@ public final class LaunchCheck {
       JsonObject conf,
       @Nullable NodeOptions node,
       AdminOptions admin,
-      @Nullable BusGuard guard,
+      @Nullable BusSecurityCheck guard,
       List<String> rest) {}
 
   /**
@@ -109,7 +109,7 @@ public final class LaunchCheck {
     JsonObject options = json(OPTIONS, VertxOptions.class);
     JsonObject deployment = json(DEPLOYMENT_OPTIONS, DeploymentOptions.class);
     if (deployment != null && deployment.containsKey("config")) {
-      throw new BadStart(
+      throw new LaunchException(
           DEPLOYMENT_OPTIONS + ".config", deployment.getValue("config"), "it belongs into -conf");
     }
     new TreeMap<>(around.properties()).forEach(LaunchCheck::checkProperty);
@@ -123,21 +123,21 @@ public final class LaunchCheck {
     AdminOptions admin = AdminOptions.OFF;
     boolean insecure;
     if (isNode()) {
-      Settings settings = Settings.read(given, around.environment());
+      NodeSettings settings = NodeSettings.read(given, around.environment());
       node = NodeOptions.of(settings);
       admin = settings.admin();
       if (admin.enabled()) {
-        Requirements.check();
+        AdminDependencyCheck.check();
       }
       given = settings.toJson();
       insecure = settings.clusterInsecure();
     } else {
-      insecure = Settings.clusterInsecure(around.environment());
+      insecure = NodeSettings.clusterInsecure(around.environment());
     }
-    BusGuard guard = null;
+    BusSecurityCheck guard = null;
     if (line.matchedOptionValue("-cluster", false)) {
       guard = ClusterCheck.check(value("-cluster-host"), around.properties(), insecure);
-      options = Clustering.options(options);
+      options = ClusterSetup.options(options);
     }
     return new Launch(options, deployment, given, node, admin, guard, rest());
   }
@@ -163,10 +163,11 @@ public final class LaunchCheck {
       return;
     }
     if (line.matchedOptionValue("-worker", false)) {
-      throw new BadStart("-virtual-thread", true, "choose it or -worker, not both");
+      throw new LaunchException("-virtual-thread", true, "choose it or -worker, not both");
     }
     if (Runtime.version().feature() < VIRTUAL_THREADS_SINCE) {
-      throw new BadStart("-virtual-thread", true, "it needs Java 21, this is " + Runtime.version());
+      throw new LaunchException(
+          "-virtual-thread", true, "it needs Java 21, this is " + Runtime.version());
     }
   }
 
@@ -179,10 +180,10 @@ public final class LaunchCheck {
     try {
       Class.forName(verticle, false, Thread.currentThread().getContextClassLoader());
     } catch (ClassNotFoundException | LinkageError e) {
-      throw new BadStart(
+      throw new LaunchException(
           "the main verticle",
           verticle,
-          "there is no such class, and no such command" + Letters.hint(verticle)
+          "there is no such class, and no such command" + InvisibleCharacters.hint(verticle)
               + "; see 'fencewire --help'");
     }
   }
@@ -203,10 +204,11 @@ public final class LaunchCheck {
       return;
     }
     if (isNode() && number != 1) {
-      throw new BadStart(name, number, "it must be 1: a second node would want the same port");
+      throw new LaunchException(
+          name, number, "it must be 1: a second node would want the same port");
     }
     if (number < 1) {
-      throw new BadStart(name, number, "a whole number from 1 on");
+      throw new LaunchException(name, number, "a whole number from 1 on");
     }
   }
 
@@ -214,14 +216,14 @@ public final class LaunchCheck {
   private void checkLogFormat() {
     String format = around.properties().getOrDefault(LOG_FORMAT, "text");
     if (!format.equals("text") && !format.equals("json")) {
-      throw new BadStart("-D" + LOG_FORMAT, format, "text or json");
+      throw new LaunchException("-D" + LOG_FORMAT, format, "text or json");
     }
   }
 
   private void checkPort(String option, int min) {
     Integer port = line.matchedOptionValue(option, null);
     if (port != null && (port < min || port > 65_535)) {
-      throw new BadStart(option, port, "a whole number from " + min + " to 65535");
+      throw new LaunchException(option, port, "a whole number from " + min + " to 65535");
     }
   }
 
@@ -231,7 +233,7 @@ public final class LaunchCheck {
       return null;
     }
     JsonObject json = JsonArgument.read(option, text);
-    new PlatformOptions(option, type).check(json);
+    new VertxOptionsCheck(option, type).check(json);
     return json;
   }
 

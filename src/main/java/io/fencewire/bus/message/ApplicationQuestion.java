@@ -4,7 +4,7 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public sealed interface ApplicationQuestion extends BusRecord {
    *
    * @param nanos for how long the server waits for the answer
    */
-  record PeerAsks(ConnectionToken token, PeerId peer, Message request, long nanos)
+  record PeerAsks(ConnectionToken token, PeerId peer, WireMessage request, long nanos)
       implements ApplicationQuestion {}
 
   /** Is anybody listening here, where there is room for one? Answered with the same. */

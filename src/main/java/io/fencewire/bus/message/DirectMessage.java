@@ -5,8 +5,8 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +23,8 @@ public sealed interface DirectMessage extends BusRecord {
   record Handled(Bytes body) implements DirectMessage {
     /** Fails with an {@link IllegalArgumentException} if it is longer than an answer may be. */
     public static Handled of(byte[] body) {
-      if (body.length > Limits.PRIVATE_BODY_MAX) {
-        throw new IllegalArgumentException("an answer has at most " + Limits.PRIVATE_BODY_MAX
+      if (body.length > WireLimits.PRIVATE_BODY_MAX) {
+        throw new IllegalArgumentException("an answer has at most " + WireLimits.PRIVATE_BODY_MAX
             + " bytes, not " + body.length + "; a stream takes any number");
       }
       return new Handled(Bytes.wrap(body));
@@ -44,7 +44,7 @@ public sealed interface DirectMessage extends BusRecord {
   record Accepted(long end, long room) implements DirectMessage {}
 
   /** The peer's end says this to ours. */
-  record Said(Message message) implements DirectMessage {}
+  record Said(WireMessage message) implements DirectMessage {}
 
   /** The connection has ended, and the stream with it. */
   record Ended(String why) implements DirectMessage {}

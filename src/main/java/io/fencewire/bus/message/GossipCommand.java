@@ -5,7 +5,7 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -87,5 +87,5 @@ public sealed interface GossipCommand extends BusRecord {
    *
    * @param taken how many bytes of batches it has taken from the other, in all
    */
-  record Frames(RoleInstance from, List<Message> frames, long taken) implements GossipCommand {}
+  record Frames(RoleInstance from, List<WireMessage> frames, long taken) implements GossipCommand {}
 }

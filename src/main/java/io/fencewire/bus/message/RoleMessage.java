@@ -8,7 +8,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
 
@@ -54,7 +54,7 @@ public sealed interface RoleMessage extends BusRecord {
    * @param total how many bytes of gossip this connection has brought, this message included; for
    *     the other roles 0
    */
-  record Received(ConnectionToken token, Message message, long total, long reading)
+  record Received(ConnectionToken token, WireMessage message, long total, long reading)
       implements RoleMessage {
     @Override
     public ServerId serverId() {

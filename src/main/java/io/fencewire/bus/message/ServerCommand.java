@@ -9,7 +9,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.BlockLocators;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ServerCommand extends BusRecord {
 
   /** Writes a message to one connection; answered with an {@link ServerAnswer.Answer}. */
-  record Send(ConnectionToken token, Lease lease, long deadline, Message message)
+  record Send(ConnectionToken token, Lease lease, long deadline, WireMessage message)
       implements ServerCommand {}
 
   /**
@@ -40,7 +40,7 @@ public sealed interface ServerCommand extends BusRecord {
    * @param position the place in gossip's journal that it comes from; negative if it comes from
    *     none
    */
-  record Write(List<Target> targets, Message message, long position) {}
+  record Write(List<Target> targets, WireMessage message, long position) {}
 
   /** A connection, and the right to write to it. */
   record Target(ConnectionToken token, Lease lease) {}
@@ -109,7 +109,7 @@ public sealed interface ServerCommand extends BusRecord {
   record Open(PeerId peer, String topic, long end, long deadline) implements ServerCommand {}
 
   /** What an application's end of a stream says to the peer's; it is not answered. */
-  record Say(ConnectionToken token, List<Message> messages) implements ServerCommand {}
+  record Say(ConnectionToken token, List<WireMessage> messages) implements ServerCommand {}
 
   /** Asks for a {@link RoleMessage.Snapshot} of all connections as an answer, without leases. */
   record Inspect() implements ServerCommand {}

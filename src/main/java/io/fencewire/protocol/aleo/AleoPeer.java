@@ -5,13 +5,13 @@ import io.fencewire.protocol.handshake.PeerProtocol;
 import io.fencewire.protocol.wire.AddressResponse;
 import io.fencewire.protocol.wire.BlockLocators.Locator;
 import io.fencewire.protocol.wire.BlockResponse;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +34,9 @@ final class AleoPeer implements PeerProtocol {
 
   private final AleoProtocol network;
   private final long version;
-  private final OpenRequests requests = new OpenRequests();
-  private final Rate messages = Rate.ofMessages();
-  private final Rate solutions = Rate.ofSolutions();
+  private final PendingBlockRequests requests = new PendingBlockRequests();
+  private final MessageRateLimiter messages = MessageRateLimiter.ofMessages();
+  private final MessageRateLimiter solutions = MessageRateLimiter.ofSolutions();
   private @Nullable Long height;
   private List<Locator> landmarks = List.of();
 
@@ -46,12 +46,12 @@ final class AleoPeer implements PeerProtocol {
   }
 
   @Override
-  public Message ping(long nonce, long now) {
+  public WireMessage ping(long nonce, long now) {
     return network.blocks().ping(now);
   }
 
   @Override
-  public @Nullable Outcome refusal(Message message, int size, boolean vouched, long now) {
+  public @Nullable Outcome refusal(WireMessage message, int size, boolean vouched, long now) {
     int max = maxOf(message.type());
     if (max == 0) {
       return Outcome.UNSUPPORTED;
@@ -61,7 +61,7 @@ final class AleoPeer implements PeerProtocol {
       return unanswerable;
     }
     boolean neverLeaves =
-        OpenRequests.isAnswer(message) && size + Integer.BYTES > network.queueBytes();
+        PendingBlockRequests.isAnswer(message) && size + Integer.BYTES > network.queueBytes();
     if (size > max || neverLeaves) {
       return Outcome.TOO_LARGE;
     }
@@ -76,11 +76,13 @@ final class AleoPeer implements PeerProtocol {
 
   /** This node never asks for blocks, and takes none. But peers may ask it for some. */
   private static int maxOf(MessageType type) {
-    return type == MessageType.BLOCK_RESPONSE ? Limits.ALEO_BLOCKS_MAX : Limits.ALEO.max(type);
+    return type == MessageType.BLOCK_RESPONSE
+        ? WireLimits.ALEO_BLOCKS_MAX
+        : WireLimits.ALEO.max(type);
   }
 
   /** Why a peer of this message version would drop us for a message; null if it would not. */
-  static @Nullable Outcome refusal(Message message, int size, long version, boolean vouched) {
+  static @Nullable Outcome refusal(WireMessage message, int size, long version, boolean vouched) {
     boolean carriesItem =
         message instanceof UnconfirmedTransaction || message instanceof UnconfirmedSolution;
     boolean empty =
@@ -97,7 +99,7 @@ final class AleoPeer implements PeerProtocol {
   }
 
   @Override
-  public void written(Message message, long now) {
+  public void written(WireMessage message, long now) {
     messages.take(now);
     if (message instanceof UnconfirmedSolution) {
       solutions.take(now);
@@ -130,7 +132,7 @@ final class AleoPeer implements PeerProtocol {
   }
 
   @Override
-  public Request take(Message request, long now) {
+  public Request take(WireMessage request, long now) {
     if (!network.serves()) {
       return Request.IGNORED;
     }
@@ -139,7 +141,7 @@ final class AleoPeer implements PeerProtocol {
   }
 
   @Override
-  public void drop(Message request) {
+  public void drop(WireMessage request) {
     requests.drop(request);
   }
 

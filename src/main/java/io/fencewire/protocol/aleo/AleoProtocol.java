@@ -4,7 +4,7 @@ import io.fencewire.peer.Attempts;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerTraits;
-import io.fencewire.protocol.handshake.HandshakeTerms;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkProtocol;
 import io.fencewire.protocol.handshake.PeerProtocol;
 import io.fencewire.protocol.wire.BlockLocators;
@@ -22,7 +22,7 @@ public final class AleoProtocol implements NetworkProtocol {
 
   static final Duration DIALS_WINDOW = Duration.ofSeconds(10);
 
-  private final OwnBlocks blocks;
+  private final AdvertisedBlocks blocks;
   private final boolean serves;
   private final int queueBytes;
   private final Attempts dials = new Attempts(DIALS_MAX, DIALS_WINDOW);
@@ -33,8 +33,8 @@ public final class AleoProtocol implements NetworkProtocol {
    *
    * @param queueBytes how many bytes may wait for one peer, so that no longer frame can ever leave
    */
-  public AleoProtocol(HandshakeTerms terms, int queueBytes) {
-    this.blocks = new OwnBlocks(terms, queueBytes);
+  public AleoProtocol(HandshakeSettings terms, int queueBytes) {
+    this.blocks = new AdvertisedBlocks(terms, queueBytes);
     this.serves = terms.nodeType() != NodeType.PROVER;
     this.queueBytes = queueBytes;
   }
@@ -76,7 +76,7 @@ public final class AleoProtocol implements NetworkProtocol {
   }
 
   /** Which blocks our Pings name. */
-  OwnBlocks blocks() {
+  AdvertisedBlocks blocks() {
     return blocks;
   }
 

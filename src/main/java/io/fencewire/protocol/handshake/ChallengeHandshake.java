@@ -11,9 +11,9 @@ import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Message;
-import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * One side of the challenge handshake. The initiator sends its ChallengeRequest; the responder
  * answers with a ChallengeResponse and a ChallengeRequest of its own; the initiator verifies both
  * and answers with its ChallengeResponse. Each response signs the other side's nonce and one that
- * the signer drew itself. If both ends have extensions, the responder's {@link Verdict} is the last
+ * the signer drew itself. If both ends have extensions, the responder's {@link HandshakeVerdict} is the last
  * word: the server sends it once it has decided about admission.
  *
- * <p>It makes and verifies no signature itself: that is a {@link Proof}, for a thread that may take
+ * <p>It makes and verifies no signature itself: that is a {@link HandshakeComputation}, for a thread that may take
  * its time.
  *
  * <p>An attacker in the middle can pass all of it on. The handshake proves who the peer is, not
@@ -54,18 +54,18 @@ final class ChallengeHandshake implements Handshake {
     }
   }
 
-  private final HandshakeTerms terms;
+  private final HandshakeSettings terms;
   private final boolean dialled;
   private final ChallengeRequest ourRequest;
   private final long ourResponseNonce;
   private Phase phase;
   private @Nullable ChallengeRequest request;
   private @Nullable ChallengeResponse response;
-  private @Nullable Proven proven;
+  private @Nullable AuthenticatedPeer proven;
   private List<ListenAddress> others = List.of();
 
   /** One side, which has dialled or not. The nonces must be unpredictable, as a SecureRandom's are. */
-  ChallengeHandshake(HandshakeTerms terms, boolean dialled, RandomGenerator nonces) {
+  ChallengeHandshake(HandshakeSettings terms, boolean dialled, RandomGenerator nonces) {
     this.terms = terms;
     this.dialled = dialled;
     this.ourRequest = new ChallengeRequest(
@@ -85,20 +85,20 @@ final class ChallengeHandshake implements Handshake {
 
   @Override
   public @Nullable Taken take(FrameDecoder stream) throws HandshakeException, WireException {
-    Message message = stream.next();
+    WireMessage message = stream.next();
     return message == null ? null : new Taken(handle(message));
   }
 
   @Override
   public List<byte[]> welcome() {
-    return owesVerdict() ? List.of(Frame.encode(new Verdict(true, 0))) : List.of();
+    return owesVerdict() ? List.of(Frame.encode(new HandshakeVerdict(true, 0))) : List.of();
   }
 
   @Override
   public byte[] farewell(CloseReason reason, List<ListenAddress> instead) {
     int code = reason.code(hasWelcome());
     return Frame.encode(
-        owesVerdict() ? new Verdict(false, code, instead) : new Disconnect(code, 0));
+        owesVerdict() ? new HandshakeVerdict(false, code, instead) : new Disconnect(code, 0));
   }
 
   @Override
@@ -106,7 +106,7 @@ final class ChallengeHandshake implements Handshake {
     return others;
   }
 
-  private @Nullable Proof handle(Message message) throws HandshakeException {
+  private @Nullable HandshakeComputation handle(WireMessage message) throws HandshakeException {
     try {
       if (message instanceof Disconnect disconnect && !phase.isOver()) {
         throw HandshakeException.refused(disconnect.code());
@@ -114,7 +114,7 @@ final class ChallengeHandshake implements Handshake {
       return switch (phase) {
         case EXPECT_RESPONSE -> onResponse(expect(message, ChallengeResponse.class));
         case EXPECT_REQUEST -> onRequest(expect(message, ChallengeRequest.class));
-        case EXPECT_VERDICT -> onVerdict(expect(message, Verdict.class));
+        case EXPECT_VERDICT -> onVerdict(expect(message, HandshakeVerdict.class));
         case PROVING, COMPLETE, FAILED ->
           throw new IllegalStateException(
               "the handshake is " + phase + " and takes no " + message.type());
@@ -126,7 +126,7 @@ final class ChallengeHandshake implements Handshake {
   }
 
   @Override
-  public List<byte[]> goOn(Proof.Result result) throws HandshakeException {
+  public List<byte[]> goOn(HandshakeComputation.Result result) throws HandshakeException {
     if (phase != Phase.PROVING) {
       throw new IllegalStateException("the handshake is " + phase + " and has nothing to prove");
     }
@@ -144,7 +144,7 @@ final class ChallengeHandshake implements Handshake {
     if (signature == null) {
       return List.of();
     }
-    Profile profile = terms.profile();
+    NetworkParameters profile = terms.profile();
     byte[] answer = Frame.encode(new ChallengeResponse(
         profile.genesis(), profile.restrictionsId(), signature, ourResponseNonce));
     return responds ? List.of(answer, Frame.encode(ourRequest)) : List.of(answer);
@@ -181,7 +181,7 @@ final class ChallengeHandshake implements Handshake {
   }
 
   @Override
-  public Proven proven() {
+  public AuthenticatedPeer proven() {
     if (proven == null) {
       throw new IllegalStateException("the peer's identity is not proven: " + phase);
     }
@@ -190,7 +190,8 @@ final class ChallengeHandshake implements Handshake {
 
   // The initiator gets the response first, the responder the request.
 
-  private @Nullable Proof onResponse(ChallengeResponse theirs) throws HandshakeException {
+  private @Nullable HandshakeComputation onResponse(ChallengeResponse theirs)
+      throws HandshakeException {
     terms.check(theirs, request);
     response = theirs;
     if (request == null) {
@@ -200,7 +201,7 @@ final class ChallengeHandshake implements Handshake {
     return prove(claim(request, theirs), null);
   }
 
-  private Proof onRequest(ChallengeRequest theirs) throws HandshakeException {
+  private HandshakeComputation onRequest(ChallengeRequest theirs) throws HandshakeException {
     terms.check(theirs);
     if (response != null) {
       terms.check(response, theirs);
@@ -211,7 +212,8 @@ final class ChallengeHandshake implements Handshake {
         nonces(theirs.nonce(), ourResponseNonce));
   }
 
-  private @Nullable Proof onVerdict(Verdict verdict) throws HandshakeException {
+  private @Nullable HandshakeComputation onVerdict(HandshakeVerdict verdict)
+      throws HandshakeException {
     if (!verdict.accepted()) {
       others = verdict.others();
       throw HandshakeException.refused(verdict.code());
@@ -220,20 +222,21 @@ final class ChallengeHandshake implements Handshake {
     return null;
   }
 
-  private Proof prove(SignatureProof.@Nullable Claim claim, @Nullable Bytes ours) {
+  private HandshakeComputation prove(
+      SignatureComputation.@Nullable Claim claim, @Nullable Bytes ours) {
     become(Phase.PROVING, "signatures");
-    return new SignatureProof(terms.identity(), claim, ours);
+    return new SignatureComputation(terms.identity(), claim, ours);
   }
 
-  private SignatureProof.Claim claim(ChallengeRequest theirs, ChallengeResponse answer) {
+  private SignatureComputation.Claim claim(ChallengeRequest theirs, ChallengeResponse answer) {
     Bytes signed = nonces(ourRequest.nonce(), answer.nonce());
-    return new SignatureProof.Claim(theirs.address(), signed, answer.signature());
+    return new SignatureComputation.Claim(theirs.address(), signed, answer.signature());
   }
 
-  private Proven establish(ChallengeRequest theirs, ChallengeResponse answer) {
+  private AuthenticatedPeer establish(ChallengeRequest theirs, ChallengeResponse answer) {
     long first = dialled ? ourRequest.nonce() : theirs.nonce();
     Bytes both = nonces(first, dialled ? theirs.nonce() : ourRequest.nonce());
-    return new Proven(
+    return new AuthenticatedPeer(
         theirs.address(),
         theirs.listenPort(),
         new PeerTraits(theirs.nodeType(), theirs.version(), terms.extensionsWith(answer)),
@@ -258,7 +261,8 @@ final class ChallengeHandshake implements Handshake {
     return Bytes.wrap(new ByteWriter(16).u64(first).u64(second).toArray());
   }
 
-  private <T extends Message> T expect(Message message, Class<T> type) throws HandshakeException {
+  private <T extends WireMessage> T expect(WireMessage message, Class<T> type)
+      throws HandshakeException {
     if (!type.isInstance(message)) {
       String what = "expected a " + type.getSimpleName() + ", got " + message.type();
       throw HandshakeException.judged(CloseReason.PROTOCOL_VIOLATION, what);

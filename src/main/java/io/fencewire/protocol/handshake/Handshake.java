@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One side of what both ends of a connection say first, until each knows who the other is. It takes
  * its messages out of the stream, one at a time, and gives back what is to be written.
  *
- * <p>It does no costly work itself, such as signatures. That is a {@link Proof}, for a thread that
+ * <p>It does no costly work itself, such as signatures. That is a {@link HandshakeComputation}, for a thread that
  * may take its time. Until the proof is done, no message is taken in.
  */
 public interface Handshake {
@@ -37,7 +37,7 @@ public interface Handshake {
    * @throws HandshakeException if the handshake fails with it
    * @throws IllegalStateException if nothing is being proved
    */
-  List<byte[]> goOn(Proof.Result result) throws HandshakeException;
+  List<byte[]> goOn(HandshakeComputation.Result result) throws HandshakeException;
 
   /** What tells a peer that dialled that it is taken on; empty where peers are not told. */
   List<byte[]> welcome();
@@ -71,7 +71,7 @@ public interface Handshake {
    *
    * @throws IllegalStateException if its identity is not proven (yet)
    */
-  Proven proven();
+  AuthenticatedPeer proven();
 
   /**
    * The identity that the peer claims before any key is agreed, so that an unwanted peer costs
@@ -95,5 +95,5 @@ public interface Handshake {
    * @param proof the costly part of this step, after which {@link #goOn} goes on; null if there is
    *     none
    */
-  record Taken(@Nullable Proof proof) {}
+  record Taken(@Nullable HandshakeComputation proof) {}
 }

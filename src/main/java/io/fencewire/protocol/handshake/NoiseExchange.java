@@ -49,24 +49,24 @@ final class NoiseExchange implements Handshake {
     void run() throws EncodingException, WireException, HandshakeException;
   }
 
-  private final HandshakeTerms terms;
+  private final HandshakeSettings terms;
   private final boolean dialled;
   private final NoiseHandshake noise;
-  private final NoiseSteps steps;
+  private final NoiseComputation steps;
   private Phase phase;
   private boolean proving;
   private @Nullable Bytes signature;
-  private @Nullable Proven proven;
+  private @Nullable AuthenticatedPeer proven;
 
   /**
    * One side. The one that was dialled has taken {@link NoiseHandshake#magic} out of the stream.
    * The keys must be unpredictable, as a SecureRandom's are.
    */
-  NoiseExchange(HandshakeTerms terms, boolean dialled, RandomGenerator keys) {
+  NoiseExchange(HandshakeSettings terms, boolean dialled, RandomGenerator keys) {
     this.terms = terms;
     this.dialled = dialled;
     this.noise = dialled ? NoiseHandshake.initiator(keys) : NoiseHandshake.responder(keys);
-    this.steps = new NoiseSteps(terms, noise);
+    this.steps = new NoiseComputation(terms, noise);
     this.phase = dialled ? Phase.EXPECT_INFO : Phase.EXPECT_HINT;
   }
 
@@ -99,7 +99,7 @@ final class NoiseExchange implements Handshake {
   }
 
   @Override
-  public List<byte[]> goOn(Proof.Result result) throws HandshakeException {
+  public List<byte[]> goOn(HandshakeComputation.Result result) throws HandshakeException {
     if (!proving) {
       throw new IllegalStateException("the handshake is " + phase + " and has nothing to prove");
     }
@@ -162,7 +162,7 @@ final class NoiseExchange implements Handshake {
   }
 
   @Override
-  public Proven proven() {
+  public AuthenticatedPeer proven() {
     if (proven == null) {
       throw new IllegalStateException("the peer's identity is not proven: " + phase);
     }
@@ -194,9 +194,9 @@ final class NoiseExchange implements Handshake {
     }
   }
 
-  private Proof.Result step(byte[] message) {
+  private HandshakeComputation.Result step(byte[] message) {
     try {
-      return Proof.Result.of(
+      return HandshakeComputation.Result.of(
           switch (phase) {
             case EXPECT_HINT -> steps.answer(message);
             case EXPECT_INFO -> steps.introduce(message);
@@ -205,15 +205,15 @@ final class NoiseExchange implements Handshake {
             case COMPLETE, FAILED -> throw new IllegalStateException("the handshake is " + phase);
           });
     } catch (EncodingException | WireException e) {
-      return Proof.Result.failed(violation(e));
+      return HandshakeComputation.Result.failed(violation(e));
     } catch (HandshakeException e) {
-      return Proof.Result.failed(e);
+      return HandshakeComputation.Result.failed(e);
     }
   }
 
-  private Proven establish() {
+  private AuthenticatedPeer establish() {
     PeerInfo.Hint said = steps.said();
-    return new Proven(
+    return new AuthenticatedPeer(
         said.address(),
         said.listenPort(),
         new PeerTraits(said.nodeType(), said.version(), 0),

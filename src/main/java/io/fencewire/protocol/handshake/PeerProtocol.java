@@ -2,8 +2,8 @@ package io.fencewire.protocol.handshake;
 
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.BlockLocators.Locator;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public interface PeerProtocol {
   }
 
   /** The ping that suits the peer now; the nonce is in it if the peer knows nonces. */
-  Message ping(long nonce, long now);
+  WireMessage ping(long nonce, long now);
 
   /**
    * Why a message can't be written now; null if it can.
@@ -29,10 +29,10 @@ public interface PeerProtocol {
    * @param vouched whether a role sends it under a lease, which has judged what is in it
    */
   @Nullable
-  Outcome refusal(Message message, int size, boolean vouched, long now);
+  Outcome refusal(WireMessage message, int size, boolean vouched, long now);
 
   /** A message that was not refused is on its way. */
-  default void written(Message message, long now) {}
+  default void written(WireMessage message, long now) {}
 
   /** The peer has pinged. */
   default void pinged(Ping ping) {}
@@ -53,12 +53,12 @@ public interface PeerProtocol {
   }
 
   /** The peer asks for what an application alone can have. */
-  default Request take(Message request, long now) {
+  default Request take(WireMessage request, long now) {
     return Request.IGNORED;
   }
 
   /** No application listens to this request. */
-  default void drop(Message request) {}
+  default void drop(WireMessage request) {}
 
   /** How many requests wait for an answer. */
   default int open(long now) {

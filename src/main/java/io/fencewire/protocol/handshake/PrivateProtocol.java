@@ -3,11 +3,11 @@ package io.fencewire.protocol.handshake;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.PuzzleResponse;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +20,13 @@ public record PrivateProtocol(Ping ping) implements NetworkProtocol {
   public PeerProtocol with(PeerTraits traits) {
     return new PeerProtocol() {
       @Override
-      public Message ping(long nonce, long now) {
+      public WireMessage ping(long nonce, long now) {
         return traits.hasExtensions() ? new NoncePing(nonce) : ping;
       }
 
       @Override
-      public @Nullable Outcome refusal(Message message, int size, boolean vouched, long now) {
-        int max = Limits.PRIVATE.max(message.type());
+      public @Nullable Outcome refusal(WireMessage message, int size, boolean vouched, long now) {
+        int max = WireLimits.PRIVATE.max(message.type());
         if (max == 0 || message instanceof PuzzleResponse) { // nobody is asked for a puzzle here
           return Outcome.UNSUPPORTED;
         }

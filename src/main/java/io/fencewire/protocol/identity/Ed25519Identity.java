@@ -2,7 +2,7 @@ package io.fencewire.protocol.identity;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.ed25519.FrequentSigners;
+import io.fencewire.protocol.identity.ed25519.SignatureVerifierCache;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.Map;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -10,9 +10,9 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519.PublicPoint;
 import org.jspecify.annotations.Nullable;
 
 /** An Ed25519 key pair (RFC 8032), whose public key is the identity. */
-public final class Ed25519Identity implements Identity {
+public final class Ed25519Identity implements SigningIdentity {
   /** How a key file has it: {@code fencewire-ed25519} and the seed in 64 hexadecimal digits. */
-  public static final KeyForm KEY_FORM = new Ed25519KeyForm();
+  public static final KeyFormat KEY_FORM = new Ed25519KeyFormat();
 
   /** Length of the seed that the whole key pair follows from, in bytes. */
   public static final int SEED_SIZE = Ed25519.SECRET_KEY_SIZE;
@@ -21,7 +21,7 @@ public final class Ed25519Identity implements Identity {
   private static final int POINTS_MAX = 1_024;
 
   /** For all nodes of the JVM: most of their messages are by the same authors. */
-  private static final FrequentSigners FREQUENT_SIGNERS = new FrequentSigners();
+  private static final SignatureVerifierCache FREQUENT_SIGNERS = new SignatureVerifierCache();
 
   private final byte[] seed;
   private final byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];

@@ -41,7 +41,7 @@ final class KeyCertificate {
   private KeyCertificate() {}
 
   /** A new one, with the identity as its subject's and issuer's common name. */
-  static X509Certificate make(Identity identity, Instant from, Instant until)
+  static X509Certificate make(SigningIdentity identity, Instant from, Instant until)
       throws CertificateException {
     V3TBSCertificateGenerator draft = new V3TBSCertificateGenerator();
     X500Name name = new X500Name("CN=" + identity.peerId());
@@ -63,7 +63,7 @@ final class KeyCertificate {
    * @throws CertificateException if the chain is anything but one valid certificate over an Ed25519
    *     key, signed with that key; the message says what was found and what would be right
    */
-  static PeerId check(X509Certificate[] chain, Instant now, Identity verifier)
+  static PeerId check(X509Certificate[] chain, Instant now, SigningIdentity verifier)
       throws CertificateException {
     if (chain.length != 1) {
       throw new CertificateException("the peer presented " + chain.length
@@ -98,7 +98,7 @@ final class KeyCertificate {
     return PeerId.of(Arrays.copyOfRange(encoded, prefix, encoded.length));
   }
 
-  private static X509Certificate signed(TBSCertificate draft, Identity identity)
+  private static X509Certificate signed(TBSCertificate draft, SigningIdentity identity)
       throws CertificateException {
     try {
       ASN1EncodableVector parts = new ASN1EncodableVector();

@@ -6,8 +6,8 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.fencewire.common.AtomicFiles;
-import io.fencewire.common.Letters;
-import io.fencewire.common.SavedText;
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.common.TextFileDecoder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file a node's private key lives in: one line in the {@link KeyForm} of the network, among
+ * The file a node's private key lives in: one line in the {@link KeyFormat} of the network, among
  * empty lines and comments that begin with {@code #}.
  */
 public final class KeyFile {
@@ -62,10 +62,10 @@ public final class KeyFile {
 
   private final Path path;
   private final Path directory;
-  private final KeyForm form;
+  private final KeyFormat form;
   private final SecureRandom random;
 
-  private KeyFile(Path path, KeyForm form, SecureRandom random) {
+  private KeyFile(Path path, KeyFormat form, SecureRandom random) {
     this.path = path;
     this.form = form;
     this.random = random;
@@ -81,7 +81,7 @@ public final class KeyFile {
    *     have any right to it (checked where the file system knows POSIX permissions). The message
    *     says what is wrong and what would be right, and never quotes the file
    */
-  public static Identity loadOrCreate(Path path, KeyForm form, SecureRandom random)
+  public static SigningIdentity loadOrCreate(Path path, KeyFormat form, SecureRandom random)
       throws IOException {
     KeyFile file = new KeyFile(path, form, random);
     try {
@@ -105,7 +105,8 @@ public final class KeyFile {
    *
    * @throws IOException if the file exists, whatever it is, or can't be made
    */
-  public static Identity make(Path path, KeyForm form, SecureRandom random) throws IOException {
+  public static SigningIdentity make(Path path, KeyFormat form, SecureRandom random)
+      throws IOException {
     if (Files.exists(path, NOFOLLOW_LINKS)) {
       throw new KeyFile(path, form, random)
           .refused("exists and is left as it is: name another file");
@@ -176,7 +177,7 @@ public final class KeyFile {
     }
   }
 
-  private Identity load() throws IOException {
+  private SigningIdentity load() throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
     if (attributes.isDirectory()) {
       throw refused("is a directory: name a file, such as " + path.resolve("fencewire.key"));
@@ -241,9 +242,9 @@ public final class KeyFile {
     return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : "FOLDER") + "/fencewire.key";
   }
 
-  private Identity keyIn(byte[] content) throws IOException {
+  private SigningIdentity keyIn(byte[] content) throws IOException {
     int number = 0;
-    Identity key = null;
+    SigningIdentity key = null;
     for (String line : text(content).lines().toList()) {
       number++;
       if (!line.isBlank() && !line.strip().startsWith("#")) {
@@ -258,18 +259,19 @@ public final class KeyFile {
 
   private String text(byte[] content) throws IOException {
     try {
-      return SavedText.loosely(content);
+      return TextFileDecoder.loosely(content);
     } catch (IllegalArgumentException noText) {
       throw refused("is broken in " + noText.getMessage());
     }
   }
 
-  private Identity keyOf(String line, int number, @Nullable Identity before) throws IOException {
-    Identity key = form.read(line, random);
+  private SigningIdentity keyOf(String line, int number, @Nullable SigningIdentity before)
+      throws IOException {
+    SigningIdentity key = form.read(line, random);
     if (key == null) {
       checkOtherKind(line);
       throw refused("is broken in line " + number + ": it should be '" + form.line()
-          + "' or a # comment" + Letters.hint(line));
+          + "' or a # comment" + InvisibleCharacters.hint(line));
     }
     if (before != null) {
       throw refused("has a second key in line " + number + ": there must be one");
@@ -377,7 +379,7 @@ public final class KeyFile {
   }
 
   private String text(String key) {
-    Identity identity = Objects.requireNonNull(form.read(key, random), "a new key is one");
+    SigningIdentity identity = Objects.requireNonNull(form.read(key, random), "a new key is one");
     return """
         # The private key of a Fencewire node. Whoever has it can pose as the node: keep it secret.
         # The identity it gives, which is no secret: %s

@@ -164,10 +164,10 @@ public final class TlsIdentity {
    * Accepts each peer that presents its own key. The server decides later whether it is welcome.
    */
   private static final class OwnSigned extends X509ExtendedTrustManager {
-    private final Identity verifier;
+    private final SigningIdentity verifier;
     private final InstantSource clock;
 
-    private OwnSigned(Identity verifier, InstantSource clock) {
+    private OwnSigned(SigningIdentity verifier, InstantSource clock) {
       this.verifier = verifier;
       this.clock = clock;
     }

@@ -1,7 +1,7 @@
 package io.fencewire.protocol.wire;
 
 /** Asks for addresses of other peers. The protocol calls it PeerRequest. */
-public record AddressRequest() implements Message {
+public record AddressRequest() implements WireMessage {
   /** Appends nothing: the message has no body. */
   @Override
   public void encode(ByteWriter out) {}

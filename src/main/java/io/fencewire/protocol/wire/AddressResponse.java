@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Addresses of at most 255 other peers. The protocol calls it PeerResponse. */
-public record AddressResponse(List<ListenAddress> addresses) implements Message {
+public record AddressResponse(List<ListenAddress> addresses) implements WireMessage {
   /** The most addresses one message can carry. */
   public static final int ADDRESSES_MAX = 255;
 
@@ -14,7 +14,7 @@ public record AddressResponse(List<ListenAddress> addresses) implements Message 
 
   /** Checks the number of addresses. */
   public AddressResponse {
-    Range.check(addresses.size(), 0, ADDRESSES_MAX, "the number of addresses");
+    FieldRangeCheck.check(addresses.size(), 0, ADDRESSES_MAX, "the number of addresses");
     addresses = List.copyOf(addresses);
   }
 

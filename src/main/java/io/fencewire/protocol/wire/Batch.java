@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * which each peer sets anew when it passes the batch on. So a node can tell old from new though its
  * clock is wrong.
  */
-public final class Batch implements Message {
+public final class Batch implements WireMessage {
   /** How many messages one may have. */
   public static final int MESSAGES_MAX = 256;
 

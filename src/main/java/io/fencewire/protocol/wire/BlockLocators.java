@@ -40,8 +40,8 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
 
     /** Checks the range of the height and the length of the hash. */
     public Locator {
-      Range.u32(height, "height");
-      Range.size(hash, HASH_SIZE, "block hash");
+      FieldRangeCheck.u32(height, "height");
+      FieldRangeCheck.size(hash, HASH_SIZE, "block hash");
     }
   }
 
@@ -114,10 +114,11 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
   }
 
   private static void checkRecents(List<Locator> recents) {
-    Range.check(recents.size(), 1, RECENTS_MAX, "the number of recents");
+    FieldRangeCheck.check(recents.size(), 1, RECENTS_MAX, "the number of recents");
     long height = last(recents);
     long expected = Math.min(height + 1, RECENTS_MAX);
-    Range.check(recents.size(), expected, expected, "the number of recents up to " + height);
+    FieldRangeCheck.check(
+        recents.size(), expected, expected, "the number of recents up to " + height);
     long first = height + 1 - expected;
     for (int i = 0; i < recents.size(); i++) {
       checkHeight(recents.get(i), first + i, "recent", i);
@@ -125,7 +126,7 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
   }
 
   private static void checkCheckpoints(List<Locator> checkpoints) {
-    Range.check(checkpoints.size(), 1, Integer.MAX_VALUE, "the number of checkpoints");
+    FieldRangeCheck.check(checkpoints.size(), 1, Integer.MAX_VALUE, "the number of checkpoints");
     for (int i = 0; i < checkpoints.size(); i++) {
       checkHeight(checkpoints.get(i), (long) i * CHECKPOINT_INTERVAL, "checkpoint", i);
     }
@@ -133,7 +134,8 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
 
   private static void checkHeight(Locator locator, long expected, String list, int index) {
     if (locator.height() != expected) {
-      Range.check(locator.height(), expected, expected, "the height of " + list + " " + index);
+      FieldRangeCheck.check(
+          locator.height(), expected, expected, "the height of " + list + " " + index);
     }
   }
 
@@ -150,7 +152,8 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
   private static void checkAgreement(List<Locator> recents, List<Locator> checkpoints) {
     long height = last(recents);
     long lowest = last(checkpoints) - RECENTS_MAX;
-    Range.check(height, lowest, Range.U32_MAX, "the last height of the recents");
+    FieldRangeCheck.check(
+        height, lowest, FieldRangeCheck.U32_MAX, "the last height of the recents");
     long first = recents.get(0).height();
     for (Locator checkpoint : checkpoints) {
       long index = checkpoint.height() - first;

@@ -3,7 +3,7 @@ package io.fencewire.protocol.wire;
 import java.util.Locale;
 
 /** Asks for the blocks from start to before end (u32 heights). */
-public record BlockRequest(long start, long end) implements Message {
+public record BlockRequest(long start, long end) implements WireMessage {
   /** The most blocks that one answer may have. */
   public static final int BLOCKS_MAX = 5;
 
@@ -22,8 +22,8 @@ public record BlockRequest(long start, long end) implements Message {
   }
 
   static void checkHeights(long start, long end) {
-    Range.u32(start, "start");
-    Range.u32(end, "end");
+    FieldRangeCheck.u32(start, "start");
+    FieldRangeCheck.u32(end, "end");
     if (start >= end) {
       throw new IllegalArgumentException(String.format(
           Locale.ROOT,

@@ -8,7 +8,7 @@ package io.fencewire.protocol.wire;
  *     the older form, which has none
  */
 public record BlockResponse(long start, long end, Bytes blocks, int consensusVersion)
-    implements Message {
+    implements WireMessage {
   /** From this consensus version on the newer form is written. */
   public static final int CONSENSUS_MIN = 12;
 
@@ -18,7 +18,7 @@ public record BlockResponse(long start, long end, Bytes blocks, int consensusVer
   /** Checks the heights as the request does, and that there is none of the first block. */
   public BlockResponse {
     BlockRequest.checkHeights(start, end);
-    Range.check(start, 1, Range.U32_MAX, "start");
+    FieldRangeCheck.check(start, 1, FieldRangeCheck.U32_MAX, "start");
     if (consensusVersion != 0) {
       checkVersion(consensusVersion);
     }
@@ -39,7 +39,7 @@ public record BlockResponse(long start, long end, Bytes blocks, int consensusVer
   }
 
   /** Blocks, or the word that there are none. */
-  static Message decode(ByteReader in) throws WireException {
+  static WireMessage decode(ByteReader in) throws WireException {
     long first = in.u32("start");
     if (first == NoBlocks.FORM) {
       return NoBlocks.decode(in);
@@ -54,6 +54,6 @@ public record BlockResponse(long start, long end, Bytes blocks, int consensusVer
   }
 
   private static void checkVersion(int version) {
-    Range.check(version, CONSENSUS_MIN, 0xffff, "the consensus version");
+    FieldRangeCheck.check(version, CONSENSUS_MIN, 0xffff, "the consensus version");
   }
 }

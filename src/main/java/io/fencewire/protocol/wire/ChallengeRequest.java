@@ -14,14 +14,14 @@ import io.fencewire.peer.PeerId;
  */
 public record ChallengeRequest(
     long version, int listenPort, NodeType nodeType, PeerId address, long nonce)
-    implements Message {
+    implements WireMessage {
   /** Newer nodes of snarkOS append the revision they were built from: 40 bytes of ASCII. */
   private static final int REVISION = 40;
 
   /** Checks the ranges. */
   public ChallengeRequest {
-    Range.u32(version, "version");
-    Range.u16(listenPort, "listener port");
+    FieldRangeCheck.u32(version, "version");
+    FieldRangeCheck.u16(listenPort, "listener port");
   }
 
   @Override

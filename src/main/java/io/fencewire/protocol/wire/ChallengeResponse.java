@@ -9,7 +9,7 @@ package io.fencewire.protocol.wire;
  * @param nonce drawn for this signature, so that nobody can choose what we sign
  */
 public record ChallengeResponse(Bytes genesis, Bytes restrictionsId, Bytes signature, long nonce)
-    implements Message {
+    implements WireMessage {
   /** Length of the field that names the network. */
   public static final int GENESIS_SIZE = 280;
 
@@ -21,9 +21,9 @@ public record ChallengeResponse(Bytes genesis, Bytes restrictionsId, Bytes signa
 
   /** Checks the lengths. */
   public ChallengeResponse {
-    Range.size(genesis, GENESIS_SIZE, "genesis");
-    Range.size(restrictionsId, RESTRICTIONS_SIZE, "restrictions id");
-    Range.check(signature.size(), 1, SIGNATURE_MAX, "the length of signature");
+    FieldRangeCheck.size(genesis, GENESIS_SIZE, "genesis");
+    FieldRangeCheck.size(restrictionsId, RESTRICTIONS_SIZE, "restrictions id");
+    FieldRangeCheck.check(signature.size(), 1, SIGNATURE_MAX, "the length of signature");
   }
 
   @Override

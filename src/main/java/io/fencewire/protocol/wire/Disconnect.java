@@ -1,7 +1,7 @@
 package io.fencewire.protocol.wire;
 
 /** Last word on a connection: why it ends. The port is meant only with code 14. */
-public record Disconnect(int code, int port) implements Message {
+public record Disconnect(int code, int port) implements WireMessage {
   /** "Your port is closed": the one reason that is followed by a port. */
   private static final int PORT_IS_CLOSED = 14;
 
@@ -10,8 +10,9 @@ public record Disconnect(int code, int port) implements Message {
 
   /** Checks the ranges, and that a port comes with code 14 alone. */
   public Disconnect {
-    Range.u8(code, "code");
-    Range.check(port, 0, code == PORT_IS_CLOSED ? 0xffff : 0, "port (code is " + code + ")");
+    FieldRangeCheck.u8(code, "code");
+    FieldRangeCheck.check(
+        port, 0, code == PORT_IS_CLOSED ? 0xffff : 0, "port (code is " + code + ")");
   }
 
   @Override

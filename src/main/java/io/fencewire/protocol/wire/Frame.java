@@ -8,12 +8,12 @@ public final class Frame {
   static final int HEADER = Integer.BYTES + Short.BYTES;
 
   /** How long the frame of a message is. */
-  public static int length(Message message) {
+  public static int length(WireMessage message) {
     return message instanceof Batch batch ? HEADER + batch.size() : encode(message).length;
   }
 
   /** Length, id and body of the message. */
-  public static byte[] encode(Message message) {
+  public static byte[] encode(WireMessage message) {
     // what carries much is written into an array of just its size, and not copied again
     ByteWriter out = new ByteWriter(
         message instanceof Batch batch
@@ -26,15 +26,15 @@ public final class Frame {
   }
 
   /** Appends length, id and body of the message. */
-  public static void encode(Message message, ByteWriter out) {
+  public static void encode(WireMessage message, ByteWriter out) {
     int start = out.size();
     out.u32(0).u16(message.type().id());
     message.encode(out);
     out.u32At(start, out.size() - start - Integer.BYTES);
   }
 
-  /** The message that {@link #encode(Message, ByteWriter)} wrote; it may have any length. */
-  public static Message decode(ByteReader in) throws WireException {
+  /** The message that {@link #encode(WireMessage, ByteWriter)} wrote; it may have any length. */
+  public static WireMessage decode(ByteReader in) throws WireException {
     ByteReader frame = in.part(in.u32("length of the message"), "message");
     int id = frame.u16("message id");
     MessageType type = MessageType.ofId(id);
@@ -46,7 +46,7 @@ public final class Frame {
   }
 
   /** The message of this type whose body {@code in} reads, to the last byte. */
-  static Message decode(MessageType type, ByteReader in) throws WireException {
+  static WireMessage decode(MessageType type, ByteReader in) throws WireException {
     return decode(type, in, false);
   }
 
@@ -55,9 +55,9 @@ public final class Frame {
    *
    * @param longer whether it may have the form of 2025 and later
    */
-  static Message decode(MessageType type, ByteReader in, boolean longer) throws WireException {
+  static WireMessage decode(MessageType type, ByteReader in, boolean longer) throws WireException {
     try {
-      Message message = type.decodeBody(in, longer);
+      WireMessage message = type.decodeBody(in, longer);
       in.end();
       return message;
     } catch (IllegalArgumentException e) {

@@ -60,7 +60,7 @@ public final class FrameDecoder {
    *
    * @throws WireException if the stream holds something else; then it is of no further use
    */
-  public @Nullable Message next() throws WireException {
+  public @Nullable WireMessage next() throws WireException {
     if (failure != null) {
       throw failure;
     }
@@ -120,7 +120,7 @@ public final class FrameDecoder {
     return buffer.length;
   }
 
-  private @Nullable Message decode() throws WireException {
+  private @Nullable WireMessage decode() throws WireException {
     if (buffered() < Integer.BYTES) {
       return null;
     }
@@ -136,10 +136,10 @@ public final class FrameDecoder {
     return buffered() < frame ? null : decode(type, start + frame);
   }
 
-  private Message decode(MessageType type, int to) throws WireException {
+  private WireMessage decode(MessageType type, int to) throws WireException {
     try {
       ByteReader body = new ByteReader(buffer, start + Frame.HEADER, to);
-      Message message = Frame.decode(type, body, limits.hasLongerForms());
+      WireMessage message = Frame.decode(type, body, limits.hasLongerForms());
       advance(to);
       return message;
     } catch (WireException e) {

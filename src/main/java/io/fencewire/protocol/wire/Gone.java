@@ -3,7 +3,7 @@ package io.fencewire.protocol.wire;
 import java.util.List;
 
 /** The sender was asked for these batches and does not have them. */
-public record Gone(List<LogRange> ranges) implements Message {
+public record Gone(List<LogRange> ranges) implements WireMessage {
   /** Checks their number. */
   public Gone {
     ranges = LogRange.checked(ranges);

@@ -3,7 +3,7 @@ package io.fencewire.protocol.wire;
 import java.util.List;
 
 /** The sender has these batches, and will not send them unless it is asked to. */
-public record Have(List<LogRange> ranges) implements Message {
+public record Have(List<LogRange> ranges) implements WireMessage {
   /** Checks their number. */
   public Have {
     ranges = LogRange.checked(ranges);

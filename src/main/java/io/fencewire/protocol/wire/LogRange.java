@@ -56,7 +56,7 @@ public record LogRange(LogId log, long from, long to) {
   }
 
   static List<LogRange> checked(List<LogRange> ranges) {
-    Range.check(ranges.size(), 1, RANGES_MAX, "the number of ranges");
+    FieldRangeCheck.check(ranges.size(), 1, RANGES_MAX, "the number of ranges");
     return List.copyOf(ranges);
   }
 }

@@ -28,7 +28,7 @@ public enum MessageType {
   UNCONFIRMED_SOLUTION(11, UnconfirmedSolution.class, UnconfirmedSolution::decode),
   UNCONFIRMED_TRANSACTION(12, UnconfirmedTransaction.class, UnconfirmedTransaction::decode),
   /** The responder's last word of the handshake. */
-  VERDICT(256, Verdict.class, Verdict::decode),
+  VERDICT(256, HandshakeVerdict.class, HandshakeVerdict::decode),
   /** A ping that is answered with the same number. */
   NONCE_PING(257, NoncePing.class, NoncePing::decode),
   NONCE_PONG(258, NoncePong.class, NoncePong::decode),
@@ -53,7 +53,7 @@ public enum MessageType {
 
   /** Reads the body of a message. */
   private interface Decoder {
-    Message decode(ByteReader in) throws WireException;
+    WireMessage decode(ByteReader in) throws WireException;
   }
 
   private static final int EXTENSIONS_FROM = 256;
@@ -75,16 +75,16 @@ public enum MessageType {
       VALUES[VALUES.length - 1].id);
 
   private final int id;
-  private final Class<? extends Message> messages;
+  private final Class<? extends WireMessage> messages;
   private final Decoder decoder;
   private final Decoder longer;
 
-  MessageType(int id, Class<? extends Message> messages, Decoder decoder) {
+  MessageType(int id, Class<? extends WireMessage> messages, Decoder decoder) {
     this(id, messages, decoder, decoder);
   }
 
   /** One that snarkOS has had a longer form of since 2025. */
-  MessageType(int id, Class<? extends Message> messages, Decoder decoder, Decoder longer) {
+  MessageType(int id, Class<? extends WireMessage> messages, Decoder decoder, Decoder longer) {
     this.id = id;
     this.messages = messages;
     this.decoder = decoder;
@@ -111,12 +111,12 @@ public enum MessageType {
   }
 
   /** The type whose class in the table is this one. */
-  static MessageType of(Class<? extends Message> messages) {
+  static MessageType of(Class<? extends WireMessage> messages) {
     return Objects.requireNonNull(BY_CLASS.get(messages), "a message without a type");
   }
 
   /** Reads the body, which may have the longer form only if the caller says so. */
-  Message decodeBody(ByteReader in, boolean mayBeLonger) throws WireException {
+  WireMessage decodeBody(ByteReader in, boolean mayBeLonger) throws WireException {
     return (mayBeLonger ? longer : decoder).decode(in);
   }
 }

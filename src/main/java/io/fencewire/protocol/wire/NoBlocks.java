@@ -7,9 +7,9 @@ package io.fencewire.protocol.wire;
  * @param why what is wrong with the heights
  * @param height the block that says it: the oldest that the sender gives, or the newest that it has
  */
-public record NoBlocks(long start, long end, Why why, long height) implements Message {
+public record NoBlocks(long start, long end, Why why, long height) implements WireMessage {
   /** Stands where a BlockResponse has a start, and says that this form follows. */
-  static final long FORM = Range.U32_MAX;
+  static final long FORM = FieldRangeCheck.U32_MAX;
 
   /** Why there are no blocks, in the order of their codes. */
   public enum Why {
@@ -23,8 +23,9 @@ public record NoBlocks(long start, long end, Why why, long height) implements Me
   public NoBlocks {
     BlockRequest.checkHeights(start, end);
     switch (why) {
-      case PRUNED -> Range.check(height, start + 1, Range.U32_MAX, "the oldest block");
-      case NOT_YET -> Range.check(height, 0, end - 2, "the newest block");
+      case PRUNED ->
+        FieldRangeCheck.check(height, start + 1, FieldRangeCheck.U32_MAX, "the oldest block");
+      case NOT_YET -> FieldRangeCheck.check(height, 0, end - 2, "the newest block");
     }
   }
 

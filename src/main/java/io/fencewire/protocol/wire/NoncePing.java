@@ -1,7 +1,7 @@
 package io.fencewire.protocol.wire;
 
 /** A ping whose answer carries the same nonce. */
-public record NoncePing(long nonce) implements Message {
+public record NoncePing(long nonce) implements WireMessage {
   @Override
   public void encode(ByteWriter out) {
     out.u64(nonce);

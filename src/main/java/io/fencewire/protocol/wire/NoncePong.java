@@ -1,7 +1,7 @@
 package io.fencewire.protocol.wire;
 
 /** The answer to a NoncePing. */
-public record NoncePong(long nonce) implements Message {
+public record NoncePong(long nonce) implements WireMessage {
   @Override
   public void encode(ByteWriter out) {
     out.u64(nonce);

@@ -33,8 +33,8 @@ public record PeerInfo(Hint hint, Bytes genesis, Bytes restrictionsId) {
   public record Hint(long version, int listenPort, NodeType nodeType, PeerId address) {
     /** Checks the ranges. */
     public Hint {
-      Range.u32(version, "version");
-      Range.u16(listenPort, "listener port");
+      FieldRangeCheck.u32(version, "version");
+      FieldRangeCheck.u16(listenPort, "listener port");
     }
 
     /** The payload of the first message. */

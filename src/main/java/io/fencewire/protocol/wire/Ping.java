@@ -16,16 +16,16 @@ public record Ping(
     long version,
     NodeType nodeType,
     @Nullable BlockLocators locators,
-    @Nullable Long oldest) implements Message {
+    @Nullable Long oldest) implements WireMessage {
   private static final int NO_BLOCKS = 0;
   private static final int BLOCKS = 1;
   private static final int BLOCKS_AND_OLDEST = 2;
 
   /** Checks the ranges, and that nobody names an oldest block without the others. */
   public Ping {
-    Range.u32(version, "version");
+    FieldRangeCheck.u32(version, "version");
     if (oldest != null) {
-      Range.u32(oldest, "oldest block");
+      FieldRangeCheck.u32(oldest, "oldest block");
       if (locators == null) {
         throw new IllegalArgumentException(
             "the oldest block is " + oldest + " without block locators; none would be right");

@@ -1,7 +1,7 @@
 package io.fencewire.protocol.wire;
 
 /** Answer to a Ping. */
-public record Pong(Fork fork) implements Message {
+public record Pong(Fork fork) implements WireMessage {
   /** What the answering node says of our chain; the ordinal is the byte on the wire. */
   public enum Fork {
     FORK,

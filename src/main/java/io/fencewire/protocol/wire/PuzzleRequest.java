@@ -1,7 +1,7 @@
 package io.fencewire.protocol.wire;
 
 /** Asks for the puzzle of the epoch. */
-public record PuzzleRequest() implements Message {
+public record PuzzleRequest() implements WireMessage {
   /** Appends nothing: the message has no body. */
   @Override
   public void encode(ByteWriter out) {}

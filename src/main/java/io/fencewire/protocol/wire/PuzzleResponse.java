@@ -6,14 +6,14 @@ package io.fencewire.protocol.wire;
  * @param epochHash 32 bytes
  * @param header the 280 bytes of the latest block's header, undecoded
  */
-public record PuzzleResponse(Bytes epochHash, Bytes header) implements Message {
+public record PuzzleResponse(Bytes epochHash, Bytes header) implements WireMessage {
   private static final int EPOCH_HASH_SIZE = 32;
   private static final int HEADER_SIZE = 280;
 
   /** Checks the lengths. */
   public PuzzleResponse {
-    Range.size(epochHash, EPOCH_HASH_SIZE, "epoch hash");
-    Range.size(header, HEADER_SIZE, "header");
+    FieldRangeCheck.size(epochHash, EPOCH_HASH_SIZE, "epoch hash");
+    FieldRangeCheck.size(header, HEADER_SIZE, "header");
   }
 
   @Override

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param failure null if there is an answer
  * @param body the answer, or a sentence on what went wrong
  */
-public record Reply(long id, @Nullable Failure failure, Bytes body) implements Message {
+public record Reply(long id, @Nullable Failure failure, Bytes body) implements WireMessage {
   /** Checks that it can travel. */
   public Reply {
-    Range.u32(id, "the id of a request");
-    Range.check(body.size(), 0, Limits.PRIVATE_BODY_MAX, "the length of an answer");
+    FieldRangeCheck.u32(id, "the id of a request");
+    FieldRangeCheck.check(body.size(), 0, WireLimits.PRIVATE_BODY_MAX, "the length of an answer");
     StreamReset.checkTold(failure);
   }
 

@@ -8,13 +8,13 @@ package io.fencewire.protocol.wire;
  * @param patience for how many milliseconds the answer is waited for
  */
 public record Request(long id, long call, long patience, String topic, Bytes body)
-    implements Message {
+    implements WireMessage {
   /** Checks that it can travel. */
   public Request {
-    Range.u32(id, "the id of a request");
-    Range.check(patience, 1, Range.U32_MAX, "the patience for a request");
+    FieldRangeCheck.u32(id, "the id of a request");
+    FieldRangeCheck.check(patience, 1, FieldRangeCheck.U32_MAX, "the patience for a request");
     TopicMessage.check(topic);
-    Range.check(body.size(), 0, Limits.PRIVATE_BODY_MAX, "the length of a request");
+    FieldRangeCheck.check(body.size(), 0, WireLimits.PRIVATE_BODY_MAX, "the length of a request");
   }
 
   @Override

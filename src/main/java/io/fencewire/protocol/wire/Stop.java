@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The sender gets these logs from another peer. It only wants to hear which batches there are. */
-public record Stop(List<LogId> logs) implements Message {
+public record Stop(List<LogId> logs) implements WireMessage {
   /** Checks their number. */
   public Stop {
-    Range.check(logs.size(), 1, LogRange.RANGES_MAX, "the number of logs");
+    FieldRangeCheck.check(logs.size(), 1, LogRange.RANGES_MAX, "the number of logs");
     logs = List.copyOf(logs);
   }
 

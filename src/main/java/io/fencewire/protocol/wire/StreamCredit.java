@@ -6,12 +6,12 @@ package io.fencewire.protocol.wire;
  * @param taken so many bytes, from the beginning
  * @param room so many bytes may follow them
  */
-public record StreamCredit(long id, long taken, long room) implements Message {
+public record StreamCredit(long id, long taken, long room) implements WireMessage {
   /** Checks that it can travel. */
   public StreamCredit {
-    Range.u32(id, "the id of a stream");
-    Range.check(taken, 0, Long.MAX_VALUE / 2, "the number of bytes taken");
-    Range.u32(room, "the room of a stream");
+    FieldRangeCheck.u32(id, "the id of a stream");
+    FieldRangeCheck.check(taken, 0, Long.MAX_VALUE / 2, "the number of bytes taken");
+    FieldRangeCheck.u32(room, "the room of a stream");
   }
 
   @Override

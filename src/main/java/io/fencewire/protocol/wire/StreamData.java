@@ -5,7 +5,7 @@ package io.fencewire.protocol.wire;
  *
  * @param last whether none follow in this direction
  */
-public record StreamData(long id, boolean last, Bytes body) implements Message {
+public record StreamData(long id, boolean last, Bytes body) implements WireMessage {
   /** What stands before the bytes. */
   static final int HEADER = 2 * Integer.BYTES + 1;
 
@@ -17,8 +17,8 @@ public record StreamData(long id, boolean last, Bytes body) implements Message {
 
   /** Checks that it can travel. */
   public StreamData {
-    Range.u32(id, "the id of a stream");
-    Range.check(body.size(), 0, BODY_MAX, "the length of a piece");
+    FieldRangeCheck.u32(id, "the id of a stream");
+    FieldRangeCheck.check(body.size(), 0, BODY_MAX, "the length of a piece");
   }
 
   @Override

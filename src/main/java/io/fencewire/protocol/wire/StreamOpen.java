@@ -7,10 +7,10 @@ package io.fencewire.protocol.wire;
  * @param id an odd number if the sender has dialled the connection, else an even one, and higher
  *     each time
  */
-public record StreamOpen(long id, String topic) implements Message {
+public record StreamOpen(long id, String topic) implements WireMessage {
   /** Checks that it can travel. */
   public StreamOpen {
-    Range.u32(id, "the id of a stream");
+    FieldRangeCheck.u32(id, "the id of a stream");
     TopicMessage.check(topic);
   }
 

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param failure REFUSED, NO_HANDLER or BUSY
  * @param code what the sender's application means by it
  */
-public record StreamReset(long id, Failure failure, long code) implements Message {
+public record StreamReset(long id, Failure failure, long code) implements WireMessage {
   /** Checks that it can travel. */
   public StreamReset {
-    Range.u32(id, "the id of a stream");
-    Range.u32(code, "the code of a reset");
+    FieldRangeCheck.u32(id, "the id of a stream");
+    FieldRangeCheck.u32(code, "the code of a reset");
     checkTold(failure);
   }
 

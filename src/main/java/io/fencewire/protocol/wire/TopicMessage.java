@@ -35,11 +35,11 @@ public final class TopicMessage {
    *
    * @throws IllegalArgumentException if the topic or the body can't travel; says what would
    */
-  public static Message of(String topic, Bytes body) {
+  public static WireMessage of(String topic, Bytes body) {
     check(topic);
-    if (body.size() > Limits.PRIVATE_BODY_MAX) {
+    if (body.size() > WireLimits.PRIVATE_BODY_MAX) {
       throw new IllegalArgumentException(
-          "an item has at most " + Limits.PRIVATE_BODY_MAX + " bytes, not " + body.size());
+          "an item has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not " + body.size());
     }
     return switch (topic) {
       case TRANSACTIONS -> new UnconfirmedTransaction(transactionId(body), body);

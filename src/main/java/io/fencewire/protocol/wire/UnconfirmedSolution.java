@@ -7,7 +7,7 @@ package io.fencewire.protocol.wire;
  *     the solution
  * @param solution undecoded
  */
-public record UnconfirmedSolution(long id, Bytes solution) implements Message {
+public record UnconfirmedSolution(long id, Bytes solution) implements WireMessage {
   @Override
   public void encode(ByteWriter out) {
     out.u64(id).data(solution);

@@ -7,12 +7,12 @@ package io.fencewire.protocol.wire;
  *     with the transaction
  * @param transaction undecoded
  */
-public record UnconfirmedTransaction(Bytes id, Bytes transaction) implements Message {
+public record UnconfirmedTransaction(Bytes id, Bytes transaction) implements WireMessage {
   private static final int ID_SIZE = 32;
 
   /** Checks the length of the id. */
   public UnconfirmedTransaction {
-    Range.size(id, ID_SIZE, "transaction id");
+    FieldRangeCheck.size(id, ID_SIZE, "transaction id");
   }
 
   @Override

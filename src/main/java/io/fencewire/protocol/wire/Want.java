@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param follow whether it asks for all that follow in the same logs, too
  */
-public record Want(List<LogRange> ranges, boolean follow) implements Message {
+public record Want(List<LogRange> ranges, boolean follow) implements WireMessage {
   /** Checks their number. */
   public Want {
     ranges = LogRange.checked(ranges);

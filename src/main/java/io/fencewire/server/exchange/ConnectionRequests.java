@@ -5,10 +5,10 @@ import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -260,7 +260,7 @@ public final class ConnectionRequests {
   }
 
   /** Whether this is such a request, or the answer to one. */
-  public boolean isInternal(Message message) {
+  public boolean isInternal(WireMessage message) {
     Asked open = message instanceof Reply reply ? asked.get(reply.id()) : null;
     return message instanceof Request request
         ? isInternal(request.topic())

@@ -1,14 +1,14 @@
 package io.fencewire.server.exchange;
 
 import io.fencewire.peer.Failure;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.StreamCredit;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.StreamReset;
+import io.fencewire.protocol.wire.StreamWindow;
 import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.protocol.wire.Window;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ public final class ConnectionStreams {
 
   private final boolean dialled;
   private final Map<Long, Stream> streams = new LinkedHashMap<>();
-  private final ArrayDeque<Message> words = new ArrayDeque<>();
+  private final ArrayDeque<WireMessage> words = new ArrayDeque<>();
 
   // Those with something to send; each has its turn, one piece at a time.
   private final ArrayDeque<Stream> ready = new ArrayDeque<>();
@@ -72,7 +72,7 @@ public final class ConnectionStreams {
 
     /** Whether a credit allows enough to be worth a message. */
     private boolean isMore(StreamCredit credit) {
-      long allowed = credit.taken() + Math.min(credit.room(), Window.SIZE_MAX);
+      long allowed = credit.taken() + Math.min(credit.room(), StreamWindow.SIZE_MAX);
       boolean more = allowed - granted >= CREDIT_MIN || (ended && !taken && credit.taken() > bytes);
       granted = more ? Math.max(granted, allowed) : granted;
       return more;
@@ -121,7 +121,7 @@ public final class ConnectionStreams {
     }
 
     /** Refuses what the peer can't say yet. Otherwise it could put a whole file into our memory. */
-    private void check(Message message) throws WireException {
+    private void check(WireMessage message) throws WireException {
       if (end == null) {
         throw new WireException(message.type()
             + " was found before the stream was taken; a reset alone would be right");
@@ -186,7 +186,7 @@ public final class ConnectionStreams {
   }
 
   /** An end of ours says something. What it says of a stream that is over is dropped. */
-  public void write(Message message) {
+  public void write(WireMessage message) {
     if (message instanceof StreamData data) {
       Stream stream = streams.get(data.id());
       if (stream != null) {
@@ -249,7 +249,7 @@ public final class ConnectionStreams {
    * Whether a message is one that the credit of an open stream covers. Others cost the peer
    * nothing.
    */
-  public boolean isCovered(Message message) {
+  public boolean isCovered(WireMessage message) {
     if (message instanceof StreamData data) {
       return streams.containsKey(data.id()) && (data.last() || data.body().size() > 0);
     }
@@ -269,7 +269,7 @@ public final class ConnectionStreams {
    *
    * @throws WireException if it sends more than there is room for, or says what can't be
    */
-  public @Nullable Long received(Message message) throws WireException {
+  public @Nullable Long received(WireMessage message) throws WireException {
     if (message instanceof StreamData data) {
       Stream stream = streams.get(data.id());
       if (stream != null) {
@@ -303,8 +303,8 @@ public final class ConnectionStreams {
   }
 
   /** What is to be written next: all words, then so many bytes of the streams in turn. */
-  public List<Message> take(int bytes) {
-    List<Message> taken = new ArrayList<>(words);
+  public List<WireMessage> take(int bytes) {
+    List<WireMessage> taken = new ArrayList<>(words);
     words.clear();
     int left = bytes;
     while (left > 0 && !ready.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.fencewire.server.flight;
 
-import io.fencewire.common.SavedText;
+import io.fencewire.common.TextFileDecoder;
 import io.fencewire.server.flight.FlightRecord.Header;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -41,7 +41,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
 
   private static String text(Path file) throws IOException {
     try {
-      String text = SavedText.of(Files.readAllBytes(file));
+      String text = TextFileDecoder.of(Files.readAllBytes(file));
       return text.indexOf('\n') < 0 ? text.replace('\r', '\n') : text;
     } catch (IllegalArgumentException wrong) {
       throw new IOException(file + " is no text in UTF-8: " + wrong.getMessage(), wrong);
@@ -81,7 +81,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
   /** What was read so far. */
   private static final class Reading {
     private final List<FlightRecord> records = new ArrayList<>();
-    private List<Entry> entries = new ArrayList<>();
+    private List<FlightEntry> entries = new ArrayList<>();
     private @Nullable Header header;
 
     private void take(JsonObject line) {
@@ -91,7 +91,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
         header = next;
       } else if (header == null) {
         throw new IllegalArgumentException("this is no flight record: a first line names \""
-            + FlightLines.VERSION_KEY + "\": " + FlightLines.VERSION);
+            + FlightFormatter.VERSION_KEY + "\": " + FlightFormatter.VERSION);
       } else {
         entries.add(FlightParser.entry(line));
       }

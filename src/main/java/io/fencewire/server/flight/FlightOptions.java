@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the flight recorder is told at its start.
  *
- * @param entries how many entries of each {@link Lane} a server keeps
+ * @param entries how many entries of each {@link FlightCategory} a server keeps
  * @param folder where a server writes them when a connection has ended as none may; null for
  *     nowhere
  */

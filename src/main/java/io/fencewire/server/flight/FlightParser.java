@@ -1,7 +1,7 @@
 package io.fencewire.server.flight;
 
-import io.fencewire.common.Letters;
-import io.fencewire.common.Word;
+import io.fencewire.common.EnumNames;
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
@@ -12,17 +12,17 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.server.flight.FlightEvent.Became;
+import io.fencewire.server.flight.FlightEvent.Began;
+import io.fencewire.server.flight.FlightEvent.Commanded;
+import io.fencewire.server.flight.FlightEvent.Connected;
+import io.fencewire.server.flight.FlightEvent.Ended;
+import io.fencewire.server.flight.FlightEvent.Leased;
+import io.fencewire.server.flight.FlightEvent.Order;
+import io.fencewire.server.flight.FlightEvent.Prepared;
+import io.fencewire.server.flight.FlightEvent.Timed;
+import io.fencewire.server.flight.FlightEvent.Timing;
 import io.fencewire.server.flight.FlightRecord.Header;
-import io.fencewire.server.flight.Note.Became;
-import io.fencewire.server.flight.Note.Began;
-import io.fencewire.server.flight.Note.Commanded;
-import io.fencewire.server.flight.Note.Connected;
-import io.fencewire.server.flight.Note.Ended;
-import io.fencewire.server.flight.Note.Leased;
-import io.fencewire.server.flight.Note.Order;
-import io.fencewire.server.flight.Note.Prepared;
-import io.fencewire.server.flight.Note.Timed;
-import io.fencewire.server.flight.Note.Timing;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reads the lines that {@link FlightLines} writes. Whatever else a line is, it is refused with an
+ * Reads the lines that {@link FlightFormatter} writes. Whatever else a line is, it is refused with an
  * {@link IllegalArgumentException} that says what is missing or wrong in it.
  */
 final class FlightParser {
@@ -42,28 +42,28 @@ final class FlightParser {
     try {
       return new JsonObject(line);
     } catch (DecodeException | ClassCastException noObject) {
-      throw new IllegalArgumentException(
-          "this is no JSON object" + Letters.hint(line.substring(0, Math.min(1, line.length()))));
+      throw new IllegalArgumentException("this is no JSON object"
+          + InvisibleCharacters.hint(line.substring(0, Math.min(1, line.length()))));
     }
   }
 
   /** Whether a line begins a record. */
   static boolean isHeader(JsonObject json) {
-    return json.containsKey(FlightLines.VERSION_KEY);
+    return json.containsKey(FlightFormatter.VERSION_KEY);
   }
 
   static Header header(JsonObject json) {
-    long version = number(json, FlightLines.VERSION_KEY);
-    if (version != FlightLines.VERSION) {
+    long version = number(json, FlightFormatter.VERSION_KEY);
+    if (version != FlightFormatter.VERSION) {
       throw new IllegalArgumentException("a flight record of version " + version + "; this program"
-          + " reads version " + FlightLines.VERSION);
+          + " reads version " + FlightFormatter.VERSION);
     }
     if (!(json.getValue("dropped") instanceof JsonObject dropped)) {
       throw new IllegalArgumentException("dropped is missing, or no object");
     }
-    Map<Lane, Long> lanes = new EnumMap<>(Lane.class);
-    for (Lane lane : Lane.values()) {
-      lanes.put(lane, number(dropped, Word.of(lane)));
+    Map<FlightCategory, Long> lanes = new EnumMap<>(FlightCategory.class);
+    for (FlightCategory lane : FlightCategory.values()) {
+      lanes.put(lane, number(dropped, EnumNames.of(lane)));
     }
     return new Header(
         text(json, "node"),
@@ -74,8 +74,8 @@ final class FlightParser {
         lanes);
   }
 
-  static Entry entry(JsonObject json) {
-    return new Entry(
+  static FlightEntry entry(JsonObject json) {
+    return new FlightEntry(
         number(json, "number"),
         number(json, "at"),
         number(json, "connection"),
@@ -84,7 +84,7 @@ final class FlightParser {
         note(json));
   }
 
-  private static Note note(JsonObject json) {
+  private static FlightEvent note(JsonObject json) {
     String what = text(json, "what");
     return switch (what) {
       case "began" -> new Began(word(json, "direction", Direction.class), remote(json));
@@ -148,7 +148,7 @@ final class FlightParser {
   private static <E extends Enum<E>> E word(JsonObject json, String key, Class<E> type) {
     String said = text(json, key);
     return Arrays.stream(type.getEnumConstants())
-        .filter(constant -> Word.of(constant).equals(said))
+        .filter(constant -> EnumNames.of(constant).equals(said))
         .findAny()
         .orElseThrow(() ->
             new IllegalArgumentException(key + " = '" + said + "' is no " + type.getSimpleName()));

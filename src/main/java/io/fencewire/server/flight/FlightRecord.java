@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param entries oldest first, without those that were forgotten
  */
-public record FlightRecord(Header header, List<Entry> entries) {
+public record FlightRecord(Header header, List<FlightEntry> entries) {
   /**
    * What it is about.
    *
@@ -20,5 +20,10 @@ public record FlightRecord(Header header, List<Entry> entries) {
    * @param dropped how many entries each lane had forgotten
    */
   public record Header(
-      String node, String server, long at, long wallMillis, String why, Map<Lane, Long> dropped) {}
+      String node,
+      String server,
+      long at,
+      long wallMillis,
+      String why,
+      Map<FlightCategory, Long> dropped) {}
 }

@@ -13,57 +13,61 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to the connections of one server, the newest of it: each {@link Lane} keeps so many
+ * What happened to the connections of one server, the newest of it: each {@link FlightCategory} keeps so many
  * entries and then forgets its oldest. To be used by the server's event loop alone.
  */
 public final class FlightRecorder {
-  private final Map<Lane, Ring> lanes = new EnumMap<>(Lane.class);
+  private final Map<FlightCategory, Ring> lanes = new EnumMap<>(FlightCategory.class);
   private long number;
 
   /** An empty one that keeps so many entries of each lane. */
   public FlightRecorder(int entriesMax) {
-    for (Lane lane : Lane.values()) {
+    for (FlightCategory lane : FlightCategory.values()) {
       lanes.put(lane, new Ring(entriesMax));
     }
   }
 
-  /** Notes what has happened; the parameters are those of an {@link Entry}. */
+  /** Notes what has happened; the parameters are those of an {@link FlightEntry}. */
   public void note(
-      long at, long connection, @Nullable ConnectionToken token, @Nullable PeerId peer, Note note) {
-    Entry entry = new Entry(++number, at, connection, token, peer, note);
+      long at,
+      long connection,
+      @Nullable ConnectionToken token,
+      @Nullable PeerId peer,
+      FlightEvent note) {
+    FlightEntry entry = new FlightEntry(++number, at, connection, token, peer, note);
     Objects.requireNonNull(lanes.get(entry.lane())).add(entry);
   }
 
   /** What may not happen about the end that was just noted for this connection, if it has. */
-  public Optional<String> objection(long connection, Note.Ended end) {
-    Course course = new Course();
-    if (WrongfulClose.needsCourse(end)) {
+  public Optional<String> objection(long connection, FlightEvent.Ended end) {
+    ConnectionTrace course = new ConnectionTrace();
+    if (WrongfulCloseRules.needsCourse(end)) {
       entries(entry -> entry.connection() == connection).forEach(course::take);
     }
-    return WrongfulClose.objection(end, course);
+    return WrongfulCloseRules.objection(end, course);
   }
 
   /** All that is kept, oldest first. */
-  public List<Entry> entries() {
+  public List<FlightEntry> entries() {
     return entries(any -> true);
   }
 
-  private List<Entry> entries(Predicate<Entry> wanted) {
-    List<Entry> found = new ArrayList<>();
+  private List<FlightEntry> entries(Predicate<FlightEntry> wanted) {
+    List<FlightEntry> found = new ArrayList<>();
     for (Ring ring : lanes.values()) {
-      for (Entry entry : ring.entries) {
+      for (FlightEntry entry : ring.entries) {
         if (wanted.test(entry)) {
           found.add(entry);
         }
       }
     }
-    found.sort(Comparator.comparingLong(Entry::number));
+    found.sort(Comparator.comparingLong(FlightEntry::number));
     return found;
   }
 
   /** How many entries each lane has forgotten. */
-  public Map<Lane, Long> dropped() {
-    Map<Lane, Long> dropped = new EnumMap<>(Lane.class);
+  public Map<FlightCategory, Long> dropped() {
+    Map<FlightCategory, Long> dropped = new EnumMap<>(FlightCategory.class);
     lanes.forEach((lane, ring) -> dropped.put(lane, ring.added - ring.size()));
     return dropped;
   }
@@ -76,14 +80,14 @@ public final class FlightRecorder {
   /** The last entries of a lane; it takes the room that it needs, up to its bound. */
   private static final class Ring {
     private final int max;
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<FlightEntry> entries = new ArrayList<>();
     private long added;
 
     private Ring(int max) {
       this.max = max;
     }
 
-    private void add(Entry entry) {
+    private void add(FlightEntry entry) {
       if (entries.size() < max) {
         entries.add(entry);
       } else {

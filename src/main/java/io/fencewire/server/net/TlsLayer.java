@@ -5,7 +5,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.TlsIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -157,7 +157,7 @@ public final class TlsLayer {
         return;
       }
       refused.incrementAndGet();
-      top.pipeline().get(FirstByte.class).refuse();
+      top.pipeline().get(TransportDetector.class).refuse();
       var end = top.executor().schedule(() -> cut(socket), HELLO_MILLIS, TimeUnit.MILLISECONDS);
       top.channel().closeFuture().addListener(closed -> {
         end.cancel(false);
@@ -188,7 +188,7 @@ public final class TlsLayer {
           ((NetSocketInternal) socket).channelHandlerContext().pipeline();
       pipeline.addFirst("records", handler.above());
       pipeline.addFirst("tls", handler);
-      pipeline.addFirst("first byte", new FirstByte(end));
+      pipeline.addFirst("first byte", new TransportDetector(end));
       return layer;
     }
   }
@@ -201,7 +201,7 @@ public final class TlsLayer {
       ListenAddress listen,
       Transport transport,
       Duration flush,
-      Identity identity,
+      SigningIdentity identity,
       Context context) {
     if (transport == Transport.PLAIN) {
       if (!listen.inetAddress().isLoopbackAddress()) {
@@ -211,7 +211,7 @@ public final class TlsLayer {
             listen);
       }
       return context.executeBlocking(() -> {
-        WarmUp.of(identity);
+        HandshakeWarmUp.of(identity);
         return null;
       });
     }
@@ -223,15 +223,15 @@ public final class TlsLayer {
     return workers
         .call(() -> {
           TlsIdentity tls = TlsIdentity.of(key, InstantSource.system());
-          WarmUp.of(identity);
-          WarmUp.of(tls);
+          HandshakeWarmUp.of(identity);
+          HandshakeWarmUp.of(tls);
           return new Ground(workers, tls, flush);
         })
         .onSuccess(ready -> {
           context
               .executeBlocking(
                   () -> {
-                    WarmUp.ofRecords();
+                    HandshakeWarmUp.ofRecords();
                     return ready;
                   },
                   false)
@@ -264,7 +264,7 @@ public final class TlsLayer {
     if (cause instanceof RejectedExecutionException) {
       return CloseReason.PENDING_FULL;
     }
-    if (cause instanceof FirstByte.Refused && handler.engine().getUseClientMode()) {
+    if (cause instanceof TransportDetector.Refused && handler.engine().getUseClientMode()) {
       return CloseReason.TOO_MANY_ATTEMPTS;
     }
     if (cause instanceof NotSslRecordException && peer == null) {

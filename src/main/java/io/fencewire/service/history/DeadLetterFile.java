@@ -8,7 +8,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.storage.journal.Disk;
+import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,13 +33,13 @@ final class DeadLetterFile {
 
   private static final int SLACK_BYTES = 64 * 1024;
 
-  private final Disk disk;
+  private final StorageDirectory disk;
   private final String name;
   private long size;
   private long rewrittenSize;
   private int rewrittenLetters;
 
-  DeadLetterFile(Disk disk, String name) {
+  DeadLetterFile(StorageDirectory disk, String name) {
     this.disk = disk;
     this.name = name;
   }
@@ -160,7 +160,7 @@ final class DeadLetterFile {
   }
 
   private boolean hasSize() {
-    try (Disk.Input file = disk.open(name)) {
+    try (StorageDirectory.Input file = disk.open(name)) {
       return file.size() == size;
     } catch (IOException unknown) {
       return false;
@@ -170,7 +170,7 @@ final class DeadLetterFile {
   /** Appends and fsyncs. After a failure, the next call writes at the same position. */
   void append(Changes changes) throws IOException {
     byte[] records = encode(changes);
-    try (Disk.Output file = disk.update(name)) {
+    try (StorageDirectory.Output file = disk.update(name)) {
       file.truncate(size);
       file.write(ByteBuffer.wrap(records), size);
       file.force();

@@ -1,10 +1,10 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.bus.Bookmarks;
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.Tables;
+import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.DirectMessage.AskService;
@@ -35,8 +35,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Limits;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
@@ -89,9 +89,9 @@ public final class HistoryVerticle extends VerticleBase {
   private DiscoveryAdapter adapter;
 
   @SuppressWarnings("NullAway.Init")
-  private TableDesk tables;
+  private TableRegistry tables;
 
-  private @Nullable Readers readers;
+  private @Nullable ReaderRegistry readers;
 
   /**
    * For the node with this name and identity.
@@ -121,7 +121,7 @@ public final class HistoryVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     PeerNetwork peers = PeerNetwork.of(vertx, node);
-    RandomGenerator random = Environment.of(vertx).random();
+    RandomGenerator random = RuntimeEnvironment.of(vertx).random();
     long origin = nanos();
     LongSupplier millis = () -> (nanos() - origin) / 1_000_000;
     bus = new NodeBus(vertx, node);
@@ -134,20 +134,20 @@ public final class HistoryVerticle extends VerticleBase {
         adapter.discovery()::sawLegacyNode);
     server = new SyncServer(bus, store, millis, random);
     legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
-    tables = new TableDesk(
+    tables = new TableRegistry(
         vertx,
         journal == null ? null : new TableStore(journal.disk(), journal.network()),
         failures,
         options,
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
     return vertx
-        .executeBlocking(() ->
-            new Readers(vertx, bus, journal == null ? null : journal.disk(), failures, this::ends))
+        .executeBlocking(() -> new ReaderRegistry(
+            vertx, bus, journal == null ? null : journal.disk(), failures, this::ends))
         .compose(known -> {
           readers = known;
-          Bookmarks.all(vertx).put(node, known);
-          Tables.all(vertx).put(node, tables);
-          Tables.holders(vertx, node).keySet().forEach(Tables.Holder::nodeHasStarted);
+          ReaderOffsets.all(vertx).put(node, known);
+          TableService.all(vertx).put(node, tables);
+          TableService.holders(vertx, node).keySet().forEach(TableService.Holder::nodeHasStarted);
           vertx.setPeriodic(SECOND_MILLIS, due -> {
             known.everySecond();
             tables.everySecond(journal == null ? 0 : journal.addedBytes());
@@ -175,8 +175,8 @@ public final class HistoryVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    Bookmarks.all(vertx).remove(node);
-    Tables.all(vertx).remove(node);
+    ReaderOffsets.all(vertx).remove(node);
+    TableService.all(vertx).remove(node);
     return vertx.executeBlocking(() -> {
       if (readers != null) {
         readers.close();
@@ -190,7 +190,7 @@ public final class HistoryVerticle extends VerticleBase {
   }
 
   private long nanos() {
-    return Environment.of(vertx).nanoTime().getAsLong();
+    return RuntimeEnvironment.of(vertx).nanoTime().getAsLong();
   }
 
   private void heard(Message<BusRecord> message) {
@@ -270,7 +270,7 @@ public final class HistoryVerticle extends VerticleBase {
   private void bypassRelayIfLarge(PeerId peer, SyncReply reply) {
     if (reply instanceof PullReply pull
         && pull.batches().stream().mapToInt(one -> one.batch().size()).sum()
-            > Limits.PRIVATE_BODY_MAX) {
+            > WireLimits.PRIVATE_BODY_MAX) {
       bus.tell(bus.addresses().reach(), new BypassRelay(peer));
     }
   }

@@ -1,7 +1,7 @@
 package io.fencewire.service.history;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -102,7 +102,7 @@ final class LegacyCodec {
   }
 
   private static List<LogListing> readList(ByteReader in) throws WireException {
-    Map<LogId, Ranges> logs = new LinkedHashMap<>();
+    Map<LogId, RangeSet> logs = new LinkedHashMap<>();
     Map<LogId, Long> times = new HashMap<>();
     int count = 0;
     for (int left = in.room(in.u32("logs"), PeerId.SIZE + 20, "logs"); left > 0; left--) {
@@ -117,7 +117,7 @@ final class LegacyCodec {
         if (++count > RANGES_MAX) {
           throw new WireException("a list has more than " + RANGES_MAX + " ranges");
         }
-        logs.computeIfAbsent(log, none -> new Ranges()).add(from, to);
+        logs.computeIfAbsent(log, none -> new RangeSet()).add(from, to);
       }
     }
     List<LogListing> all = new ArrayList<>();

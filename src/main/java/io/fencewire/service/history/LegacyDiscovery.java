@@ -33,7 +33,7 @@ final class LegacyDiscovery {
   private static final int RETRIES = 4;
 
   private final ReplicaDiscovery.Port port;
-  private final QuestionLimiter limiter;
+  private final SearchRateLimiter limiter;
   private final LongSupplier clock;
   private final LongSupplier jitter;
   private final Runnable onProgress;
@@ -53,7 +53,7 @@ final class LegacyDiscovery {
 
   LegacyDiscovery(
       ReplicaDiscovery.Port port,
-      QuestionLimiter limiter,
+      SearchRateLimiter limiter,
       LongSupplier clock,
       LongSupplier jitter,
       Runnable onProgress) {

@@ -5,11 +5,11 @@ import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Run;
+import io.fencewire.protocol.wire.RunNumbers;
 import io.fencewire.service.history.LegacyCodec.LogListing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,7 +50,8 @@ final class LegacyReplay {
     Map<PeerId, AuthorQueue> authors = new LinkedHashMap<>();
     listed.stream()
         .filter(one -> ranges.containsKey(one.log()))
-        .sorted((one, other) -> Run.compare(one.log(), one.time(), other.log(), other.time()))
+        .sorted(
+            (one, other) -> RunNumbers.compare(one.log(), one.time(), other.log(), other.time()))
         .forEachOrdered(one -> authors
             .computeIfAbsent(one.log().author(), none -> new AuthorQueue())
             .ranges
@@ -99,7 +100,7 @@ final class LegacyReplay {
   void pulled(PullReply reply, long nowMillis) {
     AuthorQueue author = drained.remove();
     LogRange range = author.ranges.remove();
-    Ranges done = new Ranges();
+    RangeSet done = new RangeSet();
     reply.batches().forEach(one -> done.add(one.batch().number()));
     reply.absent().forEach(one -> done.add(one.from(), one.to()));
     reply.omitted().forEach(one -> done.add(one.from(), one.to()));

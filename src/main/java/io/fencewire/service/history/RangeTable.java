@@ -1,6 +1,6 @@
 package io.fencewire.service.history;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Ranges of numbers by key. Past its limit it drops the lowest range of the key that is unchanged longest. */
 final class RangeTable<K> {
   private final int rangesMax;
-  private final Map<K, Ranges> byKey = new LinkedHashMap<>();
+  private final Map<K, RangeSet> byKey = new LinkedHashMap<>();
   private int count;
 
   /** Makes a record of one range. */
@@ -25,11 +25,11 @@ final class RangeTable<K> {
 
   /** Adds a range; false if it was known. */
   boolean add(K key, long from, long to) {
-    Ranges known = byKey.get(key);
+    RangeSet known = byKey.get(key);
     if (known != null && known.nextAbsent(from) > to) {
       return false;
     }
-    Ranges ranges = known == null ? new Ranges() : known;
+    RangeSet ranges = known == null ? new RangeSet() : known;
     count -= ranges.rangeCount();
     ranges.add(from, to);
     count += ranges.rangeCount();
@@ -42,8 +42,8 @@ final class RangeTable<K> {
   }
 
   private void dropOldest() {
-    Map.Entry<K, Ranges> oldest = byKey.entrySet().iterator().next();
-    Ranges ranges = oldest.getValue();
+    Map.Entry<K, RangeSet> oldest = byKey.entrySet().iterator().next();
+    RangeSet ranges = oldest.getValue();
     long first = ranges.next(0);
     ranges.remove(first, ranges.nextAbsent(first) - 1);
     count--;
@@ -53,7 +53,7 @@ final class RangeTable<K> {
   }
 
   boolean has(K key, long number) {
-    Ranges ranges = byKey.get(key);
+    RangeSet ranges = byKey.get(key);
     return ranges != null && ranges.has(number);
   }
 
@@ -61,7 +61,7 @@ final class RangeTable<K> {
   <R> List<R> list(@Nullable Collection<K> keys, RangeFactory<K, R> factory) {
     List<R> all = new ArrayList<>();
     for (K key : keys == null ? byKey.keySet() : keys) {
-      Ranges ranges = byKey.get(key);
+      RangeSet ranges = byKey.get(key);
       if (ranges != null) {
         ranges.all().forEach((from, to) -> all.add(factory.create(key, from, to)));
       }
@@ -73,8 +73,8 @@ final class RangeTable<K> {
   <R> List<R> without(RangeTable<K> other, RangeFactory<K, R> factory) {
     List<R> all = new ArrayList<>();
     byKey.forEach((key, ranges) -> {
-      Ranges left = ranges.copy();
-      left.removeAll(other.byKey.getOrDefault(key, new Ranges()));
+      RangeSet left = ranges.copy();
+      left.removeAll(other.byKey.getOrDefault(key, new RangeSet()));
       left.all().forEach((from, to) -> all.add(factory.create(key, from, to)));
     });
     return all;

@@ -1,7 +1,7 @@
 package io.fencewire.service.history;
 
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand;
@@ -49,22 +49,22 @@ final class ReaderCommands {
   private static final long SKEW_MILLIS = 1_000;
 
   private final NodeBus bus;
-  private final Readers readers;
+  private final ReaderRegistry readers;
   private final ReaderSync sync;
   private final Function<String, Future<List<Position>>> ends;
-  private final Environment environment;
+  private final RuntimeEnvironment environment;
 
   ReaderCommands(
       Vertx vertx,
       NodeBus bus,
-      Readers readers,
+      ReaderRegistry readers,
       ReaderSync sync,
       Function<String, Future<List<Position>>> ends) {
     this.bus = bus;
     this.readers = readers;
     this.sync = sync;
     this.ends = ends;
-    this.environment = Environment.of(vertx);
+    this.environment = RuntimeEnvironment.of(vertx);
   }
 
   Future<ReaderMessage> execute(ReaderCall call) {

@@ -15,10 +15,10 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.storage.journal.BookmarkFile;
-import io.fencewire.storage.journal.BookmarkFile.Place;
-import io.fencewire.storage.journal.Disk;
 import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.OffsetFile;
+import io.fencewire.storage.journal.OffsetFile.Place;
+import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class ReaderStore {
 
   private final String topic;
   private final String name;
-  private final @Nullable Disk disk;
+  private final @Nullable StorageDirectory disk;
   private final @Nullable DeadLetterFile letterFile;
   private final DeadLetterQueue letters;
   private final FailureLog failures;
@@ -56,7 +56,7 @@ final class ReaderStore {
   // The logs with a gap or a dead letter that is not durable, and the version that has it.
   private final Map<LogId, Long> heldLogs = new HashMap<>();
   private final Map<LogId, Position> deferred = new LinkedHashMap<>();
-  private @Nullable BookmarkFile file;
+  private @Nullable OffsetFile file;
   private ReaderState state;
   private long version;
   private boolean isStateUnsaved;
@@ -66,7 +66,7 @@ final class ReaderStore {
   private ReaderStore(
       String topic,
       String name,
-      @Nullable Disk disk,
+      @Nullable StorageDirectory disk,
       ReaderState state,
       long origin,
       FailureLog failures) {
@@ -87,7 +87,11 @@ final class ReaderStore {
    * @param origin random; see {@link Letter.Key}
    */
   static ReaderStore create(
-      @Nullable Disk disk, ReaderProgress first, long origin, long wallMillis, FailureLog failures)
+      @Nullable StorageDirectory disk,
+      ReaderProgress first,
+      long origin,
+      long wallMillis,
+      FailureLog failures)
       throws IOException {
     ReaderState state = new ReaderState(first.generation(), first.start(), wallMillis);
     ReaderStore store = new ReaderStore(first.topic(), first.name(), disk, state, origin, failures);
@@ -103,12 +107,12 @@ final class ReaderStore {
   }
 
   /** Opens the reader of this offset file. Offsets from before its last seek are ignored. Blocks. */
-  static ReaderStore load(Disk disk, String fileName, long origin, FailureLog failures)
+  static ReaderStore load(StorageDirectory disk, String fileName, long origin, FailureLog failures)
       throws IOException, WireException {
-    BookmarkFile file = new BookmarkFile(disk, fileName);
+    OffsetFile file = new OffsetFile(disk, fileName);
     try {
       ReaderState state =
-          loadState(disk, fileName.replace(BookmarkFile.ENDING, STATE_ENDING), file.generation());
+          loadState(disk, fileName.replace(OffsetFile.ENDING, STATE_ENDING), file.generation());
       if (state.generation() == file.generation()) {
         file.places()
             .forEach(
@@ -124,7 +128,7 @@ final class ReaderStore {
     }
   }
 
-  private static ReaderState loadState(Disk disk, String fileName, long generation)
+  private static ReaderState loadState(StorageDirectory disk, String fileName, long generation)
       throws IOException {
     try {
       if (disk.has(fileName)) {
@@ -148,8 +152,8 @@ final class ReaderStore {
   }
 
   /** Deletes the files of a closed reader. Blocks. */
-  static void delete(Disk disk, String topic, String name) throws IOException {
-    for (String ending : List.of(BookmarkFile.ENDING, STATE_ENDING, DeadLetterFile.ENDING)) {
+  static void delete(StorageDirectory disk, String topic, String name) throws IOException {
+    for (String ending : List.of(OffsetFile.ENDING, STATE_ENDING, DeadLetterFile.ENDING)) {
       disk.delete(stem(topic, name) + ending);
       disk.forceNames();
     }
@@ -365,7 +369,7 @@ final class ReaderStore {
     }
   }
 
-  private void saveState(Disk folder) throws IOException {
+  private void saveState(StorageDirectory folder) throws IOException {
     long savedVersion;
     ReaderState saved;
     byte[] content;
@@ -430,13 +434,13 @@ final class ReaderStore {
     letterFile.append(changes);
   }
 
-  private void replaceOffsetFile(Disk folder, long generation, List<Position> offsets)
+  private void replaceOffsetFile(StorageDirectory folder, long generation, List<Position> offsets)
       throws IOException {
     Map<LogId, Place> places = new LinkedHashMap<>();
     offsets.forEach(one -> places.put(one.log(), new Place(one.batch(), one.message())));
-    BookmarkFile next = new BookmarkFile(
-        folder, stem(topic, name) + BookmarkFile.ENDING, topic, name, generation, places);
-    BookmarkFile old = file;
+    OffsetFile next = new OffsetFile(
+        folder, stem(topic, name) + OffsetFile.ENDING, topic, name, generation, places);
+    OffsetFile old = file;
     synchronized (this) {
       file = next;
       for (Position offset : state.offsets()) { // those that were put meanwhile

@@ -29,12 +29,12 @@ final class ReaderSync {
   private static final int DIGEST_SECONDS = 15;
 
   private final NodeBus bus;
-  private final Readers readers;
+  private final ReaderRegistry readers;
   private final FailureLog failures;
   private final LongSupplier wallMillis;
   private final Set<String> askedJvms = new HashSet<>();
 
-  ReaderSync(NodeBus bus, Readers readers, FailureLog failures, LongSupplier wallMillis) {
+  ReaderSync(NodeBus bus, ReaderRegistry readers, FailureLog failures, LongSupplier wallMillis) {
     this.bus = bus;
     this.readers = readers;
     this.failures = failures;

@@ -84,7 +84,7 @@ public final class ReplicaDiscovery {
   private final Port port;
   private final LongSupplier clock;
   private final RandomGenerator random;
-  private final QuestionLimiter limiter = new QuestionLimiter();
+  private final SearchRateLimiter limiter = new SearchRateLimiter();
   private final LegacyDiscovery legacy;
   private final Map<PeerId, Long> offers = new BoundedMap<>(1_024);
   private @Nullable Search search;

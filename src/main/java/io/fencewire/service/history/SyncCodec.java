@@ -27,11 +27,11 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Limits;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -306,7 +306,7 @@ final class SyncCodec {
 
   /** Reads a batch that gossip could carry, too. */
   static Batch batch(ByteReader in) throws WireException {
-    if (Short.BYTES + in.remaining() > Limits.PRIVATE.max(MessageType.BATCH)) {
+    if (Short.BYTES + in.remaining() > WireLimits.PRIVATE.max(MessageType.BATCH)) {
       throw new WireException("a batch of " + in.remaining() + " bytes is too large");
     }
     return Batch.decode(in);

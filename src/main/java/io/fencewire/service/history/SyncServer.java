@@ -8,8 +8,8 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Limits;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.service.history.SyncCodec.Call;
 import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
@@ -114,7 +114,7 @@ final class SyncServer {
           reply instanceof SyncFailure failure && failure.kind() == FailureKind.READ_ERROR
               ? new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk")
               : reply);
-      return bytes.size() <= Limits.PRIVATE_BODY_MAX
+      return bytes.size() <= WireLimits.PRIVATE_BODY_MAX
           ? Future.succeededFuture(bytes)
           : encode(
               fragments.add(peer, random.nextLong(), bytes, millis.getAsLong()),

@@ -1,9 +1,9 @@
 package io.fencewire.service.history;
 
-import io.fencewire.bus.Tables.Coverage;
-import io.fencewire.bus.Tables.Kept;
-import io.fencewire.bus.Tables.Mark;
-import io.fencewire.bus.Tables.Saved;
+import io.fencewire.bus.TableService.Coverage;
+import io.fencewire.bus.TableService.Kept;
+import io.fencewire.bus.TableService.Mark;
+import io.fencewire.bus.TableService.Saved;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;

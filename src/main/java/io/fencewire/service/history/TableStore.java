@@ -1,10 +1,10 @@
 package io.fencewire.service.history;
 
-import io.fencewire.bus.Tables.Kept;
-import io.fencewire.bus.Tables.Saved;
+import io.fencewire.bus.TableService.Kept;
+import io.fencewire.bus.TableService.Saved;
 import io.fencewire.common.Sha256;
-import io.fencewire.storage.journal.Disk;
 import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -22,13 +22,13 @@ final class TableStore {
   private static final Logger LOG = LoggerFactory.getLogger(TableStore.class);
   private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
 
-  private final Disk disk;
+  private final StorageDirectory disk;
   private final NetworkFilter network;
 
   // Files with another network's messages. A mistyped network.name must not overwrite them.
   private final Set<String> foreign = new HashSet<>();
 
-  TableStore(Disk disk, NetworkFilter network) {
+  TableStore(StorageDirectory disk, NetworkFilter network) {
     this.disk = disk;
     this.network = network;
   }

@@ -4,8 +4,8 @@ import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerStream;
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
@@ -69,16 +69,16 @@ public final class ReachVerticle extends VerticleBase {
   private PeerNetwork network;
 
   @SuppressWarnings("NullAway.Init")
-  private Neighbours neighbours;
+  private NeighbourClient neighbours;
 
   @SuppressWarnings("NullAway.Init")
-  private Searches searches;
+  private RouteFinder searches;
 
   @SuppressWarnings("NullAway.Init")
-  private Relay relay;
+  private RelayService relay;
 
   @SuppressWarnings("NullAway.Init")
-  private Handlers handlers;
+  private ProviderDiscovery handlers;
 
   private final Budget warnings = new Budget(1, 1);
   private long questionsRefused;
@@ -110,13 +110,13 @@ public final class ReachVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     network = PeerNetwork.of(vertx, node);
-    neighbours = new Neighbours(network, self, Environment.of(vertx));
+    neighbours = new NeighbourClient(network, self, RuntimeEnvironment.of(vertx));
     searches =
-        new Searches(context, network, neighbours, self, options.ask(), guests, this::publish);
-    relay = new Relay(
-        vertx, options.passBytes(), this::onward, Environment.of(vertx).nanoTime());
+        new RouteFinder(context, network, neighbours, self, options.ask(), guests, this::publish);
+    relay = new RelayService(
+        vertx, options.passBytes(), this::onward, RuntimeEnvironment.of(vertx).nanoTime());
     NodeBus bus = new NodeBus(vertx, node);
-    handlers = new Handlers(context, bus, neighbours, self, options.ask(), this::publish);
+    handlers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);
     MessageConsumer<DirectMessage> wanted =
         bus.listen(bus.addresses().reach(), DirectMessage.class, this::find);
     MessageConsumer<RoleQuestion> figures = bus.listen(
@@ -140,7 +140,7 @@ public final class ReachVerticle extends VerticleBase {
     return Future.all(
         wanted.completion(),
         figures.completion(),
-        network.handle(Neighbours.QUESTIONS, this::answer),
+        network.handle(NeighbourClient.QUESTIONS, this::answer),
         network.onStream(PASS, relay::pass),
         network.onStream(COME, guests::accept));
   }
@@ -174,7 +174,7 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   private long now() {
-    return Environment.of(vertx).nanoTime().getAsLong();
+    return RuntimeEnvironment.of(vertx).nanoTime().getAsLong();
   }
 
   private static Buffer yes(boolean really) {
@@ -182,9 +182,9 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   private Future<Buffer> answer(PeerRequest request) {
-    Questions.Asked asked;
+    ReachRequestCodec.Asked asked;
     try {
-      asked = Questions.read(request.body());
+      asked = ReachRequestCodec.read(request.body());
     } catch (WireException problem) {
       return Future.failedFuture(problem);
     }
@@ -192,9 +192,9 @@ public final class ReachVerticle extends VerticleBase {
       case WHERE ->
         neighbours.all().map(all -> yes(options.passBytes() > 0 && all.contains(asked.peer())));
       case ASK_NETWORK ->
-        askNetwork(request.from(), Card.question(Objects.requireNonNull(asked.peer())));
+        askNetwork(request.from(), PeerRecord.question(Objects.requireNonNull(asked.peer())));
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
-      case WHERE_ARE_YOU -> neighbours.ownAddress().map(Questions::answer);
+      case WHERE_ARE_YOU -> neighbours.ownAddress().map(ReachRequestCodec::answer);
       case DIAL_ME -> dialBack(request.from());
       case DO_YOU ->
         handlers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
@@ -214,7 +214,7 @@ public final class ReachVerticle extends VerticleBase {
   private Future<Buffer> whoIs(PeerId asker, PeerId peer) {
     boolean may = asker.equals(peer) || relay.joins(asker, peer);
     return may
-        ? neighbours.addressOf(peer).map(Questions::answer)
+        ? neighbours.addressOf(peer).map(ReachRequestCodec::answer)
         : Future.succeededFuture(Buffer.buffer());
   }
 
@@ -230,15 +230,15 @@ public final class ReachVerticle extends VerticleBase {
     return neighbours
         .peers()
         .compose(all -> all.stream()
-            .filter(Neighbours::isOne)
+            .filter(NeighbourClient::isOne)
             .map(one -> one.connection().peer())
             .filter(relay -> all.stream()
                 .anyMatch(one -> one.connection().peer().equals(peer)
                     && one.connection().address().isThrough(relay)))
             .findFirst()
             .map(relay -> neighbours
-                .ask(relay, Questions.WHO_IS.of(peer))
-                .compose(answer -> searches.dial(Questions.address(answer), peer)))
+                .ask(relay, ReachRequestCodec.WHO_IS.of(peer))
+                .compose(answer -> searches.dial(ReachRequestCodec.address(answer), peer)))
             .orElseGet(() -> Future.failedFuture("it came by no relay")))
         .transform(end -> Future.succeededFuture(yes(end.succeeded())));
   }
@@ -281,15 +281,15 @@ public final class ReachVerticle extends VerticleBase {
     ByteReader in = new ByteReader(message.body().getBytes(), 0, message.body().length());
     try {
       int kind = in.u8("kind");
-      if (kind == Card.CARD) {
-        searches.told(message.author(), Card.decode(in));
-      } else if (kind == Wanted.OFFER) {
-        Service service = Wanted.readService(in);
-        searches.told(message.author(), Card.decode(in));
+      if (kind == PeerRecord.CARD) {
+        searches.told(message.author(), PeerRecord.decode(in));
+      } else if (kind == ProviderQuery.OFFER) {
+        Service service = ProviderQuery.readService(in);
+        searches.told(message.author(), PeerRecord.decode(in));
         handlers.offered(message.author(), service);
-      } else if (kind == Wanted.QUESTION) {
-        handlers.wanted(Wanted.read(in), message.id().toString(), this::offer);
-      } else if (kind == Card.QUESTION
+      } else if (kind == ProviderQuery.QUESTION) {
+        handlers.wanted(ProviderQuery.read(in), message.id().toString(), this::offer);
+      } else if (kind == PeerRecord.QUESTION
           && self.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))
           && !ownCards.isOver(now())) {
         ownCards.take(1, now());
@@ -301,26 +301,27 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   private void offer(Service service) {
-    card().onSuccess(card -> publish(Wanted.offer(service, card))).onFailure(this::failed);
+    card().onSuccess(card -> publish(ProviderQuery.offer(service, card))).onFailure(this::failed);
   }
 
   /** Peers that we have dialled can be dialled by others; of those that dialled us, some can. */
-  private Future<Card> card() {
+  private Future<PeerRecord> card() {
     return neighbours.peers().compose(all -> {
-      Stream<Way> dialled = all.stream()
-          .filter(one -> Neighbours.isOne(one) && one.connection().address().port() != 0)
+      Stream<PeerRoute> dialled = all.stream()
+          .filter(
+              one -> NeighbourClient.isOne(one) && one.connection().address().port() != 0)
           .sorted(Comparator.comparing(one -> one.connection().direction() != Direction.OUTBOUND))
-          .map(one -> new Way(one.connection().peer(), one.connection().address()));
+          .map(one -> new PeerRoute(one.connection().peer(), one.connection().address()));
       return options.card() == Tells.ADDRESSES
           ? neighbours
               .ownAddress()
               .onFailure(this::failed)
               .otherwiseEmpty() // the relays still lead here
               .map(own -> own == null
-                  ? new Card(dialled.toList())
-                  : new Card(
-                      Stream.concat(Stream.of(new Way(null, own)), dialled).toList()))
-          : Future.succeededFuture(new Card(dialled.toList()));
+                  ? new PeerRecord(dialled.toList())
+                  : new PeerRecord(Stream.concat(Stream.of(new PeerRoute(null, own)), dialled)
+                      .toList()))
+          : Future.succeededFuture(new PeerRecord(dialled.toList()));
     });
   }
 }

@@ -1,8 +1,8 @@
 package io.fencewire.service.work;
 
-import io.fencewire.bus.Chooser;
-import io.fencewire.bus.Environment;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.WorkerSelector;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage.Choose;
 import io.fencewire.bus.message.DirectMessage.Chosen;
@@ -22,7 +22,7 @@ import io.vertx.core.eventbus.Message;
 import java.util.Map;
 
 /**
- * Opens the {@link Desks} of a node for applications in this JVM, and answers on the bus for those
+ * Opens the {@link DispatcherRegistry} of a node for applications in this JVM, and answers on the bus for those
  * in JVMs in which the node does not run.
  */
 public final class WorkVerticle extends VerticleBase {
@@ -37,10 +37,10 @@ public final class WorkVerticle extends VerticleBase {
   private long count;
 
   /** A node for a request of another JVM, and until when that waits for an answer. */
-  private record Given(Chooser.Choice choice, long until) {}
+  private record Given(WorkerSelector.Choice choice, long until) {}
 
   @SuppressWarnings("NullAway.Init") // set by start()
-  private Desks desks;
+  private DispatcherRegistry desks;
 
   @SuppressWarnings("NullAway.Init")
   private NodeBus bus;
@@ -54,8 +54,8 @@ public final class WorkVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     bus = new NodeBus(vertx, node);
-    desks = new Desks(context, bus, self);
-    Chooser.all(vertx).put(node, desks);
+    desks = new DispatcherRegistry(context, bus, self);
+    WorkerSelector.all(vertx).put(node, desks);
     vertx.setPeriodic(GONE_MILLIS, due -> forgetGone());
     return Future.all(
         bus.onEvent(this::noteStop).completion(),
@@ -65,13 +65,13 @@ public final class WorkVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    Chooser.all(vertx).remove(node);
+    WorkerSelector.all(vertx).remove(node);
     return Future.succeededFuture();
   }
 
   private void heard(Message<BusRecord> message) {
     if (message.body() instanceof Provides found) {
-      Desk desk = desks.known(found.service());
+      JobDispatcher desk = desks.known(found.service());
       if (desk != null) {
         desk.found(found.peer(), found.isSure());
       }
@@ -95,7 +95,7 @@ public final class WorkVerticle extends VerticleBase {
   }
 
   private void forgetGone() {
-    long over = Environment.of(vertx).nanoTime().getAsLong() - GONE_MILLIS * 1_000_000;
+    long over = RuntimeEnvironment.of(vertx).nanoTime().getAsLong() - GONE_MILLIS * 1_000_000;
     given.values().removeIf(request -> {
       boolean isGone = over - request.until > 0;
       if (isGone) {
@@ -107,7 +107,7 @@ public final class WorkVerticle extends VerticleBase {
 
   private RoleStats figures() {
     long[] sums = new long[5];
-    for (Desk desk : desks.list()) {
+    for (JobDispatcher desk : desks.list()) {
       long[] figures = desk.figures();
       for (int i = 0; i < sums.length; i++) {
         sums[i] += figures[i];
@@ -131,7 +131,8 @@ public final class WorkVerticle extends VerticleBase {
             given.put(
                 ++count,
                 new Given(
-                    choice, Environment.of(vertx).nanoTime().getAsLong() + choose.timeoutNanos()));
+                    choice,
+                    RuntimeEnvironment.of(vertx).nanoTime().getAsLong() + choose.timeoutNanos()));
           }
           NodeBus.answer(
               message,

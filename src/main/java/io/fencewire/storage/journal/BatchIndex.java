@@ -1,6 +1,6 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -35,9 +35,9 @@ final class BatchIndex {
   private final TreeMap<Long, SegmentInfo> segments = new TreeMap<>();
   private final Map<LogId, LogLocations> logs = new LinkedHashMap<>();
   private final Map<String, List<LogLocations>> topics = new LinkedHashMap<>();
-  private final Map<Row, Long> written = new HashMap<>();
-  private final Map<Row, Long> queued = new HashMap<>();
-  private Map<LogId, Ranges> removed = new LinkedHashMap<>();
+  private final Map<RetentionClass, Long> written = new HashMap<>();
+  private final Map<RetentionClass, Long> queued = new HashMap<>();
+  private Map<LogId, RangeSet> removed = new LinkedHashMap<>();
   private Consumer<String> topicListener = topic -> {};
   private Runnable removedListener = () -> {};
 
@@ -68,7 +68,7 @@ final class BatchIndex {
   }
 
   private LogLocations logFor(Batch batch) {
-    Ranges untaken = removed.get(batch.log());
+    RangeSet untaken = removed.get(batch.log());
     if (untaken != null) {
       untaken.remove(batch.number(), batch.number());
     }
@@ -83,7 +83,7 @@ final class BatchIndex {
           authors.computeIfAbsent(one.log().author(), first -> first), one.log().run());
       LogLocations log = logFor(id, one.topic(), one.extents().get(0).from(), one.time());
       ids.add(log.id);
-      for (Extent extent : one.extents()) {
+      for (BatchExtent extent : one.extents()) {
         log.add(extent);
         segment.oldestIndexed = Math.min(segment.oldestIndexed, extent.oldest());
       }
@@ -144,10 +144,10 @@ final class BatchIndex {
     entries.summary.logs.forEach(
         one -> slots.put(one.log(), one.extents().get(0).slot()));
     for (LogLocations log : logsOf(segment)) {
-      Ranges before = log.removeAll(segment);
+      RangeSet before = log.removeAll(segment);
       Integer slot = slots.get(log.id);
       if (slot != null) {
-        Extent.of(segment, entries.entries(log.id), slot, entry -> before.has(entry.number()))
+        BatchExtent.of(segment, entries.entries(log.id), slot, entry -> before.has(entry.number()))
             .forEach(log::add);
       }
       report(log, before, Removal.LOST);
@@ -177,18 +177,18 @@ final class BatchIndex {
     LogLocations log = logs.get(batch.log());
     if (log != null && log.has(batch.number())) {
       log.dequeue(batch.number(), record);
-      Ranges numbers = new Ranges();
+      RangeSet numbers = new RangeSet();
       numbers.add(batch.number());
       report(log, numbers, why);
     }
   }
 
   /** Replaces an extent with parts of it, unless it has changed meanwhile. */
-  synchronized void shrink(LogId id, Extent extent, List<Extent> parts, Removal why) {
+  synchronized void shrink(LogId id, BatchExtent extent, List<BatchExtent> parts, Removal why) {
     LogLocations log = logs.get(id);
     if (log != null && log.remove(extent)) {
       parts.forEach(log::add);
-      Ranges numbers = new Ranges();
+      RangeSet numbers = new RangeSet();
       numbers.add(extent.from(), extent.to());
       report(log, numbers, why);
     }
@@ -210,14 +210,14 @@ final class BatchIndex {
   /** Removes a topic's batches in closed segments. */
   synchronized void purge(String topic) {
     for (LogLocations log : logsOf(topic)) {
-      Ranges before = log.batches(1, LogLocations.NUMBER_MAX, kind -> true);
+      RangeSet before = log.batches(1, LogLocations.NUMBER_MAX, kind -> true);
       log.extents().removeSegments(segment -> !segment.isOpen());
       report(log, before, Removal.DISCARDED);
     }
   }
 
   /** Reports those of these batches that have no copy left. */
-  private void report(LogLocations log, Ranges numbers, Removal why) {
+  private void report(LogLocations log, RangeSet numbers, Removal why) {
     if (numbers.isEmpty()) {
       return;
     }
@@ -230,7 +230,7 @@ final class BatchIndex {
         raiseFloor.accept(log.id, numbers.last());
       }
       boolean isFirst = removed.isEmpty();
-      removed.computeIfAbsent(log.id, none -> new Ranges()).addAll(numbers);
+      removed.computeIfAbsent(log.id, none -> new RangeSet()).addAll(numbers);
       if (isFirst) {
         removedListener.run();
       }
@@ -266,10 +266,10 @@ final class BatchIndex {
 
   // Own batches.
 
-  synchronized void markReplicated(LogId id, Ranges batches) {
+  synchronized void markReplicated(LogId id, RangeSet batches) {
     LogLocations log = logs.get(id);
     if (log != null) {
-      Ranges all = Objects.requireNonNullElseGet(log.replicated, Ranges::new);
+      RangeSet all = Objects.requireNonNullElseGet(log.replicated, RangeSet::new);
       batches
           .all()
           .forEach((from, to) ->
@@ -301,22 +301,22 @@ final class BatchIndex {
     return log != null && log.has(batch.number());
   }
 
-  synchronized Ranges messages(LogId id, boolean withQueued) {
+  synchronized RangeSet messages(LogId id, boolean withQueued) {
     LogLocations log = logs.get(id);
-    return log == null ? new Ranges() : log.messages(withQueued);
+    return log == null ? new RangeSet() : log.messages(withQueued);
   }
 
-  synchronized @Nullable Extent extentAt(LogId id, SegmentInfo segment, long number) {
+  synchronized @Nullable BatchExtent extentAt(LogId id, SegmentInfo segment, long number) {
     LogLocations log = logs.get(id);
     return log == null ? null : log.extentAt(segment, number);
   }
 
-  synchronized List<Extent> extents(LogId id, SegmentInfo segment) {
+  synchronized List<BatchExtent> extents(LogId id, SegmentInfo segment) {
     LogLocations log = logs.get(id);
     return log == null ? List.of() : log.extents(segment);
   }
 
-  synchronized Ranges batches(LogLocations log, Predicate<SegmentKind> kinds) {
+  synchronized RangeSet batches(LogLocations log, Predicate<SegmentKind> kinds) {
     return log.batches(1, LogLocations.NUMBER_MAX, kinds);
   }
 
@@ -349,11 +349,11 @@ final class BatchIndex {
         .orElse(null);
   }
 
-  synchronized long bytes(Row row) {
+  synchronized long bytes(RetentionClass row) {
     return written.getOrDefault(row, 0L);
   }
 
-  synchronized long queuedBytes(Row row) {
+  synchronized long queuedBytes(RetentionClass row) {
     return queued.getOrDefault(row, 0L);
   }
 

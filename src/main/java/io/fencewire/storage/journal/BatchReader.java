@@ -30,7 +30,7 @@ final class BatchReader {
   private static final int GAP_MAX = 512;
 
   /** A batch as its record has it, and the time since it was published. */
-  record Found(Stored stored, boolean isFetched, long age) {}
+  record Found(JournalRecord stored, boolean isFetched, long age) {}
 
   private final SegmentStore store;
   private final BatchIndex index;
@@ -74,7 +74,7 @@ final class BatchReader {
         if (at == null || at.from() > last) {
           return;
         }
-        Extent extent = at.extent();
+        BatchExtent extent = at.extent();
         if (extent == null) {
           readQueued(Objects.requireNonNull(at.queued()));
         } else if (retention.isExpired(extent.segment(), extent.oldest())
@@ -104,7 +104,7 @@ final class BatchReader {
 
     private void add(Batch batch, IndexEntry entry, SegmentKind kind, long age) {
       found.add(new Found(
-          new Stored(batch, entry.time(), entry.order()),
+          new JournalRecord(batch, entry.time(), entry.order()),
           kind.isFetched(),
           kind.isFetched() ? age : age + batch.age()));
       next = batch.number() + 1;
@@ -120,7 +120,7 @@ final class BatchReader {
         }
       }
       IndexEntry damaged;
-      try (Disk.Input file = store.disk.open(segment.name())) {
+      try (StorageDirectory.Input file = store.disk.open(segment.name())) {
         damaged = readRecords(file, segment, entries.subList(0, count));
       } catch (NoSuchFileException problem) {
         store.missing(segment, problem);
@@ -135,14 +135,15 @@ final class BatchReader {
 
     /** Reads up to the first damaged record, and returns its entry. */
     private @Nullable IndexEntry readRecords(
-        Disk.Input file, SegmentInfo segment, List<IndexEntry> entries) throws IOException {
+        StorageDirectory.Input file, SegmentInfo segment, List<IndexEntry> entries)
+        throws IOException {
       int from = 0;
       while (from < entries.size()) {
         int base = entries.get(from).offset();
         int to = from + 1;
         while (to < entries.size()
             && isNear(entries.get(to - 1), entries.get(to))
-            && entries.get(to).end() - base <= Segment.PIECE) {
+            && entries.get(to).end() - base <= SegmentWriter.PIECE) {
           to++;
         }
         ByteBuffer bytes = file.readAt(base, (int) (entries.get(to - 1).end() - base));
@@ -196,7 +197,7 @@ final class BatchReader {
         synchronized (store.fileLock) {
           expire(log.id, segment);
         }
-        for (Extent extent : index.extents(log.id, segment)) {
+        for (BatchExtent extent : index.extents(log.id, segment)) {
           oldest = Math.min(oldest, extent.oldest());
         }
       }
@@ -219,20 +220,21 @@ final class BatchReader {
   private void remove(
       LogId log,
       SegmentInfo segment,
-      Predicate<Extent> extents,
+      Predicate<BatchExtent> extents,
       Predicate<IndexEntry> entries,
       Removal why)
       throws IOException {
     // The writer changes the extents of an open segment, whose entries are in memory.
     synchronized (segment.isOpen() ? index : store.fileLock) {
-      for (Extent extent : index.extents(log, segment)) {
+      for (BatchExtent extent : index.extents(log, segment)) {
         if (extents.test(extent)) {
           List<IndexEntry> all = store.entries(log, extent, extent.from(), extent.to());
           if (all == null) {
             remove(log, segment, extents, entries, why);
             return;
           }
-          index.shrink(log, extent, Extent.of(segment, all, extent.slot(), entries.negate()), why);
+          index.shrink(
+              log, extent, BatchExtent.of(segment, all, extent.slot(), entries.negate()), why);
         }
       }
     }
@@ -262,7 +264,7 @@ final class BatchReader {
       for (Location at = index.locate(log, 1);
           at != null;
           at = index.locate(log, last == null ? 1 : last.number() + 1)) {
-        Extent extent = at.extent();
+        BatchExtent extent = at.extent();
         if (extent != null
             && at.to() - at.from() + 1 == extent.count()
             && extent.nextMessage() <= nextMessageMax

@@ -1,6 +1,6 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
@@ -34,7 +34,7 @@ public interface BatchStore {
    * @param lastOrder its highest order key
    */
   record LogSummary(
-      LogId log, String topic, long time, Ranges batches, long nextMessage, long lastOrder) {}
+      LogId log, String topic, long time, RangeSet batches, long nextMessage, long lastOrder) {}
 
   /** A correctly signed batch that the validator has refused, and its message numbers. */
   record RefusedBatch(LogId log, String topic, long number, long firstMessage, long nextMessage) {}
@@ -64,22 +64,22 @@ public interface BatchStore {
    * @param isOwn an own batch is always queued
    * @return false if the disk is too far behind
    */
-  boolean addLive(Batch batch, long order, Row row, boolean isOwn);
+  boolean addLive(Batch batch, long order, RetentionClass row, boolean isOwn);
 
   /** Adds a fetched batch. It is evicted and expires by its age. */
-  AddResult addFetched(StoredBatch batch, Row row);
+  AddResult addFetched(StoredBatch batch, RetentionClass row);
 
   /** The highest age that {@link #addFetched} would take now; negative if it would take none. */
-  long fetchAgeMax(Row row);
+  long fetchAgeMax(RetentionClass row);
 
   /** Another folder lists these own batches, so fetched ones may evict them. */
-  void markReplicated(LogId log, Ranges batches);
+  void markReplicated(LogId log, RangeSet batches);
 
   /** The numbers of a log's messages that are fsynced. The caller may change the result. */
-  Ranges fsyncedMessages(LogId log);
+  RangeSet fsyncedMessages(LogId log);
 
   /** The same with those that wait for the disk. */
-  Ranges storedMessages(LogId log);
+  RangeSet storedMessages(LogId log);
 
   /** Batches that have left the index since the last call: evicted, expired, purged or damaged. */
   List<LogRange> takeRemoved();

@@ -1,6 +1,6 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
@@ -49,13 +49,14 @@ public final class DiskJournal implements BatchStore, Closeable {
    */
   public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
       throws IOException {
-    Disk folder = Disk.folder(Objects.requireNonNull(options.folder(), "no folder"));
+    StorageDirectory folder =
+        StorageDirectory.folder(Objects.requireNonNull(options.folder(), "no folder"));
     return open(folder, options, JournalContext.standalone(memory, wallMillis));
   }
 
   /** The same on any disk. The journal closes the disk, also if this fails. */
-  public static DiskJournal open(Disk disk, JournalOptions options, JournalContext context)
-      throws IOException {
+  public static DiskJournal open(
+      StorageDirectory disk, JournalOptions options, JournalContext context) throws IOException {
     return openStepped(disk, options, context, null);
   }
 
@@ -65,7 +66,10 @@ public final class DiskJournal implements BatchStore, Closeable {
    * @param listener called under a lock when a step may be due earlier; if null, a thread steps
    */
   public static DiskJournal openStepped(
-      Disk disk, JournalOptions options, JournalContext context, @Nullable Runnable listener)
+      StorageDirectory disk,
+      JournalOptions options,
+      JournalContext context,
+      @Nullable Runnable listener)
       throws IOException {
     try {
       return new DiskJournal(disk, options, context, RETRY_NANOS, listener);
@@ -77,7 +81,7 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   /** The same with this delay between retries of a failed write. */
   DiskJournal(
-      Disk disk,
+      StorageDirectory disk,
       JournalOptions options,
       JournalContext context,
       long retryNanos,
@@ -126,9 +130,9 @@ public final class DiskJournal implements BatchStore, Closeable {
   // Writing.
 
   @Override
-  public boolean addLive(Batch batch, long order, Row row, boolean isOwn) {
-    QueuedRecord record =
-        new QueuedRecord(new SegmentKind(row, false), new Stored(batch, now(), order), false);
+  public boolean addLive(Batch batch, long order, RetentionClass row, boolean isOwn) {
+    QueuedRecord record = new QueuedRecord(
+        new SegmentKind(row, false), new JournalRecord(batch, now(), order), false);
     if (isOwn) {
       writer.add(record);
       return true;
@@ -137,11 +141,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public AddResult addFetched(StoredBatch fetched, Row row) {
+  public AddResult addFetched(StoredBatch fetched, RetentionClass row) {
     long age = Math.max(0, Math.min(AGE_MAX, fetched.age()));
     QueuedRecord record = new QueuedRecord(
         new SegmentKind(row, true),
-        new Stored(fetched.batch().aged(0), now() - age, fetched.order()),
+        new JournalRecord(fetched.batch().aged(0), now() - age, fetched.order()),
         true);
     synchronized (writer) {
       synchronized (index) {
@@ -163,7 +167,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public long fetchAgeMax(Row row) {
+  public long fetchAgeMax(RetentionClass row) {
     if (!writer.isBackfillBelow(JournalWriter.BACKFILL_MAX / 4)) {
       return -1;
     }
@@ -174,7 +178,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public void markReplicated(LogId log, Ranges batches) {
+  public void markReplicated(LogId log, RangeSet batches) {
     index.markReplicated(log, batches);
   }
 
@@ -227,8 +231,8 @@ public final class DiskJournal implements BatchStore, Closeable {
     long count = 0;
     synchronized (rewriting) {
       for (LogLocations log : index.logsOf(topic)) {
-        Ranges left = index.batches(log, kind -> kind.row() == Row.OTHERS);
-        left.removeAll(index.batches(log, kind -> kind.row() == Row.WANTED));
+        RangeSet left = index.batches(log, kind -> kind.row() == RetentionClass.OTHERS);
+        left.removeAll(index.batches(log, kind -> kind.row() == RetentionClass.WANTED));
         while (!left.isEmpty()) {
           long from = left.next(1);
           long to = left.nextAbsent(from) - 1;
@@ -251,8 +255,8 @@ public final class DiskJournal implements BatchStore, Closeable {
       synchronized (index) {
         boolean isStored = index.has(one.stored().batch()); // else it was reported as removed
         if (isStored) {
-          writer.add(
-              new QueuedRecord(new SegmentKind(Row.WANTED, one.isFetched()), one.stored(), true));
+          writer.add(new QueuedRecord(
+              new SegmentKind(RetentionClass.WANTED, one.isFetched()), one.stored(), true));
         }
         return isStored;
       }
@@ -279,7 +283,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   /** Reads as many of the newest live batches as fit into so many bytes, and some more. */
-  public Recovery recover(long bytes) throws IOException {
+  public RecoveredBatches recover(long bytes) throws IOException {
     return new StartupReader(store).recover(bytes);
   }
 
@@ -307,12 +311,12 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public Ranges fsyncedMessages(LogId log) {
+  public RangeSet fsyncedMessages(LogId log) {
     return index.messages(log, false);
   }
 
   @Override
-  public Ranges storedMessages(LogId log) {
+  public RangeSet storedMessages(LogId log) {
     return index.messages(log, true);
   }
 
@@ -357,7 +361,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   /** The size of one row's segments, live and fetched. */
-  public long bytes(Row row) {
+  public long bytes(RetentionClass row) {
     return index.bytes(row);
   }
 
@@ -378,7 +382,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   /** The folder, which also holds offset and table files. */
-  public Disk disk() {
+  public StorageDirectory disk() {
     return store.disk;
   }
 

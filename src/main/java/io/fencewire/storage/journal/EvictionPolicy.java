@@ -35,9 +35,10 @@ final class EvictionPolicy {
 
   /** The next segment to evict while a row is too large with these extra bytes; null if none. */
   @Nullable
-  SegmentInfo surplus(Map<Row, Long> extraBytes) {
-    ToLongFunction<Row> size = row -> index.bytes(row) + extraBytes.getOrDefault(row, 0L);
-    for (Row row : options.rules().rows()) {
+  SegmentInfo surplus(Map<RetentionClass, Long> extraBytes) {
+    ToLongFunction<RetentionClass> size =
+        row -> index.bytes(row) + extraBytes.getOrDefault(row, 0L);
+    for (RetentionClass row : options.rules().rows()) {
       SegmentInfo victim =
           size.applyAsLong(row) > options.keepBytes(row) ? oldest(row, List.of(), false) : null;
       if (victim != null) {
@@ -45,41 +46,45 @@ final class EvictionPolicy {
       }
     }
     long keepBytes = sharedBytes(size);
-    return size.applyAsLong(Row.OTHERS) + size.applyAsLong(Row.WANTED) <= keepBytes
+    return size.applyAsLong(RetentionClass.OTHERS) + size.applyAsLong(RetentionClass.WANTED)
+            <= keepBytes
         ? null
-        : oldest(Row.tooLarge(index.bytes(Row.OTHERS), keepBytes), List.of(), false);
+        : oldest(
+            RetentionClass.tooLarge(index.bytes(RetentionClass.OTHERS), keepBytes),
+            List.of(),
+            false);
   }
 
   /** The space that the rules leave at present. */
-  private long sharedBytes(ToLongFunction<Row> size) {
+  private long sharedBytes(ToLongFunction<RetentionClass> size) {
     long left = options.keepBytes();
-    for (Row row : options.rules().rows()) {
+    for (RetentionClass row : options.rules().rows()) {
       left -= Math.min(options.keepBytes(row), size.applyAsLong(row));
     }
     return left;
   }
 
-  private long withQueue(Row row) {
+  private long withQueue(RetentionClass row) {
     return index.bytes(row) + index.queuedBytes(row);
   }
 
   /** The plan for a batch of a usual size. */
-  Plan plan(Row row) {
+  Plan plan(RetentionClass row) {
     return plan(row, Math.min(Batch.SIZE_MAX, options.keepBytes(row) / RESERVE));
   }
 
-  Plan plan(Row row, long bytes) {
+  Plan plan(RetentionClass row, long bytes) {
     boolean isShared = row.rule() == null;
     long keepBytes = isShared ? sharedBytes(this::withQueue) : options.keepBytes(row);
-    long others = withQueue(Row.OTHERS);
-    long total = bytes + (isShared ? others + withQueue(Row.WANTED) : withQueue(row));
-    others += row == Row.OTHERS ? bytes : 0;
+    long others = withQueue(RetentionClass.OTHERS);
+    long total = bytes + (isShared ? others + withQueue(RetentionClass.WANTED) : withQueue(row));
+    others += row == RetentionClass.OTHERS ? bytes : 0;
     List<SegmentInfo> victims = new ArrayList<>();
     long ageMax = options.keepMillis(row);
     boolean isBlocked = false;
     while (total > keepBytes - keepBytes / RESERVE) {
-      Row from = isShared ? Row.tooLarge(others, keepBytes) : row;
-      boolean reclaimsShare = row == Row.WANTED && from == Row.OTHERS;
+      RetentionClass from = isShared ? RetentionClass.tooLarge(others, keepBytes) : row;
+      boolean reclaimsShare = row == RetentionClass.WANTED && from == RetentionClass.OTHERS;
       SegmentInfo victim = oldest(from, victims, reclaimsShare);
       if (victim == null) { // unless the queue has that space, the batch is too large for good
         return new Plan(victims, index.queuedBytes(from) > 0 ? ageMax : -1, true);
@@ -90,13 +95,14 @@ final class EvictionPolicy {
       isBlocked |= index.hasUnreplicated(victim);
       victims.add(victim);
       total -= victim.bytes;
-      others -= from == Row.OTHERS ? victim.bytes : 0;
+      others -= from == RetentionClass.OTHERS ? victim.bytes : 0;
     }
     return new Plan(victims, ageMax, isBlocked);
   }
 
   /** Live segments go in the order of their numbers, whatever the clock did. */
-  private @Nullable SegmentInfo oldest(Row row, List<SegmentInfo> except, boolean fetchedFirst) {
+  private @Nullable SegmentInfo oldest(
+      RetentionClass row, List<SegmentInfo> except, boolean fetchedFirst) {
     SegmentInfo notes = index.lastNotes();
     SegmentInfo live = null;
     SegmentInfo fetched = null;

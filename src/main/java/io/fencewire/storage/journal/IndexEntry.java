@@ -43,6 +43,6 @@ record IndexEntry(
 
   /** The offset after its record. */
   long end() {
-    return (long) offset + Segment.RECORD + size;
+    return (long) offset + SegmentWriter.RECORD + size;
   }
 }

@@ -44,8 +44,8 @@ final class IndexFile {
   }
 
   /** Null if the file is damaged, or was made for another network. */
-  static @Nullable SegmentSummary readSummary(Disk.Input file, SegmentInfo segment, Bytes network)
-      throws IOException {
+  static @Nullable SegmentSummary readSummary(
+      StorageDirectory.Input file, SegmentInfo segment, Bytes network) throws IOException {
     ByteBuffer header = file.readAt(0, HEADER);
     if (header.limit() < HEADER || header.getLong() != MAGIC || header.getInt() != FORMAT) {
       return null;
@@ -69,8 +69,8 @@ final class IndexFile {
   }
 
   /** The entries of a part of an extent; null if one is damaged. */
-  static @Nullable List<IndexEntry> readEntries(Disk.Input file, Extent extent, long from, long to)
-      throws IOException {
+  static @Nullable List<IndexEntry> readEntries(
+      StorageDirectory.Input file, BatchExtent extent, long from, long to) throws IOException {
     int count = (int) (to - from + 1);
     long position = HEADER + (extent.slot() + from - extent.from()) * ENTRY;
     ByteBuffer in = file.readAt(position, count * ENTRY);

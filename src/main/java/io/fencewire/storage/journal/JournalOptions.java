@@ -49,19 +49,20 @@ public record JournalOptions(
   }
 
   /** The two shared rows, and those of the rules. */
-  public List<Row> rows() {
-    return Stream.concat(Stream.of(Row.WANTED, Row.OTHERS), rules.rows().stream())
+  public List<RetentionClass> rows() {
+    return Stream.concat(
+            Stream.of(RetentionClass.WANTED, RetentionClass.OTHERS), rules.rows().stream())
         .toList();
   }
 
   /** The size of a rule's row; for a shared row, what the rules leave for both. */
-  public long keepBytes(Row row) {
+  public long keepBytes(RetentionClass row) {
     RetentionRule rule = row.rule();
     return rule == null ? keepBytes - rules.reservedBytes() : rule.keepBytes();
   }
 
   /** How old the messages of a row may become; {@code Long.MAX_VALUE} for any age. */
-  public long keepMillis(Row row) {
+  public long keepMillis(RetentionClass row) {
     RetentionRule rule = row.rule();
     Duration age = rule == null || rule.keepFor() == null ? keepFor : rule.keepFor();
     return age == null || age.isZero() ? Long.MAX_VALUE : age.toMillis();
@@ -73,7 +74,7 @@ public record JournalOptions(
   }
 
   /** The size at which a segment of a row is closed. */
-  long segmentBytes(Row row) {
+  long segmentBytes(RetentionClass row) {
     return Math.min(SEGMENT_MAX, keepBytes(row) / SEGMENTS_MIN);
   }
 

@@ -35,7 +35,7 @@ final class JournalWriter {
 
   private final SegmentStore store;
   private final BatchReader reader;
-  private final OpenFiles files;
+  private final ActiveSegments files;
   private final LongSupplier nanoTime;
   private final long liveMax;
   private final long retryNanos;
@@ -76,7 +76,7 @@ final class JournalWriter {
   JournalWriter(SegmentStore store, BatchReader reader, long retryNanos, Runnable wakeListener) {
     this.store = store;
     this.reader = reader;
-    this.files = new OpenFiles(store);
+    this.files = new ActiveSegments(store);
     this.nanoTime = store.context.nanoTime();
     this.liveMax = store.context.queueBytes();
     this.retryNanos = retryNanos;

@@ -1,6 +1,6 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import java.util.ArrayList;
@@ -17,7 +17,10 @@ final class LogLocations {
 
   /** A part of an extent, or one queued batch. */
   record Location(
-      long from, long to, @Nullable Extent extent, @Nullable QueuedRecord queued) {}
+      long from,
+      long to,
+      @Nullable BatchExtent extent,
+      @Nullable QueuedRecord queued) {}
 
   final LogId id;
   final String topic;
@@ -31,7 +34,7 @@ final class LogLocations {
   long firstTime;
 
   @Nullable
-  Ranges replicated;
+  RangeSet replicated;
 
   // Sorted by first batch. They may overlap, so a search starts earlier by the longest one.
   private final ExtentList extents = new ExtentList();
@@ -85,12 +88,12 @@ final class LogLocations {
     return low;
   }
 
-  void add(Extent extent) {
+  void add(BatchExtent extent) {
     extents.add(countBelow(extent.from() + 1), extent);
     longest = Math.max(longest, extent.count());
   }
 
-  boolean remove(Extent extent) {
+  boolean remove(BatchExtent extent) {
     return extents
         .subList(countBelow(extent.from()), countBelow(extent.from() + 1))
         .remove(extent);
@@ -99,20 +102,23 @@ final class LogLocations {
   /** Adds a batch of an open segment, and joins it with its neighbours there. */
   void append(SegmentInfo segment, SegmentIndex entries, IndexEntry entry) {
     long number = entry.number();
-    Extent joined = Extent.of(segment, entry, Extent.UNSAVED);
-    Extent copy = extentAt(segment, number);
+    BatchExtent joined = BatchExtent.of(segment, entry, BatchExtent.UNSAVED);
+    BatchExtent copy = extentAt(segment, number);
     if (copy != null) {
       remove(copy);
-      add(Extent.of(
-              segment, entries.entries(id, copy.from(), copy.to()), Extent.UNSAVED, all -> true)
+      add(BatchExtent.of(
+              segment,
+              entries.entries(id, copy.from(), copy.to()),
+              BatchExtent.UNSAVED,
+              all -> true)
           .get(0));
       return;
     }
-    Extent before = extentAt(segment, number - 1);
+    BatchExtent before = extentAt(segment, number - 1);
     if (before != null && remove(before)) {
       joined = before.join(joined);
     }
-    Extent after = extentAt(segment, number + 1);
+    BatchExtent after = extentAt(segment, number + 1);
     if (after != null && remove(after)) {
       joined = joined.join(after);
     }
@@ -120,7 +126,7 @@ final class LogLocations {
   }
 
   @Nullable
-  Extent extentAt(SegmentInfo segment, long number) {
+  BatchExtent extentAt(SegmentInfo segment, long number) {
     for (int i = countBelow(number + 1) - 1; i >= 0; i--) {
       if (extents.segment(i).equals(segment) || extents.from(i) + longest <= number) {
         return extents.to(i) >= number
@@ -135,8 +141,8 @@ final class LogLocations {
     return extents;
   }
 
-  List<Extent> extents(SegmentInfo segment) {
-    List<Extent> found = new ArrayList<>(1);
+  List<BatchExtent> extents(SegmentInfo segment) {
+    List<BatchExtent> found = new ArrayList<>(1);
     for (int i = 0; i < extents.size(); i++) {
       if (extents.segment(i).equals(segment)) {
         found.add(extents.get(i));
@@ -146,16 +152,16 @@ final class LogLocations {
   }
 
   /** Removes the extents of a segment, and returns their batches. */
-  Ranges removeAll(SegmentInfo segment) {
-    Ranges numbers = new Ranges();
+  RangeSet removeAll(SegmentInfo segment) {
+    RangeSet numbers = new RangeSet();
     extents(segment).forEach(one -> numbers.add(one.from(), one.to()));
     extents.removeSegments(segment::equals);
     return numbers;
   }
 
   /** The batches of a range that have a copy of such a kind. */
-  Ranges batches(long from, long to, Predicate<SegmentKind> kinds) {
-    Ranges numbers = new Ranges();
+  RangeSet batches(long from, long to, Predicate<SegmentKind> kinds) {
+    RangeSet numbers = new RangeSet();
     int end = countBelow(to + 1);
     for (int i = countBelow(from - longest + 1); i < end; i++) {
       long last = extents.to(i);
@@ -174,9 +180,9 @@ final class LogLocations {
   }
 
   /** The numbers of the messages in segments, and optionally of those in the write queue. */
-  Ranges messages(boolean withQueued) {
-    Ranges numbers = new Ranges();
-    for (Extent extent : extents) {
+  RangeSet messages(boolean withQueued) {
+    RangeSet numbers = new RangeSet();
+    for (BatchExtent extent : extents) {
       if (extent.firstMessage() > 0 && extent.firstMessage() < extent.nextMessage()) {
         numbers.add(extent.firstMessage(), extent.nextMessage() - 1);
       }
@@ -196,7 +202,7 @@ final class LogLocations {
     Map.Entry<Long, QueuedRecord> waiting = queued == null ? null : queued.ceilingEntry(number);
     long end = waiting == null ? Long.MAX_VALUE : waiting.getKey();
     long from = number;
-    Extent best = null;
+    BatchExtent best = null;
     for (int i = countBelow(number - longest + 1); i < extents.size(); i++) {
       long first = extents.from(i);
       if (best != null && first > from) {

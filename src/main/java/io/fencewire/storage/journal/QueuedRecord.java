@@ -25,7 +25,7 @@ final class QueuedRecord {
 
   long queuedUptimeMillis;
 
-  QueuedRecord(SegmentKind kind, Stored stored, boolean isBackfill) {
+  QueuedRecord(SegmentKind kind, JournalRecord stored, boolean isBackfill) {
     this.kind = kind;
     this.time = stored.time();
     this.batch = stored.batch();
@@ -51,7 +51,7 @@ final class QueuedRecord {
 
   /** The most that a batch takes in a segment, with its order key. */
   int diskBytes() {
-    return size() + 2 * Segment.RECORD + Long.BYTES;
+    return size() + 2 * SegmentWriter.RECORD + Long.BYTES;
   }
 
   IndexEntry entry() {

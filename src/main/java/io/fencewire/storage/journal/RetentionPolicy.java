@@ -28,7 +28,7 @@ final class RetentionPolicy {
   private final long startMillis;
 
   // For each row, the time of this start, as far as the stored timestamps confirm it.
-  private final Map<Row, Long> confirmedMillis = new HashMap<>();
+  private final Map<RetentionClass, Long> confirmedMillis = new HashMap<>();
 
   RetentionPolicy(JournalOptions options, LongSupplier wallMillis, LongSupplier nanoTime) {
     this.options = options;
@@ -53,7 +53,7 @@ final class RetentionPolicy {
       }
     }
     boolean hides = false;
-    for (Row row : options.rows()) {
+    for (RetentionClass row : options.rows()) {
       long keepMillis = options.keepMillis(row);
       long confirmed = confirmedStart(dated, keepMillis);
       confirmedMillis.put(row, confirmed);

@@ -1,22 +1,24 @@
 package io.fencewire.storage.journal;
 
 /** Which batches share a segment. One segment of each kind is written at a time. */
-record SegmentKind(Row row, boolean isFetched) {
+record SegmentKind(RetentionClass row, boolean isFetched) {
   /** Live batches of topics in use, and notes. */
-  static final SegmentKind WANTED = new SegmentKind(Row.WANTED, false);
+  static final SegmentKind WANTED = new SegmentKind(RetentionClass.WANTED, false);
 
   /** The kind that this part of a file name stands for, until the file's content says more. */
   static SegmentKind of(String word) {
-    return new SegmentKind(word.equals("others") ? Row.OTHERS : Row.WANTED, word.equals("fetched"));
+    return new SegmentKind(
+        word.equals("others") ? RetentionClass.OTHERS : RetentionClass.WANTED,
+        word.equals("fetched"));
   }
 
   /** A rule's segments are stored as those of other topics, which they are without the rule. */
   String word() {
-    return isFetched ? "fetched" : row == Row.WANTED ? "wanted" : "others";
+    return isFetched ? "fetched" : row == RetentionClass.WANTED ? "wanted" : "others";
   }
 
   /** Whether the segment needs a record that tells it from a fetched one of topics in use. */
   boolean isFetchedOthers() {
-    return isFetched && row != Row.WANTED;
+    return isFetched && row != RetentionClass.WANTED;
   }
 }

@@ -19,7 +19,7 @@ final class SegmentReader implements Closeable {
   /** After a kill, the last block of a file ends with zeros where nothing was written yet. */
   private static final int UNWRITTEN_MAX = 64 * 1024;
 
-  private final Disk.Input in;
+  private final StorageDirectory.Input in;
   private final long end;
   private final int mark;
   private byte[] bytes; // a long record makes it longer
@@ -40,41 +40,41 @@ final class SegmentReader implements Closeable {
   private long orderFor; // the offset of the batch whose key the last order record had
 
   /** Reads a file up to its present end. */
-  SegmentReader(Disk.Input in) throws IOException {
+  SegmentReader(StorageDirectory.Input in) throws IOException {
     this.in = in;
     try {
       this.end = in.size();
-      bytes = new byte[(int) Math.min(end, Segment.PIECE / 4)];
+      bytes = new byte[(int) Math.min(end, SegmentWriter.PIECE / 4)];
       view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-      fill(Segment.HEAD);
+      fill(SegmentWriter.HEAD);
     } catch (IOException problem) {
       in.close();
       throw problem;
     }
-    this.mark = Segment.mark(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
-    this.at = Segment.HEAD;
-    this.good = mark == 0 ? 0 : Segment.HEAD;
+    this.mark = SegmentWriter.mark(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
+    this.at = SegmentWriter.HEAD;
+    this.good = mark == 0 ? 0 : SegmentWriter.HEAD;
   }
 
   /** Goes to the next record; false if there is none. */
   boolean next() throws IOException {
     while (mark != 0) {
-      if (limit - at < Segment.RECORD) {
-        if (!fill(Segment.RECORD)) {
+      if (limit - at < SegmentWriter.RECORD) {
+        if (!fill(SegmentWriter.RECORD)) {
           break;
         }
         continue;
       }
       int size = view.getInt(at + 4);
-      boolean mayBe = view.getInt(at) == mark && size > 0 && size <= Segment.BODY_MAX;
-      if (mayBe && limit - at < Segment.RECORD + size && fill(Segment.RECORD + size)) {
+      boolean mayBe = view.getInt(at) == mark && size > 0 && size <= SegmentWriter.BODY_MAX;
+      if (mayBe && limit - at < SegmentWriter.RECORD + size && fill(SegmentWriter.RECORD + size)) {
         continue;
       }
       if (mayBe
-          && limit - at >= Segment.RECORD + size
-          && view.getInt(at + 8) == Segment.crc(base + at, view, at, size)) {
+          && limit - at >= SegmentWriter.RECORD + size
+          && view.getInt(at + 8) == SegmentWriter.crc(base + at, view, at, size)) {
         damaged += base + at - good;
-        body = at + Segment.RECORD;
+        body = at + SegmentWriter.RECORD;
         length = size;
         at = body + size;
         good = base + at;
@@ -117,14 +117,14 @@ final class SegmentReader implements Closeable {
   }
 
   private void decode() {
-    batch = kind() == Segment.BATCH ? decode(body()) : null;
+    batch = kind() == SegmentWriter.BATCH ? decode(body()) : null;
     if (batch != null) {
       long derived = keys.next(batch.topic(), time());
       order = orderFor == offset() ? order : derived;
-    } else if (kind() == Segment.ORDER && length == Long.BYTES) {
+    } else if (kind() == SegmentWriter.ORDER && length == Long.BYTES) {
       order = view.getLong(body);
       orderFor = good;
-    } else if (kind() == Segment.NETWORK) {
+    } else if (kind() == SegmentWriter.NETWORK) {
       network = Bytes.wrap(Arrays.copyOfRange(bytes, body, at));
     }
   }
@@ -139,11 +139,11 @@ final class SegmentReader implements Closeable {
 
   /** The batch of an entry, whose record should be at this index; null if it is damaged. */
   static @Nullable Batch batchAt(ByteBuffer bytes, int at, IndexEntry entry, int mark) {
-    int body = at + Segment.RECORD;
+    int body = at + SegmentWriter.RECORD;
     boolean isIntact = body + entry.size() <= bytes.limit()
         && bytes.getInt(at) == mark
         && bytes.getInt(at + 4) == entry.size()
-        && bytes.getInt(at + 8) == Segment.crc(entry.offset(), bytes, at, entry.size());
+        && bytes.getInt(at + 8) == SegmentWriter.crc(entry.offset(), bytes, at, entry.size());
     int from = bytes.arrayOffset() + body;
     return isIntact ? decode(new ByteReader(bytes.array(), from, from + entry.size())) : null;
   }
@@ -161,7 +161,7 @@ final class SegmentReader implements Closeable {
 
   /** The record's offset in the file. */
   long offset() {
-    return base + body - Segment.RECORD;
+    return base + body - SegmentWriter.RECORD;
   }
 
   int mark() {
@@ -195,7 +195,7 @@ final class SegmentReader implements Closeable {
 
   /** Whether it is a batch on this topic, in UTF-8. */
   boolean isBatch(byte[] topic) {
-    return kind() == Segment.BATCH && Batch.isOn(topic, bytes, body, length);
+    return kind() == SegmentWriter.BATCH && Batch.isOn(topic, bytes, body, length);
   }
 
   /** How many bytes so far were no records; 0 if the file is whole. */

@@ -27,9 +27,9 @@ final class SegmentSplitter {
   private static final int PARTS_MAX = 1_024;
 
   private final SegmentStore store;
-  private final Disk disk;
+  private final StorageDirectory disk;
   private final JournalOptions options;
-  private final Map<Row, Segment> parts = new LinkedHashMap<>();
+  private final Map<RetentionClass, SegmentWriter> parts = new LinkedHashMap<>();
   private long nextNumber;
 
   SegmentSplitter(SegmentStore store) {
@@ -79,7 +79,7 @@ final class SegmentSplitter {
   private boolean needsSplit(SegmentInfo segment) throws IOException {
     SegmentSummary summary = store.examine(segment);
     segment.update(summary);
-    Row row = segment.kind.row();
+    RetentionClass row = segment.kind.row();
     return row.rule() == null
         ? summary.logs.stream().anyMatch(log -> options.rules().row(log.topic()) != null)
         : summary.bytes > 2 * (options.segmentBytes(row) + Batch.SIZE_MAX);
@@ -98,9 +98,9 @@ final class SegmentSplitter {
       while (reader.next()) {
         Batch batch = reader.batch();
         if (batch != null) {
-          Row row =
+          RetentionClass row =
               Objects.requireNonNullElse(options.rules().row(batch.topic()), segment.kind.row());
-          Segment part = part(row, segment, reader);
+          SegmentWriter part = part(row, segment, reader);
           part.putBatch(batch, reader.time(), reader.order());
           if (row.rule() != null
               && part.size() >= options.segmentBytes(row)
@@ -109,14 +109,15 @@ final class SegmentSplitter {
             parts.remove(row);
             part.close();
           }
-        } else if (reader.kind() == Segment.NOTE && segment.kind.row() == Row.WANTED) {
+        } else if (reader.kind() == SegmentWriter.NOTE
+            && segment.kind.row() == RetentionClass.WANTED) {
           ByteReader in = reader.body();
           byte[] body = in.array(in.remaining(), "note");
-          part(Row.WANTED, segment, reader)
-              .put(Segment.NOTE, reader.time(), body.length, out -> out.put(body));
+          part(RetentionClass.WANTED, segment, reader)
+              .put(SegmentWriter.NOTE, reader.time(), body.length, out -> out.put(body));
         }
       }
-      for (Segment part : parts.values()) {
+      for (SegmentWriter part : parts.values()) {
         part.force();
       }
     } catch (WireException impossible) {
@@ -129,12 +130,13 @@ final class SegmentSplitter {
     disk.delete(segment.name());
   }
 
-  private Segment part(Row row, SegmentInfo source, SegmentReader reader) throws IOException {
-    Segment part = parts.get(row);
+  private SegmentWriter part(RetentionClass row, SegmentInfo source, SegmentReader reader)
+      throws IOException {
+    SegmentWriter part = parts.get(row);
     if (part == null) {
       SegmentInfo info =
           new SegmentInfo(nextNumber++, new SegmentKind(row, source.kind.isFetched()));
-      part = new Segment(disk.create(info.name()), info.number, store.newMark());
+      part = new SegmentWriter(disk.create(info.name()), info.number, store.newMark());
       parts.put(row, part);
       part.putPreamble(
           info.kind, Objects.requireNonNullElse(reader.network(), Bytes.EMPTY), source.from);
@@ -142,14 +144,14 @@ final class SegmentSplitter {
       // clock.
       ByteWriter note = new ByteWriter(Long.BYTES);
       SegmentSummary.encodeNote("", Bytes.EMPTY, note);
-      part.put(Segment.NOTE, source.from, note.size(), out -> out.put(note.toArray()));
+      part.put(SegmentWriter.NOTE, source.from, note.size(), out -> out.put(note.toArray()));
     }
     return part;
   }
 
   /** After a failure this truncates what had no fsync. The source still has it. */
   private void closeParts() {
-    for (Segment part : parts.values()) {
+    for (SegmentWriter part : parts.values()) {
       try {
         part.close();
       } catch (IOException problem) {

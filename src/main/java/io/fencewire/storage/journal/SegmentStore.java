@@ -39,7 +39,7 @@ final class SegmentStore {
   /** Held while a closed segment or its index file is read, replaced or deleted. */
   final Object fileLock = new Object();
 
-  final Disk disk;
+  final StorageDirectory disk;
   final JournalOptions options;
   final JournalContext context;
   final RetentionPolicy retention;
@@ -57,15 +57,16 @@ final class SegmentStore {
   private final Map<SegmentInfo, SegmentIndex> cached = new BoundedMap<>(CACHED_MAX, true);
   private long lastNumber;
 
-  SegmentStore(Disk disk, JournalOptions options, JournalContext context) throws IOException {
+  SegmentStore(StorageDirectory disk, JournalOptions options, JournalContext context)
+      throws IOException {
     this.disk = disk;
     this.options = options;
     this.context = context;
     retention = new RetentionPolicy(options, context.wallMillis(), context.nanoTime());
     failures = new FailureLog(disk.toString(), context.nanoTime());
     notes = new BoundedMap<>(
-        (int) Math.min(NOTES_MAX, options.keepBytes(Row.WANTED) / BYTES_FOR_NOTE), true);
-    FolderRepair.run(disk);
+        (int) Math.min(NOTES_MAX, options.keepBytes(RetentionClass.WANTED) / BYTES_FOR_NOTE), true);
+    DirectoryRepair.run(disk);
     state = new StateFile(disk, context.random(), failures);
     index = new BatchIndex(context.self(), state::raiseFloor);
     eviction = new EvictionPolicy(index, retention, options);
@@ -110,9 +111,9 @@ final class SegmentStore {
   }
 
   /** No file names its rule, because rules change. A segment with only a rule's topics is its. */
-  private Row rowOf(SegmentInfo segment, SegmentSummary summary) {
-    Row shared = summary.isFetchedOthers ? Row.OTHERS : segment.kind.row();
-    List<Row> rows = summary.logs.stream()
+  private RetentionClass rowOf(SegmentInfo segment, SegmentSummary summary) {
+    RetentionClass shared = summary.isFetchedOthers ? RetentionClass.OTHERS : segment.kind.row();
+    List<RetentionClass> rows = summary.logs.stream()
         .map(log -> Objects.requireNonNullElse(options.rules().row(log.topic()), shared))
         .distinct()
         .toList();
@@ -134,7 +135,7 @@ final class SegmentStore {
 
   /** A killed process may have left records in the page cache alone. They are about to count as durable. */
   private void fsync(SegmentInfo segment) {
-    try (Disk.Output file = disk.update(segment.name())) {
+    try (StorageDirectory.Output file = disk.update(segment.name())) {
       file.force();
       disk.forceNames();
     } catch (IOException problem) {
@@ -152,9 +153,9 @@ final class SegmentStore {
     if (summary == null) {
       return null;
     }
-    try (Disk.Input file = disk.open(segment.name())) {
+    try (StorageDirectory.Input file = disk.open(segment.name())) {
       return file.size() == summary.bytes
-              && Segment.mark(file.readAt(0, Segment.HEAD)) == summary.mark
+              && SegmentWriter.mark(file.readAt(0, SegmentWriter.HEAD)) == summary.mark
           ? summary
           : null;
     }
@@ -162,11 +163,11 @@ final class SegmentStore {
 
   private interface IndexDecoder<T> {
     @Nullable
-    T read(Disk.Input file) throws IOException;
+    T read(StorageDirectory.Input file) throws IOException;
   }
 
   private <T> @Nullable T readIndex(SegmentInfo segment, IndexDecoder<T> decoder) {
-    try (Disk.Input file = disk.open(segment.indexName())) {
+    try (StorageDirectory.Input file = disk.open(segment.indexName())) {
       return decoder.read(file);
     } catch (NoSuchFileException missing) {
       return null;
@@ -188,10 +189,10 @@ final class SegmentStore {
         } else if (batch != null) {
           summary.foreign++;
           summary.addTime(reader.time());
-        } else if (reader.kind() == Segment.NOTE) {
+        } else if (reader.kind() == SegmentWriter.NOTE) {
           addNote(reader, summary);
         }
-        summary.isFetchedOthers |= reader.kind() == Segment.FETCHED_OTHERS;
+        summary.isFetchedOthers |= reader.kind() == SegmentWriter.FETCHED_OTHERS;
       }
       summary.mark = reader.mark();
       summary.bytes = reader.size();
@@ -252,7 +253,7 @@ final class SegmentStore {
    * @return null if the segment had to be indexed again, so the extent is outdated
    */
   @Nullable
-  List<IndexEntry> entries(LogId log, Extent extent, long from, long to) throws IOException {
+  List<IndexEntry> entries(LogId log, BatchExtent extent, long from, long to) throws IOException {
     SegmentInfo segment = extent.segment();
     SegmentIndex inMemory = segment.isOpen() ? segment.openIndex : cached.get(segment);
     if (inMemory != null) {
@@ -352,14 +353,15 @@ final class SegmentStore {
     if (disk.freeBytes() < bytes) {
       Map<SegmentInfo, Long> sizes = new LinkedHashMap<>();
       for (SegmentInfo one : index.segments()) {
-        sizes.put(one, Objects.requireNonNullElse(readIndex(one, Disk.Input::size), 0L));
+        sizes.put(
+            one, Objects.requireNonNullElse(readIndex(one, StorageDirectory.Input::size), 0L));
       }
       evict(sizes);
     }
   }
 
   private void evict(Map<SegmentInfo, Long> indexSizes) {
-    Map<Row, Long> extra = new HashMap<>();
+    Map<RetentionClass, Long> extra = new HashMap<>();
     indexSizes.forEach((segment, size) -> extra.merge(segment.kind.row(), size, Long::sum));
     synchronized (index) {
       for (SegmentInfo one = eviction.surplus(extra); one != null; one = eviction.surplus(extra)) {

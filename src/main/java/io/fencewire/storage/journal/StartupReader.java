@@ -1,6 +1,6 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
@@ -40,7 +40,7 @@ final class StartupReader {
         }
       }
       BatchMark last = reader.lastUpTo(log.id, Long.MAX_VALUE);
-      Ranges batches = index.batches(log, kind -> true);
+      RangeSet batches = index.batches(log, kind -> true);
       if (last != null && !batches.isEmpty()) {
         logs.add(
             new LogSummary(log.id, log.topic, time, batches, last.nextMessage(), last.order()));
@@ -49,28 +49,30 @@ final class StartupReader {
     return new Inventory(store.state.id(), logs, store.state.refused());
   }
 
-  Recovery recover(long bytes) throws IOException {
+  RecoveredBatches recover(long bytes) throws IOException {
     List<SegmentInfo> newestFirst = index.segments();
     newestFirst.removeIf(one -> one.kind.isFetched());
     Collections.reverse(newestFirst);
-    ArrayDeque<Stored> merged =
-        merge(newest(newestFirst, Row.WANTED, bytes), newest(newestFirst, Row.OTHERS, bytes));
-    List<Row> rules = store.options.rules().rows();
-    for (Row row : rules) { // they share one budget
+    ArrayDeque<JournalRecord> merged = merge(
+        newest(newestFirst, RetentionClass.WANTED, bytes),
+        newest(newestFirst, RetentionClass.OTHERS, bytes));
+    List<RetentionClass> rules = store.options.rules().rows();
+    for (RetentionClass row : rules) { // they share one budget
       long share = bytes / rules.size();
-      ArrayDeque<Stored> batches = newest(newestFirst, row, share);
+      ArrayDeque<JournalRecord> batches = newest(newestFirst, row, share);
       long size = batches.stream().mapToLong(one -> one.batch().size()).sum();
       while (size > share && batches.size() > 1) {
         size -= batches.remove().batch().size();
       }
       merged = merge(merged, batches);
     }
-    return new Recovery(new ArrayList<>(merged), known(newestFirst));
+    return new RecoveredBatches(new ArrayList<>(merged), known(newestFirst));
   }
 
   /** Merges by time, and keeps the order of each. */
-  private static ArrayDeque<Stored> merge(ArrayDeque<Stored> one, ArrayDeque<Stored> other) {
-    ArrayDeque<Stored> merged = new ArrayDeque<>();
+  private static ArrayDeque<JournalRecord> merge(
+      ArrayDeque<JournalRecord> one, ArrayDeque<JournalRecord> other) {
+    ArrayDeque<JournalRecord> merged = new ArrayDeque<>();
     while (!one.isEmpty() && !other.isEmpty()) {
       merged.add((other.element().time() < one.element().time() ? other : one).remove());
     }
@@ -79,8 +81,8 @@ final class StartupReader {
     return merged;
   }
 
-  private Contents known(List<SegmentInfo> newestFirst) {
-    Contents known = new Contents();
+  private LogInventory known(List<SegmentInfo> newestFirst) {
+    LogInventory known = new LogInventory();
     synchronized (index) {
       for (int i = 0; i < newestFirst.size() && known.logs().size() < LOGS_MAX; i++) {
         for (LogLocations log : index.logsOf(newestFirst.get(i))) {
@@ -95,8 +97,8 @@ final class StartupReader {
     return known;
   }
 
-  private ArrayDeque<Stored> newest(List<SegmentInfo> newestFirst, Row row, long bytes)
-      throws IOException {
+  private ArrayDeque<JournalRecord> newest(
+      List<SegmentInfo> newestFirst, RetentionClass row, long bytes) throws IOException {
     ArrayDeque<SegmentInfo> chosen = new ArrayDeque<>();
     long left = bytes;
     for (SegmentInfo segment : newestFirst) {
@@ -105,7 +107,7 @@ final class StartupReader {
         chosen.addFirst(segment);
       }
     }
-    ArrayDeque<Stored> batches = new ArrayDeque<>();
+    ArrayDeque<JournalRecord> batches = new ArrayDeque<>();
     for (SegmentInfo segment : chosen) {
       synchronized (store.fileLock) {
         read(segment, batches);
@@ -114,12 +116,12 @@ final class StartupReader {
     return batches;
   }
 
-  private void read(SegmentInfo segment, Collection<Stored> into) throws IOException {
+  private void read(SegmentInfo segment, Collection<JournalRecord> into) throws IOException {
     try (SegmentReader reader = new SegmentReader(store.disk.open(segment.name()))) {
       while (reader.next()) {
         Batch batch = reader.batch();
         if (batch != null && index.extentAt(batch.log(), segment, batch.number()) != null) {
-          into.add(new Stored(batch, reader.time(), reader.order()));
+          into.add(new JournalRecord(batch, reader.time(), reader.order()));
         }
       }
       if (reader.damaged() > segment.damaged && !segment.isOpen()) {

@@ -36,7 +36,7 @@ final class StateFile {
   private static final int FLOOR = 2;
   private static final int REFUSED = 3;
 
-  private final Disk disk;
+  private final StorageDirectory disk;
   private final Object saving = new Object();
   private final Map<LogId, Long> floors = new BoundedMap<>(FLOORS_MAX);
   private final Map<RefusedBatch, Boolean> refused = new BoundedMap<>(REFUSED_MAX);
@@ -46,7 +46,7 @@ final class StateFile {
   private long size;
   private boolean mustRewrite = true;
 
-  StateFile(Disk disk, RandomGenerator random, FailureLog failures) throws IOException {
+  StateFile(StorageDirectory disk, RandomGenerator random, FailureLog failures) throws IOException {
     this.disk = disk;
     if (disk.has(NAME)) {
       mustRewrite = !decode(disk.readAll(NAME)) || id == 0;
@@ -211,7 +211,7 @@ final class StateFile {
       changes = unsaved.toArray();
       unsaved = new ByteWriter(64);
     }
-    try (Disk.Output file = disk.update(NAME)) {
+    try (StorageDirectory.Output file = disk.update(NAME)) {
       file.write(ByteBuffer.wrap(changes), size);
       file.force();
     } catch (NoSuchFileException deleted) {

@@ -16,15 +16,15 @@ public final class StorageRules {
 
   private final List<RetentionRule> retention;
   private final List<TableRule> tables;
-  private final List<Row> rows;
-  private final TreeMap<String, Row> byStem = new TreeMap<>();
+  private final List<RetentionClass> rows;
+  private final TreeMap<String, RetentionClass> byStem = new TreeMap<>();
   private final Set<String> tableTopics;
 
   /** The retention rules must not overlap. */
   public StorageRules(List<RetentionRule> retention, List<TableRule> tables) {
     this.retention = List.copyOf(retention);
     this.tables = List.copyOf(tables);
-    this.rows = retention.stream().map(Row::new).toList();
+    this.rows = retention.stream().map(RetentionClass::new).toList();
     this.tableTopics = tables.stream().map(TableRule::topic).collect(Collectors.toSet());
     rows.forEach(row -> byStem.put(Objects.requireNonNull(row.rule()).stem(), row));
   }
@@ -34,13 +34,13 @@ public final class StorageRules {
   }
 
   /** One row for each retention rule. */
-  public List<Row> rows() {
+  public List<RetentionClass> rows() {
     return rows;
   }
 
   /** The row of the rule that matches a topic; null if none does. */
-  public @Nullable Row row(String topic) {
-    Map.Entry<String, Row> nearest = byStem.floorEntry(topic);
+  public @Nullable RetentionClass row(String topic) {
+    Map.Entry<String, RetentionClass> nearest = byStem.floorEntry(topic);
     return nearest != null
             && Objects.requireNonNull(nearest.getValue().rule()).matches(topic)
             && !topic.startsWith(TopicMessage.OF_NODES)

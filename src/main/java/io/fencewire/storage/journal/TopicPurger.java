@@ -16,7 +16,7 @@ final class TopicPurger {
   private static final int INDEXES_FREED = 8;
 
   private final SegmentStore store;
-  private final Disk disk;
+  private final StorageDirectory disk;
   private final String topic;
 
   TopicPurger(SegmentStore store, String topic) {
@@ -80,17 +80,18 @@ final class TopicPurger {
         + summary.logs.stream()
             .filter(log -> !log.topic().equals(topic))
             .flatMap(log -> log.extents().stream())
-            .mapToLong(Extent::count)
+            .mapToLong(BatchExtent::count)
             .sum();
   }
 
   private void copy(SegmentInfo segment, String draft) throws IOException {
     byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
     try (SegmentReader reader = new SegmentReader(disk.open(segment.name()));
-        Segment copy = new Segment(disk.create(draft), segment.number, store.newMark())) {
+        SegmentWriter copy =
+            new SegmentWriter(disk.create(draft), segment.number, store.newMark())) {
       while (reader.next()) {
         Batch batch = reader.batch();
-        if (reader.isBatch(utf8) || reader.kind() == Segment.ORDER) {
+        if (reader.isBatch(utf8) || reader.kind() == SegmentWriter.ORDER) {
           continue;
         }
         if (batch != null) {

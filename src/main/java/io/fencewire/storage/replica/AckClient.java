@@ -11,12 +11,12 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.replica.CopyWaiters.Demand;
-import io.fencewire.storage.replica.OwnLog.PeerCopy;
-import io.fencewire.storage.replica.OwnLog.Quorum;
+import io.fencewire.storage.replica.CopyWaitQueue.Demand;
+import io.fencewire.storage.replica.OwnLogCopies.PeerCopy;
+import io.fencewire.storage.replica.OwnLogCopies.Quorum;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,20 +59,20 @@ final class AckClient {
   private final ReplicaSet replicas;
   private final ReplicationPort port;
   private final CopyLedger ledger;
-  private final CopyWaiters waiters;
+  private final CopyWaitQueue waiters;
   private final Map<PeerId, PeerState> peers = new BoundedMap<>(PEERS_MAX, true);
   private final Set<PeerState> inBackground = new LinkedHashSet<>();
-  private final Set<OwnLog> written = new LinkedHashSet<>();
+  private final Set<OwnLogCopies> written = new LinkedHashSet<>();
 
   // What callers wait for, and no request has had room for yet. A scan replaces it.
-  private final Map<PeerState, Map<OwnLog, Ranges>> forNamed = new LinkedHashMap<>();
-  private final Map<PeerState, Map<OwnLog, Ranges>> forOthers = new LinkedHashMap<>();
+  private final Map<PeerState, Map<OwnLogCopies, RangeSet>> forNamed = new LinkedHashMap<>();
+  private final Map<PeerState, Map<OwnLogCopies, RangeSet>> forOthers = new LinkedHashMap<>();
 
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task announce;
 
   /** While the node closes: the logs that may have unconfirmed messages. */
-  private @Nullable Set<OwnLog> closing;
+  private @Nullable Set<OwnLogCopies> closing;
 
   private boolean isAwaitingReceipts;
   private boolean hasSeenStore;
@@ -90,10 +90,10 @@ final class AckClient {
     private int failures;
     private long retryAt;
     private int requests;
-    private final Map<OwnLog, Ranges> asked = new HashMap<>();
+    private final Map<OwnLogCopies, RangeSet> asked = new HashMap<>();
 
     // The background: logs to ask about now, and when to ask about all without a copy.
-    private final Set<OwnLog> due = new LinkedHashSet<>();
+    private final Set<OwnLogCopies> due = new LinkedHashSet<>();
     private long sweepAt = Long.MAX_VALUE;
     private long sweepDelay = BACKGROUND_MILLIS;
 
@@ -106,7 +106,7 @@ final class AckClient {
     }
   }
 
-  AckClient(CursorContext node, CopyLedger ledger, CopyWaiters waiters) {
+  AckClient(CursorContext node, CopyLedger ledger, CopyWaitQueue waiters) {
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
@@ -129,7 +129,7 @@ final class AckClient {
   }
 
   /** An own log has a new batch. */
-  void written(OwnLog log) {
+  void written(OwnLogCopies log) {
     if (hasSeenStore && written.add(log)) {
       announce.after(BACKGROUND_MILLIS);
     }
@@ -256,7 +256,7 @@ final class AckClient {
     List<ReplicaState> folders = demands.isEmpty() ? List.of() : folders();
     for (Demand demand : demands) {
       boolean isNamed = !demand.quorum.replicas().isEmpty();
-      Ranges lacking = demand.lacking();
+      RangeSet lacking = demand.lacking();
       for (PeerId id : isNamed ? demand.quorum.replicas() : candidates(demand, folders)) {
         PeerState peer = peer(id);
         PeerCopy copy = demand.log.copies.get(id);
@@ -266,7 +266,7 @@ final class AckClient {
         } else if (peer.mayHaveFolder() || isNamed) {
           (isNamed ? forNamed : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
-              .computeIfAbsent(demand.log, none -> new Ranges())
+              .computeIfAbsent(demand.log, none -> new RangeSet())
               .addAll(counts ? Objects.requireNonNull(copy).toAskFor(lacking) : lacking);
         }
       }
@@ -299,17 +299,17 @@ final class AckClient {
   }
 
   private void askForReceipts() {
-    Set<OwnLog> logs = closing;
+    Set<OwnLogCopies> logs = closing;
     isAwaitingReceipts = false;
     if (logs == null) {
       return;
     }
     logs.removeIf(log -> log.unreceived().isEmpty());
     for (PeerState peer : connectedPeers()) {
-      Map<OwnLog, Ranges> wanted = new LinkedHashMap<>();
-      for (OwnLog log : logs) {
+      Map<OwnLogCopies, RangeSet> wanted = new LinkedHashMap<>();
+      for (OwnLogCopies log : logs) {
         PeerCopy copy = log.copies.get(peer.id);
-        Ranges some = copy == null ? log.unreceived() : log.unreceived().minus(copy.declined);
+        RangeSet some = copy == null ? log.unreceived() : log.unreceived().minus(copy.declined);
         wanted.put(log, some);
         isAwaitingReceipts |= !some.isEmpty();
       }
@@ -327,13 +327,13 @@ final class AckClient {
       peer.due.clear();
     }
     if (peer.requests == 0 && !peer.due.isEmpty() && mayAsk(peer)) {
-      Map<OwnLog, Ranges> wanted = new LinkedHashMap<>();
-      for (Iterator<OwnLog> all = peer.due.iterator();
+      Map<OwnLogCopies, RangeSet> wanted = new LinkedHashMap<>();
+      for (Iterator<OwnLogCopies> all = peer.due.iterator();
           all.hasNext() && wanted.size() < AckRequest.LOGS_MAX; ) {
-        OwnLog log = all.next();
+        OwnLogCopies log = all.next();
         all.remove();
         PeerCopy copy = log.copies.get(peer.id);
-        Ranges some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
+        RangeSet some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
         if (!some.isEmpty()) {
           wanted.put(log, some);
         }
@@ -357,13 +357,14 @@ final class AckClient {
   }
 
   /** Asks for what no open request to this peer covers, and removes that from {@code wanted}. */
-  private void ask(PeerState peer, AckMode mode, Map<OwnLog, Ranges> wanted) {
-    Iterator<Map.Entry<OwnLog, Ranges>> all = wanted.entrySet().iterator();
+  private void ask(PeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
+    Iterator<Map.Entry<OwnLogCopies, RangeSet>> all = wanted.entrySet().iterator();
     while (all.hasNext() && mayAsk(peer)) {
-      Map<OwnLog, Ranges> some = new LinkedHashMap<>();
+      Map<OwnLogCopies, RangeSet> some = new LinkedHashMap<>();
       while (all.hasNext() && some.size() < AckRequest.LOGS_MAX) {
-        Map.Entry<OwnLog, Ranges> next = all.next();
-        Ranges rest = next.getValue().minus(peer.asked.getOrDefault(next.getKey(), new Ranges()));
+        Map.Entry<OwnLogCopies, RangeSet> next = all.next();
+        RangeSet rest =
+            next.getValue().minus(peer.asked.getOrDefault(next.getKey(), new RangeSet()));
         if (!rest.isEmpty()) {
           some.put(next.getKey(), rest);
         }
@@ -375,14 +376,14 @@ final class AckClient {
     }
   }
 
-  private void send(PeerState peer, AckMode mode, Map<OwnLog, Ranges> wanted) {
-    List<OwnLog> logs = List.copyOf(wanted.keySet());
+  private void send(PeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
+    List<OwnLogCopies> logs = List.copyOf(wanted.keySet());
     List<AckQuery> queries = new ArrayList<>();
     wanted.forEach((log, numbers) -> {
       List<LogRange> ranges = MessageRanges.toList(log.id, numbers, 1);
       queries.add(new AckQuery(log.topic, log.id, log.lastBatch, ranges));
       if (mode != AckMode.NOW) {
-        peer.asked.computeIfAbsent(log, none -> new Ranges()).addAll(MessageRanges.toSet(ranges));
+        peer.asked.computeIfAbsent(log, none -> new RangeSet()).addAll(MessageRanges.toSet(ranges));
       }
     });
     AckRequest request = new AckRequest(mode, queries);
@@ -413,9 +414,9 @@ final class AckClient {
         });
   }
 
-  private void release(PeerState peer, List<OwnLog> logs, List<AckQuery> queries) {
+  private void release(PeerState peer, List<OwnLogCopies> logs, List<AckQuery> queries) {
     for (int i = 0; i < logs.size(); i++) {
-      Ranges numbers = MessageRanges.toSet(queries.get(i).messages());
+      RangeSet numbers = MessageRanges.toSet(queries.get(i).messages());
       peer.asked.computeIfPresent(logs.get(i), (log, asked) -> {
         asked.removeAll(numbers);
         return asked.isEmpty() ? null : asked;
@@ -425,7 +426,8 @@ final class AckClient {
   }
 
   /** Returns whether the reply acknowledges something that was asked for. */
-  private boolean take(PeerState peer, AckRequest request, List<OwnLog> logs, AckReply reply) {
+  private boolean take(
+      PeerState peer, AckRequest request, List<OwnLogCopies> logs, AckReply reply) {
     peer.kind = reply.kind();
     peer.isUnsupported = false;
     peer.failures = 0;
@@ -434,17 +436,17 @@ final class AckClient {
     ledger.resume(peer.id).forEach(waiters::acknowledged);
     boolean hasProgress = false;
     for (int i = 0; i < logs.size(); i++) {
-      OwnLog log = logs.get(i);
+      OwnLogCopies log = logs.get(i);
       LogAck ack = reply.logs().get(i);
-      Ranges asked = MessageRanges.toSet(request.logs().get(i).messages());
+      RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
       copy.wasNamed |= request.mode() == AckMode.FSYNCED_NAMED;
       copy.answeredAt = clock.now();
       boolean counts = copy.isRetained || copy.wasNamed;
       boolean isReceipt = request.mode() == AckMode.RECEIVED;
-      Ranges rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
+      RangeSet rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
       boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
-      Ranges absent = rest.copy();
+      RangeSet absent = rest.copy();
       absent.remove(
           Math.min(lastCovered(ack.received()), lastCovered(ack.fsynced())) + 1,
           LogRange.NUMBER_MAX + 1);
@@ -488,7 +490,7 @@ final class AckClient {
   }
 
   /** Why the peers that could count have not given enough copies. */
-  String diagnose(Quorum quorum, Collection<OwnLog> logs) {
+  String diagnose(Quorum quorum, Collection<OwnLogCopies> logs) {
     Collection<PeerId> ids = quorum.replicas().isEmpty()
         ? folders().stream().map(one -> one.address.peer()).toList()
         : quorum.replicas();
@@ -501,14 +503,14 @@ final class AckClient {
         .collect(Collectors.joining("; "));
   }
 
-  private String diagnose(PeerState peer, Quorum quorum, Collection<OwnLog> logs) {
+  private String diagnose(PeerState peer, Quorum quorum, Collection<OwnLogCopies> logs) {
     if (!peer.failure.isEmpty()) {
       return peer.failure;
     }
     if (peer.kind == StoreKind.MEMORY) {
       return "it has no gossip.folder";
     }
-    for (OwnLog log : logs) {
+    for (OwnLogCopies log : logs) {
       PeerCopy copy = log.copies.get(peer.id);
       if (copy == null || copy.isSuspended) {
         return "it has not answered";
@@ -516,11 +518,11 @@ final class AckClient {
       if (!quorum.counts(peer.id, copy)) {
         return "it neither uses '" + log.topic + "' nor has retention for it";
       }
-      if (copy.fsynced.rangeCount() >= OwnLog.RANGES_MAX) {
-        return "its copy of '" + log.topic + "' has " + OwnLog.RANGES_MAX
+      if (copy.fsynced.rangeCount() >= OwnLogCopies.RANGES_MAX) {
+        return "its copy of '" + log.topic + "' has " + OwnLogCopies.RANGES_MAX
             + " holes, the limit; later messages count only after a restart of this node";
       }
-      Ranges rest = log.tracked.minus(copy.fsynced);
+      RangeSet rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {
         return copy.declined.has(rest.last())
             ? "its validator or its retention has declined messages"

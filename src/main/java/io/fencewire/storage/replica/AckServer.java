@@ -9,10 +9,10 @@ import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.journal.BatchStore;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -97,7 +97,7 @@ final class AckServer {
       boolean needsFsync = false;
       boolean mayGetMore = false;
       for (AckQuery query : request.logs()) {
-        Ranges asked = MessageRanges.toSet(query.messages());
+        RangeSet asked = MessageRanges.toSet(query.messages());
         BatchStore disk = store.disk();
         LogIndex log = store.signedLog(query.log());
         if (request.mode() == AckMode.RECEIVED) {
@@ -107,7 +107,7 @@ final class AckServer {
           if (log != null) {
             store.retryWrites(log);
           }
-          Ranges stored = asked.intersect(disk.storedMessages(query.log()));
+          RangeSet stored = asked.intersect(disk.storedMessages(query.log()));
           hasNews |= !stored.isEmpty();
           needsFsync |= !stored.minus(disk.fsyncedMessages(query.log())).isEmpty();
           mayGetMore |= !isFinal(query);
@@ -148,7 +148,7 @@ final class AckServer {
   private LogAck answer(AckQuery query) {
     BatchStore disk = store.disk();
     long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
-    Ranges fsynced = disk == null ? new Ranges() : disk.fsyncedMessages(query.log());
+    RangeSet fsynced = disk == null ? new RangeSet() : disk.fsyncedMessages(query.log());
     boolean isWriting =
         disk != null && !disk.storedMessages(query.log()).minus(fsynced).isEmpty();
     return new LogAck(
@@ -161,13 +161,13 @@ final class AckServer {
   private boolean isRetained(AckQuery query) {
     LogIndex log = store.signedLog(query.log());
     return store.disk() != null
-        && gossip.row(log == null ? query.topic() : log.topic.name) != Row.OTHERS;
+        && gossip.row(log == null ? query.topic() : log.topic.name) != RetentionClass.OTHERS;
   }
 
-  private Ranges received(AckQuery query) {
+  private RangeSet received(AckQuery query) {
     BatchStore disk = store.disk();
     LogIndex log = store.signedLog(query.log());
-    Ranges numbers = disk == null ? new Ranges() : disk.storedMessages(query.log());
+    RangeSet numbers = disk == null ? new RangeSet() : disk.storedMessages(query.log());
     if (log != null && log.received != null) {
       numbers.addAll(log.received);
     }

@@ -7,7 +7,7 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.BatchStore;
 import java.util.Comparator;
@@ -222,7 +222,7 @@ final class CatalogFetcher {
         return;
       }
       LogIndex log = store.log(entry.topic(), entry.log(), entry.time());
-      Ranges ranges = new Ranges();
+      RangeSet ranges = new RangeSet();
       entry.ranges().forEach(range -> ranges.add(range.from(), range.to()));
       log.list(new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0));
       log.holeTick = clock.tick();

@@ -1,6 +1,6 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
@@ -23,9 +23,9 @@ public final class CopyFile {
 
   private CopyFile() {}
 
-  static byte[] encode(Collection<OwnLog> logs) {
+  static byte[] encode(Collection<OwnLogCopies> logs) {
     ByteWriter out = new ByteWriter(4_096).u64(MAGIC).u32(FORMAT).u32(logs.size());
-    for (OwnLog log : logs) {
+    for (OwnLogCopies log : logs) {
       out.bytes(log.id.author().toBytes()).u64(log.id.run());
       TopicMessage.encode(log.topic, out);
       out.u64(log.lastBatch);
@@ -43,12 +43,12 @@ public final class CopyFile {
     return out.u32(checksum(content, content.length)).toArray();
   }
 
-  private static void write(ByteWriter out, Ranges numbers) {
+  private static void write(ByteWriter out, RangeSet numbers) {
     out.u32(numbers.rangeCount());
     numbers.all().forEach((from, to) -> out.u64(from).u64(to));
   }
 
-  static List<OwnLog> decode(byte[] file) throws WireException {
+  static List<OwnLogCopies> decode(byte[] file) throws WireException {
     int length = file.length - Integer.BYTES;
     if (length < 0
         || new ByteReader(file, length, file.length).u32("checksum") != checksum(file, length)) {
@@ -58,15 +58,16 @@ public final class CopyFile {
     if (in.u64("header") != MAGIC || in.u32("format") != FORMAT) {
       throw new WireException("it is not fwcopies of format " + FORMAT);
     }
-    List<OwnLog> logs = new ArrayList<>();
+    List<OwnLogCopies> logs = new ArrayList<>();
     for (long left = in.u32("logs"); left > 0; left--) {
-      OwnLog log = new OwnLog(new LogId(peer(in), in.u64("run")), TopicMessage.decode(in));
+      OwnLogCopies log =
+          new OwnLogCopies(new LogId(peer(in), in.u64("run")), TopicMessage.decode(in));
       log.lastBatch = number(in);
       read(in, log.tracked);
       read(in, log.abandoned);
       for (long peers = in.u32("copies"); peers > 0; peers--) {
         PeerId peer = peer(in);
-        OwnLog.PeerCopy copy = new OwnLog.PeerCopy(in.u64("store"));
+        OwnLogCopies.PeerCopy copy = new OwnLogCopies.PeerCopy(in.u64("store"));
         copy.isRetained = in.flag("retained");
         copy.wasNamed = in.flag("named");
         read(in, copy.received);
@@ -82,7 +83,7 @@ public final class CopyFile {
     return PeerId.of(in.array(PeerId.SIZE, "identity"));
   }
 
-  private static void read(ByteReader in, Ranges numbers) throws WireException {
+  private static void read(ByteReader in, RangeSet numbers) throws WireException {
     for (long left = in.u32("ranges"); left > 0; left--) {
       long from = number(in);
       long to = number(in);

@@ -1,7 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.common.BoundedMap;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -36,23 +36,23 @@ final class CopyLedger {
   private final LocalStore store;
   private final ReplicaSet replicas;
   private final ReplicationPort port;
-  private final Consumer<OwnLog> onLoss;
-  private final Map<LogId, OwnLog> logs = new LinkedHashMap<>();
-  private final Set<OwnLog> uncopied = new LinkedHashSet<>();
-  private final Set<OwnLog> evicting = new LinkedHashSet<>();
+  private final Consumer<OwnLogCopies> onLoss;
+  private final Map<LogId, OwnLogCopies> logs = new LinkedHashMap<>();
+  private final Set<OwnLogCopies> uncopied = new LinkedHashSet<>();
+  private final Set<OwnLogCopies> evicting = new LinkedHashSet<>();
   private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
-  private final Map<PeerId, List<OwnLog>> suspended = new HashMap<>();
+  private final Map<PeerId, List<OwnLogCopies>> suspended = new HashMap<>();
   private final TaskScheduler.Task evictionCheck;
   private final TaskScheduler.Task save;
   private final TaskScheduler.Task lossLog;
-  private final Map<OwnLog, Ranges> unlogged = new LinkedHashMap<>();
+  private final Map<OwnLogCopies, RangeSet> unlogged = new LinkedHashMap<>();
   private long loggedAt = TaskScheduler.NEVER;
   private boolean isDirty;
   private boolean expectsCopies;
   private long lostCount;
 
   /** {@code onLoss} gets a log of which messages were evicted without a copy. */
-  CopyLedger(CursorContext node, Consumer<OwnLog> onLoss) {
+  CopyLedger(CursorContext node, Consumer<OwnLogCopies> onLoss) {
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
@@ -64,11 +64,11 @@ final class CopyLedger {
   }
 
   /** Takes over the own logs of the folder, and what was saved of their copies. */
-  void open(List<OwnLog> saved) {
+  void open(List<OwnLogCopies> saved) {
     expectsCopies = true;
     int evictedLogs = 0;
     for (int i = saved.size() - 1; i >= 0; i--) {
-      OwnLog log = saved.get(i);
+      OwnLogCopies log = saved.get(i);
       if (store.signedLog(log.id) != null
           || (!log.uncopied().isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
         logs.put(log.id, log);
@@ -77,42 +77,42 @@ final class CopyLedger {
     }
     for (LogIndex index : store.logs()) {
       if (store.isOwn(index)) {
-        OwnLog log = obtain(index);
+        OwnLogCopies log = obtain(index);
         log.tracked.addAll(store.messages(log.id).minus(log.abandoned));
       }
     }
-    for (OwnLog log : logs.values()) {
+    for (OwnLogCopies log : logs.values()) {
       log.evicted = log.tracked.minus(store.messages(log.id));
       log.lost.addAll(log.evicted.intersect(log.uncopied()));
       update(log);
     }
   }
 
-  private OwnLog obtain(LogIndex index) {
-    OwnLog log = logs.computeIfAbsent(index.id, id -> new OwnLog(id, index.topic.name));
+  private OwnLogCopies obtain(LogIndex index) {
+    OwnLogCopies log = logs.computeIfAbsent(index.id, id -> new OwnLogCopies(id, index.topic.name));
     log.lastBatch = Math.max(log.lastBatch, index.highest);
     return log;
   }
 
   /** An own batch has entered the store. */
-  OwnLog add(LogIndex index, Batch batch) {
-    OwnLog log = obtain(index);
+  OwnLogCopies add(LogIndex index, Batch batch) {
+    OwnLogCopies log = obtain(index);
     log.tracked.add(batch.first(), batch.first() + batch.count() - 1);
     uncopied.add(log);
     return log;
   }
 
   @Nullable
-  OwnLog find(LogId id) {
+  OwnLogCopies find(LogId id) {
     return logs.get(id);
   }
 
-  Collection<OwnLog> logs() {
+  Collection<OwnLogCopies> logs() {
     return logs.values();
   }
 
   /** The logs with a message that has no copy. */
-  Set<OwnLog> uncopiedLogs() {
+  Set<OwnLogCopies> uncopiedLogs() {
     return uncopied;
   }
 
@@ -128,7 +128,7 @@ final class CopyLedger {
 
   /** A peer's copies count for no caller until {@link #resume}. It may have lost its folder. */
   void suspend(PeerId peer) {
-    List<OwnLog> affected =
+    List<OwnLogCopies> affected =
         logs.values().stream().filter(log -> log.copies.containsKey(peer)).toList();
     setSuspended(peer, affected, true);
     if (!affected.isEmpty()) {
@@ -141,15 +141,15 @@ final class CopyLedger {
   }
 
   /** Ends {@link #suspend}. Returns the logs that may have more copies now. */
-  List<OwnLog> resume(PeerId peer) {
-    List<OwnLog> affected = Objects.requireNonNullElse(suspended.remove(peer), List.of());
+  List<OwnLogCopies> resume(PeerId peer) {
+    List<OwnLogCopies> affected = Objects.requireNonNullElse(suspended.remove(peer), List.of());
     setSuspended(peer, affected, false);
     return affected;
   }
 
-  private static void setSuspended(PeerId peer, List<OwnLog> logs, boolean isSuspended) {
-    for (OwnLog log : logs) {
-      OwnLog.PeerCopy copy = log.copies.get(peer);
+  private static void setSuspended(PeerId peer, List<OwnLogCopies> logs, boolean isSuspended) {
+    for (OwnLogCopies log : logs) {
+      OwnLogCopies.PeerCopy copy = log.copies.get(peer);
       if (copy != null) {
         copy.isSuspended = isSuspended;
       }
@@ -159,8 +159,8 @@ final class CopyLedger {
   /** This store answers for a peer now. What its previous one acknowledged may be gone. */
   void setStore(PeerId peer, long number) {
     if (!Objects.equals(stores.put(peer, number), number)) {
-      for (OwnLog log : logs.values()) {
-        OwnLog.PeerCopy copy = log.copies.get(peer);
+      for (OwnLogCopies log : logs.values()) {
+        OwnLogCopies.PeerCopy copy = log.copies.get(peer);
         if (copy != null && copy.store != number) {
           log.copies.remove(peer);
           changed(log);
@@ -170,7 +170,7 @@ final class CopyLedger {
   }
 
   /** The acknowledgements of a log have changed. */
-  void changed(OwnLog log) {
+  void changed(OwnLogCopies log) {
     expectsCopies |= log.copies.values().stream().anyMatch(one -> one.isRetained);
     update(log);
     if (store.disk() != null) {
@@ -179,7 +179,7 @@ final class CopyLedger {
     }
   }
 
-  private void update(OwnLog log) {
+  private void update(OwnLogCopies log) {
     if (log.uncopied().isEmpty()) {
       uncopied.remove(log);
     } else {
@@ -188,7 +188,7 @@ final class CopyLedger {
   }
 
   /** No flush waits for these messages any more. */
-  void abandon(OwnLog log, Ranges messages) {
+  void abandon(OwnLogCopies log, RangeSet messages) {
     log.abandoned.addAll(messages);
     log.tracked.removeAll(messages);
     changed(log);
@@ -196,7 +196,7 @@ final class CopyLedger {
 
   /** Batches of an own log have left the store. */
   void evicted(LogId id) {
-    OwnLog log = logs.get(id);
+    OwnLogCopies log = logs.get(id);
     if (log != null && evicting.add(log)) {
       scheduleCheck();
     }
@@ -208,10 +208,10 @@ final class CopyLedger {
 
   /** A message is lost if it has no copy one grace period after it was seen to be evicted. */
   private void checkEvictions() {
-    for (OwnLog log : List.copyOf(evicting)) {
-      Ranges evicted = log.tracked.minus(store.messages(log.id));
-      Ranges unsafe = evicted.intersect(log.uncopied()).minus(log.lost);
-      Ranges lost = unsafe.intersect(log.evicted);
+    for (OwnLogCopies log : List.copyOf(evicting)) {
+      RangeSet evicted = log.tracked.minus(store.messages(log.id));
+      RangeSet unsafe = evicted.intersect(log.uncopied()).minus(log.lost);
+      RangeSet lost = unsafe.intersect(log.evicted);
       log.evicted = evicted;
       if (unsafe.minus(lost).isEmpty()) {
         evicting.remove(log);
@@ -221,7 +221,7 @@ final class CopyLedger {
         lostCount += lost.count();
         changed(log);
         if (expectsCopies) {
-          unlogged.computeIfAbsent(log, none -> new Ranges()).addAll(lost);
+          unlogged.computeIfAbsent(log, none -> new RangeSet()).addAll(lost);
           lossLog.at(loggedAt + LOG_MILLIS);
         }
         onLoss.accept(log);

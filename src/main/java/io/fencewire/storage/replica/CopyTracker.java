@@ -2,7 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
@@ -15,34 +15,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which own messages other nodes have. {@link AckClient} asks their {@link AckServer}s, {@link
- * CopyLedger} keeps the answers, and {@link CopyWaiters} completes publishes and flushes.
+ * CopyLedger} keeps the answers, and {@link CopyWaitQueue} completes publishes and flushes.
  */
 public final class CopyTracker {
   private final PeerId self;
   private final ReplicationPort port;
   private final CopyLedger ledger;
-  private final CopyWaiters waiters;
+  private final CopyWaitQueue waiters;
   private final AckClient client;
 
   CopyTracker(PeerId self, CursorContext node) {
     this.self = self;
     this.port = node.port();
     this.ledger = new CopyLedger(node, this::lost);
-    this.waiters = new CopyWaiters(node, ledger, this::diagnose);
+    this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
     this.client = new AckClient(node, ledger, waiters);
   }
 
-  private void lost(OwnLog log) {
+  private void lost(OwnLogCopies log) {
     waiters.lost(log);
   }
 
-  private String diagnose(OwnLog.Quorum quorum, Collection<OwnLog> logs) {
+  private String diagnose(OwnLogCopies.Quorum quorum, Collection<OwnLogCopies> logs) {
     return client.diagnose(quorum, logs);
   }
 
   /** Takes over the own logs of the folder, and the content of {@link CopyFile} if there is one. */
   public void open(byte @Nullable [] file) {
-    List<OwnLog> saved = List.of();
+    List<OwnLogCopies> saved = List.of();
     try {
       saved = file == null ? saved : CopyFile.decode(file);
     } catch (WireException damaged) {
@@ -75,7 +75,7 @@ public final class CopyTracker {
 
   /** The application has deleted a topic, so it wants no copies of it. */
   void forget(String topic) {
-    Map<OwnLog, Ranges> purged = new LinkedHashMap<>();
+    Map<OwnLogCopies, RangeSet> purged = new LinkedHashMap<>();
     ledger.logs().stream()
         .filter(log -> log.topic.equals(topic) && !log.tracked.isEmpty())
         .forEach(log -> purged.put(log, log.tracked.copy()));

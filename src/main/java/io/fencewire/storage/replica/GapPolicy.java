@@ -1,6 +1,6 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 
 /** Decides when a hole that no replica lists becomes a gap. */
 final class GapPolicy {
@@ -14,13 +14,13 @@ final class GapPolicy {
 
   /** Whether the hole at a replay's offset is a gap now. The task runs when its round is done. */
   static boolean isGap(
-      CursorContext node, LogTrack track, LogOffset offset, TaskScheduler.Task task) {
+      CursorContext node, CursorLogState track, LogOffset offset, TaskScheduler.Task task) {
     LogIndex log = track.log;
     long now = node.clock().now();
     if (track.hole != offset.batch) {
       track.hole = offset.batch;
       track.holeSince = now;
-      Ranges decided = track.roundHoles;
+      RangeSet decided = track.roundHoles;
       long end = Math.min(log.nextLocal(offset.batch), log.nextListed(offset.batch));
       if (decided == null || decided.nextAbsent(offset.batch) < end) {
         track.round = null;

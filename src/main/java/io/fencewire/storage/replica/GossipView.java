@@ -4,7 +4,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public interface GossipView {
   boolean isRepeat(Batch batch);
 
   /** The retention class of a topic. */
-  Row row(String topic);
+  RetentionClass row(String topic);
 
   /** A cursor reads this topic. */
   void use(String topic);

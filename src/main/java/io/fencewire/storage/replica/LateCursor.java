@@ -2,7 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The cursor over a named reader's gaps: it delivers each of their batches once, if it turns up. */
 final class LateCursor extends StoreCursor {
-  private final Map<LogId, Ranges> missing = new HashMap<>();
+  private final Map<LogId, RangeSet> missing = new HashMap<>();
 
   LateCursor(CursorContext node, Subscribe asked, List<LogRange> batches) {
     super(node, asked);
     for (LogRange range : batches) {
-      missing.computeIfAbsent(range.log(), none -> new Ranges()).add(range.from(), range.to());
+      missing.computeIfAbsent(range.log(), none -> new RangeSet()).add(range.from(), range.to());
     }
   }
 
@@ -35,20 +35,20 @@ final class LateCursor extends StoreCursor {
 
   @Override
   boolean needs(LogIndex log, long number) {
-    Ranges wanted = missing.get(log.id);
+    RangeSet wanted = missing.get(log.id);
     return wanted != null && wanted.has(number);
   }
 
   @Override
   @Nullable
-  StoredBatch next(LogTrack track) {
+  StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
-    Ranges wanted = missing.get(log.id);
-    long number = wanted == null ? Ranges.NONE : wanted.next(1);
-    while (wanted != null && number != Ranges.NONE) {
+    RangeSet wanted = missing.get(log.id);
+    long number = wanted == null ? RangeSet.NONE : wanted.next(1);
+    while (wanted != null && number != RangeSet.NONE) {
       long available = nextAvailable(log, number);
       if (available != number) {
-        number = available == Ranges.NONE ? Ranges.NONE : wanted.next(available);
+        number = available == RangeSet.NONE ? RangeSet.NONE : wanted.next(available);
       } else if (!log.stored.has(number) && log.refused.containsKey(number)) {
         wanted.remove(number, number);
         number = wanted.next(number);
@@ -61,7 +61,7 @@ final class LateCursor extends StoreCursor {
   }
 
   @Override
-  void deliver(LogTrack track, StoredBatch stored) {
+  void deliver(CursorLogState track, StoredBatch stored) {
     Batch batch = stored.batch();
     missing.computeIfPresent(batch.log(), (log, wanted) -> {
       wanted.remove(batch.number(), batch.number());

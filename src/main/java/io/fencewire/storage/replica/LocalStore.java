@@ -1,7 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -13,7 +13,7 @@ import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.LogSummary;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -161,15 +161,15 @@ public final class LocalStore {
     return disk == null ? log.evicted : disk.floor(log.id);
   }
 
-  /** The first batch from this one on that is on disk; {@link Ranges#NONE} if there is none. */
+  /** The first batch from this one on that is on disk; {@link RangeSet#NONE} if there is none. */
   public long nextOnDisk(LogId id, long from) {
     LogIndex log = signed.get(id);
-    return log == null ? Ranges.NONE : log.onDisk.next(from);
+    return log == null ? RangeSet.NONE : log.onDisk.next(from);
   }
 
   /** The numbers of an own log's messages in memory. It has no holes there. */
-  Ranges messagesInMemory(LogId id) {
-    Ranges numbers = new Ranges();
+  RangeSet messagesInMemory(LogId id) {
+    RangeSet numbers = new RangeSet();
     LogIndex log = signed.get(id);
     StoredBatch first = gossip.heldFrom(id, 0);
     if (log != null && first != null && first.batch().first() < log.nextMessage) {
@@ -179,8 +179,8 @@ public final class LocalStore {
   }
 
   /** The same, in memory or on disk. */
-  Ranges messages(LogId id) {
-    Ranges numbers = messagesInMemory(id);
+  RangeSet messages(LogId id) {
+    RangeSet numbers = messagesInMemory(id);
     if (disk != null) {
       numbers.addAll(disk.storedMessages(id));
     }
@@ -217,7 +217,7 @@ public final class LocalStore {
    *
    * @param isExposed whether an application sees it without a cursor
    */
-  public long addLive(Batch batch, Row row, boolean isExposed) {
+  public long addLive(Batch batch, RetentionClass row, boolean isExposed) {
     applyRemovals();
     LogIndex log = prove(batch);
     if (log == null) {
@@ -239,7 +239,7 @@ public final class LocalStore {
   }
 
   private void add(LogIndex log, Batch batch) {
-    Ranges received = Objects.requireNonNullElseGet(log.received, Ranges::new);
+    RangeSet received = Objects.requireNonNullElseGet(log.received, RangeSet::new);
     log.received = received;
     received.add(batch.first(), batch.first() + batch.count() - 1);
     if (received.rangeCount() > RECEIVED_RANGES_MAX) {
@@ -251,9 +251,9 @@ public final class LocalStore {
 
   /** Queues the batches that are only in memory, because the disk was behind when they came. */
   void retryWrites(LogIndex log) {
-    Ranges unwritten = log.stored.minus(log.onDisk);
+    RangeSet unwritten = log.stored.minus(log.onDisk);
     for (long number = unwritten.next(floor(log) + 1);
-        disk != null && number != Ranges.NONE;
+        disk != null && number != RangeSet.NONE;
         number = unwritten.next(number + 1)) {
       StoredBatch held = inMemory(log.id, number);
       if (held == null

@@ -1,6 +1,6 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
@@ -25,9 +25,9 @@ final class LogIndex {
   long time;
 
   /** The batches in memory or on disk. */
-  final Ranges stored = new Ranges();
+  final RangeSet stored = new RangeSet();
 
-  final Ranges onDisk = new Ranges();
+  final RangeSet onDisk = new RangeSet();
 
   /** Most logs have none, and share the empty map. */
   NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
@@ -46,7 +46,7 @@ final class LogIndex {
 
   /** The numbers of the messages that were stored since the start; null if there are none. */
   @Nullable
-  Ranges received;
+  RangeSet received;
 
   /** When gossip last brought a batch. */
   long liveAt = TaskScheduler.NEVER;
@@ -68,9 +68,9 @@ final class LogIndex {
       long epoch,
       @Nullable String table,
       long revision,
-      Ranges ranges,
+      RangeSet ranges,
       long tooOld) {
-    Listing with(Ranges other) {
+    Listing with(RangeSet other) {
       return new Listing(replica, epoch, table, revision, other, tooOld);
     }
   }
@@ -100,7 +100,7 @@ final class LogIndex {
   /** The first batch from this one on that is stored or was refused. */
   long nextLocal(long from) {
     Long verdict = refused.ceilingKey(from);
-    return Math.min(stored.next(from), verdict == null ? Ranges.NONE : verdict);
+    return Math.min(stored.next(from), verdict == null ? RangeSet.NONE : verdict);
   }
 
   /** The first batch from this one on that is neither stored nor refused. */
@@ -114,7 +114,7 @@ final class LogIndex {
 
   /** The first batch from this one on in the log of a replica that counts. */
   long nextListed(long from) {
-    long first = Ranges.NONE;
+    long first = RangeSet.NONE;
     for (Listing listing : listings) {
       if (listing.table == null && listing.replica.counts(id.author())) {
         first = Math.min(first, listing.ranges.next(from));
@@ -124,8 +124,8 @@ final class LogIndex {
   }
 
   /** All batches in the logs of replicas that count. */
-  Ranges listed() {
-    Ranges all = new Ranges();
+  RangeSet listed() {
+    RangeSet all = new RangeSet();
     for (Listing listing : listings) {
       if (listing.table == null && listing.replica.counts(id.author())) {
         all.addAll(listing.ranges);
@@ -135,8 +135,8 @@ final class LogIndex {
   }
 
   /** The batches before the last known one that are neither stored nor listed. */
-  Ranges holes() {
-    Ranges holes = new Ranges();
+  RangeSet holes() {
+    RangeSet holes = new RangeSet();
     holes.add(0, lastKnown());
     holes.removeAll(stored);
     holes.removeAll(listed());
@@ -154,7 +154,7 @@ final class LogIndex {
 
   /** How many listed batches from this one on are neither stored nor refused. */
   long missingFrom(long from) {
-    Ranges missing = listed();
+    RangeSet missing = listed();
     missing.remove(0, from - 1);
     missing.removeAll(stored);
     refused.keySet().forEach(number -> missing.remove(number, number));
@@ -169,7 +169,7 @@ final class LogIndex {
   /** Replaces what a replica lists. Replicas in sync share one set of ranges. */
   void list(Listing listing) {
     long tooOld = 0;
-    Ranges shared = listing.ranges;
+    RangeSet shared = listing.ranges;
     for (Iterator<Listing> all = listings.iterator(); all.hasNext(); ) {
       Listing old = all.next();
       if (old.replica == listing.replica && Objects.equals(old.table, listing.table)) {
@@ -199,7 +199,7 @@ final class LogIndex {
   void unlist(ReplicaState replica, @Nullable String table, LogRange range) {
     for (Listing old : List.copyOf(listings)) {
       if (old.replica == replica && Objects.equals(old.table, table)) {
-        Ranges left = old.ranges.copy();
+        RangeSet left = old.ranges.copy();
         left.remove(range.from(), range.to());
         list(old.with(left));
       }

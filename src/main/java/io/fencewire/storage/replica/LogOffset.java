@@ -1,7 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 
 /** Where a replay is in one log. Only a signed batch moves it. */
 final class LogOffset {
@@ -17,7 +17,7 @@ final class LogOffset {
   boolean isInRunOrder;
 
   /** The start is searched for below this batch. */
-  long searchEnd = Ranges.NONE;
+  long searchEnd = RangeSet.NONE;
 
   /** For {@code From.last}: the listed end of the log, until the start is set; else -1. */
   long listedEnd = -1;

@@ -1,7 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.AckRequest;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.List;
@@ -10,14 +10,14 @@ import java.util.List;
 final class MessageRanges {
   private MessageRanges() {}
 
-  static Ranges toSet(List<LogRange> ranges) {
-    Ranges numbers = new Ranges();
+  static RangeSet toSet(List<LogRange> ranges) {
+    RangeSet numbers = new RangeSet();
     ranges.forEach(range -> numbers.add(range.from(), range.to()));
     return numbers;
   }
 
   /** The first ranges that reach up to {@code first}, as many as a message may have. */
-  static List<LogRange> toList(LogId log, Ranges numbers, long first) {
+  static List<LogRange> toList(LogId log, RangeSet numbers, long first) {
     return numbers.all().entrySet().stream()
         .filter(range -> range.getValue() >= first)
         .limit(AckRequest.RANGES_MAX)

@@ -1,9 +1,9 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -122,7 +122,7 @@ final class PullScheduler {
     }
     List<LogRange> ranges = new ArrayList<>(0);
     long from = listing.ranges().next(Math.max(store.floor(log), listing.tooOld()) + 1);
-    while (from != Ranges.NONE && ranges.size() < max) {
+    while (from != RangeSet.NONE && ranges.size() < max) {
       long next = log.nextLacking(from);
       if (next == from) {
         next = Math.min(listing.ranges().nextAbsent(from), log.nextLocal(from));
@@ -209,7 +209,7 @@ final class PullScheduler {
           ? List.of()
           : beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG));
       if (!ranges.isEmpty()) {
-        Row row = gossip.row(log.topic.name);
+        RetentionClass row = gossip.row(log.topic.name);
         long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(row);
         if (ageMax >= 0) {
           transfer.acceptAge(row, ageMax);

@@ -8,7 +8,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
@@ -117,7 +117,7 @@ final class PullServer {
 
   private long firstStored(LogRange range) {
     LogIndex log = store.signedLog(range.log());
-    return log == null ? Ranges.NONE : log.stored.next(range.from());
+    return log == null ? RangeSet.NONE : log.stored.next(range.from());
   }
 
   private PullReply assemble(PullRequest request, List<StoredBatch> fromDisk) {

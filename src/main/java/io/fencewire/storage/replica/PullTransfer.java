@@ -12,12 +12,12 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.TableName;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.AddResult;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,8 +44,8 @@ final class PullTransfer {
   private final Set<LogId> timedOut = new HashSet<>();
   private final Set<LogId> lackedSpace = new HashSet<>();
   private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
-  private final Map<Row, Long> ageLimits = new HashMap<>();
-  private @Nullable Row row;
+  private final Map<RetentionClass, Long> ageLimits = new HashMap<>();
+  private @Nullable RetentionClass row;
   private @Nullable TableCursor table;
   private String topic = "";
   private long sentAt;
@@ -53,7 +53,7 @@ final class PullTransfer {
   private long bytes;
   private int answers;
 
-  private record AskedLog(LogIndex log, LogIndex.Listing listing, Ranges numbers) {}
+  private record AskedLog(LogIndex log, LogIndex.Listing listing, RangeSet numbers) {}
 
   PullTransfer(
       TaskScheduler clock,
@@ -78,7 +78,7 @@ final class PullTransfer {
       LogIndex log,
       LogIndex.Listing listing,
       List<LogRange> wanted,
-      @Nullable Row forRow,
+      @Nullable RetentionClass forRow,
       @Nullable TableCursor forTable) {
     boolean fits = row == forRow
         && table == forTable
@@ -91,7 +91,7 @@ final class PullTransfer {
     row = forRow;
     table = forTable;
     topic = log.topic.name;
-    Ranges numbers = new Ranges();
+    RangeSet numbers = new RangeSet();
     wanted.forEach(range -> numbers.add(range.from(), range.to()));
     asked.put(log.id, new AskedLog(log, listing, numbers));
     ranges.addAll(wanted);
@@ -99,7 +99,7 @@ final class PullTransfer {
   }
 
   /** The folder takes batches of this class up to this age. */
-  void acceptAge(Row of, long ageMax) {
+  void acceptAge(RetentionClass of, long ageMax) {
     ageLimits.put(of, ageMax);
   }
 
@@ -221,7 +221,7 @@ final class PullTransfer {
         || !batch.topic().equals(log.topic.name)
         || (bound != null && !bound.topic.name.equals(batch.topic()))) {
       unlist(new LogRange(log.id, 1, Math.max(batch.number(), log.lastKnown())));
-      replica.score.waste(ReplicaScore.WASTE_MAX, clock.now());
+      replica.score.waste(ReplicaReputation.WASTE_MAX, clock.now());
       replica.failed(FailureKind.TEMPORARY, sentAt);
       port.report(
           "fetch messages",

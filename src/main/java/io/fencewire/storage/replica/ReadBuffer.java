@@ -1,6 +1,6 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
@@ -60,11 +60,11 @@ public final class ReadBuffer {
             found.stored.order());
   }
 
-  /** The first buffered batch from this one on; {@link Ranges#NONE} if there is none. */
+  /** The first buffered batch from this one on; {@link RangeSet#NONE} if there is none. */
   long next(LogId log, long from) {
     LogWindow window = windows.get(log);
     Long next = window == null ? null : window.batches.ceilingKey(from);
-    return next == null ? Ranges.NONE : next;
+    return next == null ? RangeSet.NONE : next;
   }
 
   /** Reads the start of a range from disk. Then the log is reported as loaded. */
@@ -115,7 +115,7 @@ public final class ReadBuffer {
       resize(window, -cost(window.batches.pollLastEntry().getValue().stored));
     }
     while (bytes > BYTES_MAX && windows.size() > 1) {
-      release(windows.keySet().iterator().next(), Ranges.NONE);
+      release(windows.keySet().iterator().next(), RangeSet.NONE);
     }
   }
 

@@ -8,13 +8,13 @@ import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.BoundedMap;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Run;
+import io.fencewire.protocol.wire.RunNumbers;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.HashMap;
@@ -122,7 +122,7 @@ final class ReplayCursor extends StoreCursor {
   }
 
   /** Skips what is before the subscriber's start. Returns false while it waits for a batch. */
-  private boolean findStart(LogTrack track, LogOffset offset) {
+  private boolean findStart(CursorLogState track, LogOffset offset) {
     LogIndex log = track.log;
     if (offset.listedEnd >= 0) {
       long end = offset.listedEnd;
@@ -139,15 +139,15 @@ final class ReplayCursor extends StoreCursor {
     }
     boolean isSearched = since != TaskScheduler.NEVER
         || (offset.batch == 1 && offset.message > 1)
-        || offset.searchEnd != Ranges.NONE;
+        || offset.searchEnd != RangeSet.NONE;
     return !isSearched || bisect(track, offset);
   }
 
   /** Finds the last old batch without reading those before it. Most logs are old to their end. */
-  private boolean bisect(LogTrack track, LogOffset offset) {
+  private boolean bisect(CursorLogState track, LogOffset offset) {
     LogIndex log = track.log;
     while (offset.batch < offset.searchEnd) {
-      boolean isAtEnd = offset.searchEnd == Ranges.NONE;
+      boolean isAtEnd = offset.searchEnd == RangeSet.NONE;
       long middle = isAtEnd
           ? Math.max(log.stored.last(), log.listed().last())
           : (offset.batch + offset.searchEnd) / 2;
@@ -191,7 +191,7 @@ final class ReplayCursor extends StoreCursor {
 
   @Override
   @Nullable
-  StoredBatch next(LogTrack track) {
+  StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
     LogOffset offset = offset(log.id);
     if (!offset.hasBegun && !findStart(track, offset)) {
@@ -206,7 +206,7 @@ final class ReplayCursor extends StoreCursor {
       }
       long number = nextAvailable(log, offset.batch);
       boolean isTried = number != offset.batch && trySuspects(track, offset.batch);
-      if (number == Ranges.NONE && offset.batch > log.highest) {
+      if (number == RangeSet.NONE && offset.batch > log.highest) {
         rest(track, isTried);
         return null;
       }
@@ -222,7 +222,7 @@ final class ReplayCursor extends StoreCursor {
         return null;
       }
       RefusedBatch refused = log.stored.has(number) ? null : log.refused.get(number);
-      if (number == Ranges.NONE) {
+      if (number == RangeSet.NONE) {
         reportGap(log, offset, log.highest + 1, log.nextMessage);
         offset.pass(log.highest, log.nextMessage);
       } else if (refused != null) {
@@ -235,7 +235,7 @@ final class ReplayCursor extends StoreCursor {
   }
 
   /** A gap needs its first message. Returns false while the batch before it is being read. */
-  private boolean findMessage(LogTrack track, LogOffset offset) {
+  private boolean findMessage(CursorLogState track, LogOffset offset) {
     long before = offset.batch - 1;
     if (!track.log.stored.has(before)) {
       offset.message = offset.batch; // a lower bound: each batch has a message
@@ -249,12 +249,12 @@ final class ReplayCursor extends StoreCursor {
   }
 
   /** Short runs share a pull. Otherwise each would cost a round trip. */
-  private @Nullable StoredBatch obtainWithLaterRuns(LogTrack track, long number) {
-    StoredBatch stored = obtain(track, number, Ranges.NONE);
+  private @Nullable StoredBatch obtainWithLaterRuns(CursorLogState track, long number) {
+    StoredBatch stored = obtain(track, number, RangeSet.NONE);
     if (track.demand != null && number <= node.store().floor(track.log)) {
       awaitInOrder(track, number);
     }
-    LogTrack later = track.demand == null ? null : laterRun(track);
+    CursorLogState later = track.demand == null ? null : laterRun(track);
     for (int i = 0; later != null && i < PREFETCH_LOGS; i++) {
       demandAhead(later, offset(later.log.id).batch);
       later = laterRun(later);
@@ -263,15 +263,15 @@ final class ReplayCursor extends StoreCursor {
   }
 
   /** Whether nothing is still to come that the author wrote before this log. */
-  private boolean isInRunOrder(LogTrack track, LogOffset offset) {
+  private boolean isInRunOrder(CursorLogState track, LogOffset offset) {
     LogIndex log = track.log;
-    LogTrack earlier = earlierRun(track);
+    CursorLogState earlier = earlierRun(track);
     if (offset.hasBegun) { // JVMs of one node write side by side, and a hint must not stop a log
       return earlier == null
-          || !Run.isEarlier(earlier.log.id, log.id)
+          || !RunNumbers.isEarlier(earlier.log.id, log.id)
           || !needs(earlier.log, earlier.log.highest);
     }
-    if (earlier == null && !offset.isInRunOrder && !Run.isFirst(log.id)) {
+    if (earlier == null && !offset.isInRunOrder && !RunNumbers.isFirst(log.id)) {
       if (track.orderRound == null) {
         track.orderRound =
             node.rounds().after(log.createdTick, SyncRound.Purpose.RUN_ORDER, topic.name);
@@ -288,7 +288,7 @@ final class ReplayCursor extends StoreCursor {
   }
 
   @Override
-  void deliver(LogTrack track, StoredBatch stored) {
+  void deliver(CursorLogState track, StoredBatch stored) {
     LogOffset offset = offset(track.log.id);
     Batch batch = stored.batch();
     long next = batch.first() + batch.count();

@@ -1,12 +1,12 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Run;
+import io.fencewire.protocol.wire.RunNumbers;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
@@ -41,8 +41,8 @@ final class ReplayStart {
 
   /** An offset from which a log has at least so many messages, or all that is left of it. */
   static Position last(LogIndex log, long messages) {
-    Ranges available = log.listed();
-    available.remove(log.highest + 1, Ranges.NONE - 1);
+    RangeSet available = log.listed();
+    available.remove(log.highest + 1, RangeSet.NONE - 1);
     log.refused.keySet().forEach(number -> available.remove(number, number));
     available.addAll(log.stored);
     if (available.isEmpty()) {
@@ -132,7 +132,7 @@ final class ReplayStart {
     return new ArrivalCut(named, before);
   }
 
-  /** Equal order keys are sorted by log, as in {@link LogTrack#BY_ARRIVAL}. */
+  /** Equal order keys are sorted by log, as in {@link CursorLogState#BY_ARRIVAL}. */
   private static long bound(LogId log, MessageId id, BatchMark named) {
     return named.order() + (log.compareTo(id.log()) < 0 ? 1 : 0);
   }
@@ -170,18 +170,20 @@ final class ReplayStart {
     List<Position> starts = new ArrayList<>();
     starts.add(new Position(id.log(), cut.named == null ? 1 : cut.named.number(), id.number() + 1));
     Set<PeerId> unfinished = new HashSet<>();
-    for (LogTrack track :
-        topic.logs.values().stream().map(LogTrack::new).sorted(LogTrack.BY_RUN).toList()) {
+    for (CursorLogState track : topic.logs.values().stream()
+        .map(CursorLogState::new)
+        .sorted(CursorLogState.BY_RUN)
+        .toList()) {
       LogIndex log = track.log;
       if (log.id.equals(id.log())) {
         unfinished.add(log.id.author());
-      } else if (Run.isEarlier(log.id, id.log())) {
-        starts.add(new Position(log.id, Ranges.NONE / 2, Ranges.NONE / 2));
+      } else if (RunNumbers.isEarlier(log.id, id.log())) {
+        starts.add(new Position(log.id, RangeSet.NONE / 2, RangeSet.NONE / 2));
       } else if (cut.named != null && !unfinished.contains(log.id.author())) {
         Position start = offset(log, store.floor(log), cut.before.get(log.id));
         starts.add(start);
         if (Math.min(log.stored.next(start.batch()), log.nextListed(start.batch()))
-            != Ranges.NONE) {
+            != RangeSet.NONE) {
           unfinished.add(log.id.author());
         }
       }

@@ -3,7 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ final class ReplicaSet {
 
   private final TaskScheduler clock;
   private final LocalStore store;
-  private final ReplicaScore total = new ReplicaScore();
+  private final ReplicaReputation total = new ReplicaReputation();
   private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
   private final List<ReplicaState> all = new ArrayList<>();
   private final List<TaskScheduler.Task> listeners = new ArrayList<>();
@@ -192,7 +192,9 @@ final class ReplicaSet {
 
   private ReplicaState obtain(ReplicaAddress address) {
     ReplicaState known = byAddress.get(address);
-    return known != null ? known : add(new ReplicaState(address, new ReplicaScore(total), clock));
+    return known != null
+        ? known
+        : add(new ReplicaState(address, new ReplicaReputation(total), clock));
   }
 
   private ReplicaState add(ReplicaState replica) {
@@ -291,7 +293,7 @@ final class ReplicaSet {
     for (LogIndex log : replica.listedRanges > 0 ? store.logs() : List.<LogIndex>of()) {
       for (LogIndex.Listing listing : List.copyOf(log.listings)) {
         if (listing.replica() == replica && listing.epoch() != epoch) {
-          log.list(listing.with(new Ranges()));
+          log.list(listing.with(new RangeSet()));
           log.holeTick = clock.tick();
           store.touch(log);
         }

@@ -21,7 +21,7 @@ final class ReplicaState {
   private static final long BACKOFF_MAX = 600_000;
 
   final ReplicaAddress address;
-  final ReplicaScore score;
+  final ReplicaReputation score;
   private final TaskScheduler clock;
 
   /** Its number of gossip links. Without one it is reached on demand. */
@@ -88,7 +88,7 @@ final class ReplicaState {
   private boolean isDown = true;
   private long downAt = TaskScheduler.NEVER;
 
-  ReplicaState(ReplicaAddress address, ReplicaScore score, TaskScheduler clock) {
+  ReplicaState(ReplicaAddress address, ReplicaReputation score, TaskScheduler clock) {
     this.address = address;
     this.score = score;
     this.clock = clock;

@@ -5,7 +5,7 @@ import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -147,10 +147,10 @@ final class StoreCatalog {
 
   /** Beyond the limit, the last range includes holes. A pull then reports them as absent. */
   private static CatalogEntry entry(
-      LogIndex log, @Nullable String table, long revision, Ranges numbers, int rangesMax) {
+      LogIndex log, @Nullable String table, long revision, RangeSet numbers, int rangesMax) {
     List<LogRange> ranges = new ArrayList<>(1);
     long from = numbers.next(1);
-    while (from != Ranges.NONE) {
+    while (from != RangeSet.NONE) {
       long to = ranges.size() == rangesMax - 1 ? numbers.last() : numbers.nextAbsent(from) - 1;
       ranges.add(new LogRange(log.id, from, to));
       from = numbers.next(to + 1);

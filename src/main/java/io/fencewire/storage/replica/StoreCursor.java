@@ -4,7 +4,7 @@ import io.fencewire.bus.message.CursorEvent;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.LogRange;
@@ -49,22 +49,22 @@ abstract class StoreCursor {
   private final DeliveryQueue out;
   private final TaskScheduler.Task task;
   private final boolean wasEmpty;
-  private final Map<LogId, LogTrack> tracks = new LinkedHashMap<>();
-  private final TreeSet<LogTrack> byRun = new TreeSet<>(LogTrack.BY_RUN);
+  private final Map<LogId, CursorLogState> tracks = new LinkedHashMap<>();
+  private final TreeSet<CursorLogState> byRun = new TreeSet<>(CursorLogState.BY_RUN);
 
   // A track is in at most one of these. In none, it waits for an earlier run.
-  private final Set<LogTrack> changed = new LinkedHashSet<>();
-  private final TreeSet<LogTrack> ready = new TreeSet<>(LogTrack.BY_ARRIVAL);
-  private final Set<LogTrack> loading = new HashSet<>();
-  private final Set<LogTrack> waiting = new LinkedHashSet<>();
+  private final Set<CursorLogState> changed = new LinkedHashSet<>();
+  private final TreeSet<CursorLogState> ready = new TreeSet<>(CursorLogState.BY_ARRIVAL);
+  private final Set<CursorLogState> loading = new HashSet<>();
+  private final Set<CursorLogState> waiting = new LinkedHashSet<>();
 
   // Waiting logs that hold back the others, and until when.
-  private final Set<LogTrack> holding = new HashSet<>();
+  private final Set<CursorLogState> holding = new HashSet<>();
   private long holdUntil = Long.MAX_VALUE;
 
   // The batch that a log has to pass: before "caught up", and before "in sync".
-  private final Map<LogTrack, Long> targets = new HashMap<>();
-  private final Map<LogTrack, Long> missing = new HashMap<>();
+  private final Map<CursorLogState, Long> targets = new HashMap<>();
+  private final Map<CursorLogState, Long> missing = new HashMap<>();
 
   private @Nullable SyncRound startRound;
   private long comparedAt = -1;
@@ -97,10 +97,10 @@ abstract class StoreCursor {
   abstract boolean isPositioned(boolean isCompared);
 
   /** The next batch of a log. Null after {@link #obtain}, {@link #await} or {@link #rest}. */
-  abstract @Nullable StoredBatch next(LogTrack track);
+  abstract @Nullable StoredBatch next(CursorLogState track);
 
   /** Delivers what {@link #next} has returned. */
-  abstract void deliver(LogTrack track, StoredBatch stored);
+  abstract void deliver(CursorLogState track, StoredBatch stored);
 
   /** Whether the subscriber has yet to get this batch. */
   abstract boolean needs(LogIndex log, long number);
@@ -141,9 +141,9 @@ abstract class StoreCursor {
 
   /** What is stored or listed of a log has changed. */
   void changed(LogIndex log) {
-    LogTrack track = tracks.get(log.id);
+    CursorLogState track = tracks.get(log.id);
     if (track == null) {
-      track = new LogTrack(log);
+      track = new CursorLogState(log);
       tracks.put(log.id, track);
     }
     byRun.add(track);
@@ -154,7 +154,7 @@ abstract class StoreCursor {
 
   /** A log has left the index. */
   void forgotten(LogIndex log) {
-    LogTrack track = tracks.get(log.id);
+    CursorLogState track = tracks.get(log.id);
     if (track != null) {
       finish(track);
     }
@@ -180,7 +180,7 @@ abstract class StoreCursor {
       isThrottled = true;
       return List.of();
     }
-    LogTrack track = tracks.get(log.id);
+    CursorLogState track = tracks.get(log.id);
     LogRange demand =
         track == null || listing.table() != null || !waiting.contains(track) ? null : track.demand;
     return demand == null || !listing.ranges().has(demand.from())
@@ -205,7 +205,7 @@ abstract class StoreCursor {
   }
 
   private void loaded(LogId id) {
-    LogTrack track = tracks.get(id);
+    CursorLogState track = tracks.get(id);
     if (track != null) {
       changed(track.log);
     }
@@ -257,7 +257,7 @@ abstract class StoreCursor {
 
   /** Returns the first batch of a range, or has the range read or fetched and returns null. */
   @Nullable
-  StoredBatch obtain(LogTrack track, long from, long to) {
+  StoredBatch obtain(CursorLogState track, long from, long to) {
     LogIndex log = track.log;
     StoredBatch stored = log.highest == 0 ? null : buffer.get(log.id, from);
     if (stored == null && log.onDisk.has(from)) {
@@ -272,7 +272,7 @@ abstract class StoreCursor {
     return stored;
   }
 
-  private void demand(LogTrack track, long from, long to) {
+  private void demand(CursorLogState track, long from, long to) {
     LogIndex log = track.log;
     long here = Math.min(log.nextLocal(from + 1), buffer.next(log.id, from + 1));
     track.demand = new LogRange(
@@ -282,7 +282,7 @@ abstract class StoreCursor {
   }
 
   /** Fetches the start of a run that waits for an earlier one. */
-  void demandAhead(LogTrack track, long from) {
+  void demandAhead(CursorLogState track, long from) {
     LogIndex log = track.log;
     if (track.demand == null
         && !changed.contains(track)
@@ -291,30 +291,30 @@ abstract class StoreCursor {
         && !buffer.isHalfFull()
         && Math.min(log.nextLocal(from), buffer.next(log.id, from)) != from
         && nextAvailable(log, from) == from) {
-      demand(track, from, Ranges.NONE);
+      demand(track, from, RangeSet.NONE);
     }
   }
 
   /** Asks for a batch that only a suspect lists. Returns false if there is none that does. */
-  boolean trySuspects(LogTrack track, long number) {
+  boolean trySuspects(CursorLogState track, long number) {
     for (LogIndex.Listing listing : track.log.listings) {
       if (listing.table() == null
           && !listing.replica().isDown()
           && listing.ranges().has(number)
           && !node.gossip().isMuted(track.log.id)) {
-        demand(track, number, Ranges.NONE);
+        demand(track, number, RangeSet.NONE);
         return true;
       }
     }
     return false;
   }
 
-  void markMissing(LogTrack track) {
+  void markMissing(CursorLogState track) {
     missing.put(track, track.log.lastKnown());
   }
 
   /** The log is looked at again when it changes, and after a while. */
-  void await(LogTrack track) {
+  void await(CursorLogState track) {
     waiting.add(track);
   }
 
@@ -322,11 +322,11 @@ abstract class StoreCursor {
    * A log waits. In a new replay its stored and evicted batches keep their place in the arrival
    * order. Otherwise {@code From.after} a message that overtook them would skip them.
    */
-  void awaitInOrder(LogTrack track, long from) {
+  void awaitInOrder(CursorLogState track, long from) {
     await(track);
     if (!isCaughtUp
         && asked.positions().isEmpty()
-        && (track.log.stored.next(from) != Ranges.NONE
+        && (track.log.stored.next(from) != RangeSet.NONE
             || laterRun(track) != null
             || track.log.nextListed(from) <= node.store().floor(track.log))) {
       holding.add(track);
@@ -335,22 +335,23 @@ abstract class StoreCursor {
 
   /** The next run of the same author that has something left, or null. */
   @Nullable
-  LogTrack laterRun(LogTrack track) {
+  CursorLogState laterRun(CursorLogState track) {
     return sameAuthor(track, byRun.higher(track));
   }
 
   /** An earlier run of the same author that has something left, or null. */
   @Nullable
-  LogTrack earlierRun(LogTrack track) {
+  CursorLogState earlierRun(CursorLogState track) {
     return sameAuthor(track, byRun.lower(track));
   }
 
-  private static @Nullable LogTrack sameAuthor(LogTrack track, @Nullable LogTrack other) {
+  private static @Nullable CursorLogState sameAuthor(
+      CursorLogState track, @Nullable CursorLogState other) {
     return other != null && other.log.id.author().equals(track.log.id.author()) ? other : null;
   }
 
   /** Nothing waits for this log any more. The cursor may still be asking for a part of it. */
-  void rest(LogTrack track, boolean isAsking) {
+  void rest(CursorLogState track, boolean isAsking) {
     if (isAsking) {
       settle(track);
       await(track);
@@ -359,24 +360,24 @@ abstract class StoreCursor {
     }
   }
 
-  private void settle(LogTrack track) {
+  private void settle(CursorLogState track) {
     targets.remove(track);
     missing.remove(track);
-    LogTrack later = byRun.remove(track) ? laterRun(track) : null;
+    CursorLogState later = byRun.remove(track) ? laterRun(track) : null;
     if (later != null) {
       changed(later.log);
     }
   }
 
-  private void finish(LogTrack track) {
+  private void finish(CursorLogState track) {
     settle(track);
     unqueue(track);
     changed.remove(track);
     tracks.remove(track.log.id);
-    buffer.release(track.log.id, Ranges.NONE);
+    buffer.release(track.log.id, RangeSet.NONE);
   }
 
-  private void unqueue(LogTrack track) {
+  private void unqueue(CursorLogState track) {
     ready.remove(track);
     loading.remove(track);
     waiting.remove(track);
@@ -414,7 +415,7 @@ abstract class StoreCursor {
   private boolean merge() {
     while (true) {
       while (!changed.isEmpty()) {
-        LogTrack track = changed.iterator().next();
+        CursorLogState track = changed.iterator().next();
         changed.remove(track);
         enqueue(track, look(track));
       }
@@ -441,13 +442,13 @@ abstract class StoreCursor {
     return isStored;
   }
 
-  private @Nullable StoredBatch look(LogTrack track) {
+  private @Nullable StoredBatch look(CursorLogState track) {
     track.demand = null;
     holding.remove(track);
     return next(track);
   }
 
-  private void enqueue(LogTrack track, @Nullable StoredBatch head) {
+  private void enqueue(CursorLogState track, @Nullable StoredBatch head) {
     if (head != null) {
       unqueue(track);
       track.number = head.batch().number();
@@ -458,7 +459,7 @@ abstract class StoreCursor {
   }
 
   private boolean deliverOldest() {
-    LogTrack track = Objects.requireNonNull(ready.pollFirst());
+    CursorLogState track = Objects.requireNonNull(ready.pollFirst());
     StoredBatch head = look(track); // it may have been evicted while it was queued
     if (head == null) {
       prefetch();

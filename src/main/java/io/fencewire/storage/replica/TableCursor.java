@@ -6,7 +6,7 @@ import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -40,16 +40,16 @@ final class TableCursor extends StoreCursor {
 
   /** What the table has of one log. */
   private static final class LogCoverage {
-    private final Ranges applied = new Ranges();
+    private final RangeSet applied = new RangeSet();
 
     /** Applied, or stood in for by a snapshot. */
-    private final Ranges covered = new Ranges();
+    private final RangeSet covered = new RangeSet();
 
     /** Counted as applied, but not listed. */
-    private final Ranges ignored = new Ranges();
+    private final RangeSet ignored = new RangeSet();
 
     /** Pulled from each replica's table in any case. */
-    private final Ranges suspects = new Ranges();
+    private final RangeSet suspects = new RangeSet();
 
     /** For each replica, the ranges that its table was asked for. */
     private final Map<ReplicaState, LogIndex.Listing> merged = new HashMap<>();
@@ -111,8 +111,8 @@ final class TableCursor extends StoreCursor {
     return isStale;
   }
 
-  Ranges coverage(LogId id) {
-    Ranges listed = of(id).covered.copy();
+  RangeSet coverage(LogId id) {
+    RangeSet listed = of(id).covered.copy();
     listed.removeAll(of(id).ignored);
     return listed;
   }
@@ -150,7 +150,7 @@ final class TableCursor extends StoreCursor {
 
   @Override
   @Nullable
-  StoredBatch next(LogTrack track) {
+  StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
     LogCoverage has = of(log.id);
     long number = nextNeeded(log);
@@ -172,14 +172,14 @@ final class TableCursor extends StoreCursor {
     if (awaitsSnapshot) {
       markMissing(track);
       await(track);
-    } else if (number == Ranges.NONE) {
+    } else if (number == RangeSet.NONE) {
       noteUnreachable(log);
       rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot || lacksUnserved);
       return null;
     } else if (number > frontier && node.gossip().isPending(log.id, frontier)) {
       await(track);
     } else {
-      StoredBatch stored = obtain(track, number, Ranges.NONE);
+      StoredBatch stored = obtain(track, number, RangeSet.NONE);
       if (track.demand == null) {
         track.isOvertaking = false;
         return stored;
@@ -191,9 +191,9 @@ final class TableCursor extends StoreCursor {
 
   /** The first available batch that is not applied. Refused ones are passed on the way. */
   private long nextNeeded(LogIndex log) {
-    Ranges applied = of(log.id).applied;
+    RangeSet applied = of(log.id).applied;
     long number = nextAvailable(log, applied.nextAbsent(1));
-    while (number != Ranges.NONE) {
+    while (number != RangeSet.NONE) {
       if (!applied.has(number)) {
         if (log.stored.has(number) || !log.refused.containsKey(number)) {
           break;
@@ -212,13 +212,13 @@ final class TableCursor extends StoreCursor {
    */
   private boolean noteUnserved(LogIndex log) {
     unserved.remove(log.id);
-    Ranges lacking = null;
+    RangeSet lacking = null;
     for (LogIndex.Listing listing : log.listings) {
       if (isServed(listing)) {
         continue;
       }
       for (LogRange range : tableRanges(log, listing, of(log.id).covered, SyncMessage.RANGES_MAX)) {
-        lacking = lacking == null ? new Ranges() : lacking;
+        lacking = lacking == null ? new RangeSet() : lacking;
         if (listing.replica().counts(log.id.author())) {
           lacking.add(range.from(), range.to());
         }
@@ -236,7 +236,7 @@ final class TableCursor extends StoreCursor {
 
   /** A transfer that was cut leaves the table incomplete, also after the grace period. */
   private void noteUnreachable(LogIndex log) {
-    Ranges covered = of(log.id).covered;
+    RangeSet covered = of(log.id).covered;
     unreachable.remove(log.id);
     for (LogIndex.Listing listing : log.listings) {
       ReplicaState replica = listing.replica();
@@ -252,7 +252,7 @@ final class TableCursor extends StoreCursor {
   }
 
   @Override
-  void deliver(LogTrack track, StoredBatch stored) {
+  void deliver(CursorLogState track, StoredBatch stored) {
     markApplied(track.log, stored.batch().number());
     send(new Delivery.Part(stored.batch(), null));
   }
@@ -290,24 +290,24 @@ final class TableCursor extends StoreCursor {
 
   /** Those of {@link #tableRanges} that can be pulled. */
   private List<LogRange> snapshotRanges(
-      LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
+      LogIndex log, LogIndex.Listing listing, RangeSet except, int max) {
     return isServed(listing) ? tableRanges(log, listing, except, max) : List.of();
   }
 
   /** What a replica's table covers beyond these batches, that no log has and it was not asked for. */
   private List<LogRange> tableRanges(
-      LogIndex log, LogIndex.Listing listing, Ranges except, int max) {
+      LogIndex log, LogIndex.Listing listing, RangeSet except, int max) {
     if (!name.equals(listing.table())
         || (except.nextAbsent(1) > listing.ranges().last()
             && of(log.id).suspects.isEmpty())
         || node.gossip().isMuted(log.id)) {
       return List.of();
     }
-    Ranges merged = merged(log, listing);
-    Ranges inLogs = log.listed();
+    RangeSet merged = merged(log, listing);
+    RangeSet inLogs = log.listed();
     List<LogRange> ranges = new ArrayList<>(0);
     long from = listing.ranges().next(1);
-    while (from != Ranges.NONE && ranges.size() < max) {
+    while (from != RangeSet.NONE && ranges.size() < max) {
       long next = inLogs.nextAbsent(log.nextLacking(except.nextAbsent(merged.nextAbsent(from))));
       if (next == from) {
         next = LongStream.of(
@@ -326,9 +326,9 @@ final class TableCursor extends StoreCursor {
   }
 
   private List<LogRange> suspectRanges(LogIndex log, LogIndex.Listing listing, int max) {
-    Ranges unlisted = of(log.id).suspects.copy();
+    RangeSet unlisted = of(log.id).suspects.copy();
     unlisted.removeAll(listing.ranges());
-    Ranges wanted = of(log.id).suspects.copy();
+    RangeSet wanted = of(log.id).suspects.copy();
     wanted.removeAll(unlisted);
     wanted.removeAll(merged(log, listing));
     return wanted.all().entrySet().stream()
@@ -337,13 +337,13 @@ final class TableCursor extends StoreCursor {
         .toList();
   }
 
-  private Ranges merged(LogIndex log, LogIndex.Listing listing) {
+  private RangeSet merged(LogIndex log, LogIndex.Listing listing) {
     Map<ReplicaState, LogIndex.Listing> all = of(log.id).merged;
     LogIndex.Listing known = all.get(listing.replica());
     if (known == null
         || known.epoch() != listing.epoch()
         || known.revision() != listing.revision()) {
-      known = listing.with(new Ranges());
+      known = listing.with(new RangeSet());
       all.keySet().removeIf(replica -> replica.isRemoved);
       all.put(listing.replica(), known);
     }

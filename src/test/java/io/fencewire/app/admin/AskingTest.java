@@ -80,12 +80,12 @@ class AskingTest {
         .build();
     HttpClient client = HttpClient.newHttpClient();
     List<CompletableFuture<Integer>> asked = new ArrayList<>();
-    for (int i = 0; i < Rest.ASKING_MAX; i++) {
+    for (int i = 0; i < RestRoutes.ASKING_MAX; i++) {
       asked.add(
           client.sendAsync(request, BodyHandlers.ofString()).thenApply(HttpResponse::statusCode));
     }
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (underWay() <= Rest.ASKING_MAX) { // this question is one, too
+    while (underWay() <= RestRoutes.ASKING_MAX) { // this question is one, too
       assertThat(System.nanoTime() - end).isNegative();
     }
 

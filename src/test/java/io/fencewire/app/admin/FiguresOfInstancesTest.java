@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.IdleNode;
 import io.fencewire.NodeVerticle;
 import io.fencewire.TestCluster;
-import io.fencewire.app.admin.NodeFigures.Part;
+import io.fencewire.app.admin.NodeMetrics.Part;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.AdminOptions;
@@ -32,7 +32,7 @@ class FiguresOfInstancesTest {
 
   @Test
   void whatTheInstancesOfARoleCountIsAddedUpForThePage() {
-    JsonObject gossip = new NodeFigures(
+    JsonObject gossip = new NodeMetrics(
             Map.of(), List.of(gossip("gossip.1", 2, 30), gossip("gossip.2", 5, 700)))
         .toJson()
         .getJsonObject("gossip");

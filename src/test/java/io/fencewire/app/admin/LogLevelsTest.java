@@ -65,7 +65,7 @@ class LogLevelsTest {
 
     assertThatThrownBy(() -> change(logger, level))
         .isInstanceOfSatisfying(
-            Problem.class, problem -> assertThat(problem).hasMessageContaining(words));
+            HttpProblem.class, problem -> assertThat(problem).hasMessageContaining(words));
 
     assertThat(levels.list().encode()).isEqualTo(before);
     assertThat(context.getLoggerList()).as("no name makes a logger").hasSize(known);

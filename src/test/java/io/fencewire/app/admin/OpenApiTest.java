@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The description is a right one, and says what there is: no route more, none less. */
 class OpenApiTest {
   private static final JsonObject DOCUMENT =
-      new JsonObject(new String(Resource.bytes("openapi.json"), StandardCharsets.UTF_8));
+      new JsonObject(new String(ClasspathResource.bytes("openapi.json"), StandardCharsets.UTF_8));
 
   private final Vertx vertx = Vertx.vertx();
 
@@ -89,7 +89,7 @@ class OpenApiTest {
   }
 
   private Set<String> routes() {
-    Router router = new Site(
+    Router router = new AdminRouter(
             vertx, AdminOptions.at(0), List.of("alpha"), new JsonObject(), Duration.ofSeconds(1))
         .router();
     Set<String> routes = new TreeSet<>();

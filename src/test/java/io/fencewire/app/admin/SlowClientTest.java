@@ -56,12 +56,12 @@ class SlowClientTest {
   void oneTooManyIsRefusedWithAProblem() throws IOException {
     List<Socket> sockets = new ArrayList<>();
     try {
-      for (int client = 0; client < EventStreams.CLIENTS_MAX; client++) {
-        String from = client < EventStreams.ADDRESS_MAX ? "127.0.0.1" : "127.0.0.2";
+      for (int client = 0; client < SseClientRegistry.CLIENTS_MAX; client++) {
+        String from = client < SseClientRegistry.ADDRESS_MAX ? "127.0.0.1" : "127.0.0.2";
         Socket socket = listen("/api/v1/events", from);
         sockets.add(socket);
         assertThat(socket.getInputStream().read()).isPositive();
-        if (client == EventStreams.ADDRESS_MAX - 1) {
+        if (client == SseClientRegistry.ADDRESS_MAX - 1) {
           assertThat(http.get("/api/v1/events").json().getString("detail"))
               .startsWith("32 clients at 127.0.0.1");
         }

@@ -47,18 +47,18 @@ class SlowRequestsTest {
 
   @Test
   void moreClientsThanTheMostLeaveRoomForTheOperator() throws IOException {
-    for (int client = 0; client < 2 * Connections.MAX; client++) {
+    for (int client = 0; client < 2 * AdminConnectionLimiter.MAX; client++) {
       say(connect("127.0.0.1", port.http.port()), HEAD);
     }
 
     assertThat(port.http.get("/api/v1/peers").status()).isEqualTo(200);
-    assertThat(figure("gauges", "connections")).isLessThanOrEqualTo(Connections.MAX);
+    assertThat(figure("gauges", "connections")).isLessThanOrEqualTo(AdminConnectionLimiter.MAX);
     assertThat(figure("counters", "connections_closed")).isPositive();
   }
 
   @Test
   void aBodyThatIsStillToComeIsNoRequestUnderWay() throws IOException {
-    for (int client = 0; client <= Rest.UNDER_WAY_MAX; client++) {
+    for (int client = 0; client <= RestRoutes.UNDER_WAY_MAX; client++) {
       say(connect("127.0.0.1", port.http.port()), BODY_TO_COME);
     }
 
@@ -68,7 +68,7 @@ class SlowRequestsTest {
   @Test
   void theAddressThatHasTheMostConnectionsMakesRoom() throws IOException {
     Socket operator = connect("127.0.0.2", port.http.port());
-    for (int client = 0; client < 2 * Connections.MAX; client++) {
+    for (int client = 0; client < 2 * AdminConnectionLimiter.MAX; client++) {
       connect("127.0.0.1", port.http.port());
     }
 

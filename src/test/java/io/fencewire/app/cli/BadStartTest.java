@@ -211,7 +211,7 @@ class BadStartTest {
 
   private int run(Map<String, String> environment, Map<String, String> properties, String... args) {
     Surroundings around = new Surroundings(environment, properties, NodeVerticle.class.getName());
-    return Commands.commandLine(around, launch -> launched.add(launch) ? 0 : 1)
+    return CommandParser.commandLine(around, launch -> launched.add(launch) ? 0 : 1)
         .setErr(new PrintWriter(err))
         .execute(args);
   }

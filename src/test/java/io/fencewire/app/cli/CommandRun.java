@@ -12,7 +12,7 @@ record CommandRun(int code, String out, String err) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     var around = new Surroundings(environment, Map.of(), NodeVerticle.class.getName());
-    int code = Commands.commandLine(around, launch -> -1)
+    int code = CommandParser.commandLine(around, launch -> -1)
         .setErr(new PrintWriter(err))
         .setOut(new PrintWriter(out))
         .execute(args);

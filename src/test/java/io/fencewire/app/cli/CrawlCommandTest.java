@@ -18,7 +18,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.ServerOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -208,7 +208,7 @@ class CrawlCommandTest {
   }
 
   /** The node is connected with the one before it. */
-  private void deploy(int number, Identity identity, NodeOptions options) {
+  private void deploy(int number, SigningIdentity identity, NodeOptions options) {
     nodes.add(new NodeVerticle(options, identity));
     await(vertx.deployVerticle(nodes.get(number)));
     if (number > 0) {
@@ -232,7 +232,7 @@ class CrawlCommandTest {
     return transport == Transport.TLS ? "tls" : "plain";
   }
 
-  private static Identity identity(int key) {
+  private static SigningIdentity identity(int key) {
     byte[] seed = new byte[32];
     seed[0] = (byte) (key + 1);
     return Ed25519Identity.fromSeed(seed);

@@ -2,9 +2,9 @@ package io.fencewire.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.app.crawl.Finding;
-import io.fencewire.app.crawl.Lead;
-import io.fencewire.app.crawl.Progress;
+import io.fencewire.app.crawl.CrawlProgress;
+import io.fencewire.app.crawl.CrawlResult;
+import io.fencewire.app.crawl.CrawlTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
@@ -32,7 +32,7 @@ class CrawlReportTest {
     report.found(node(1, NodeType.CLIENT, 33, OTHER));
     report.found(node(2, NodeType.CLIENT, 33, FIRST));
     report.found(node(3, NodeType.VALIDATOR, 32, FIRST));
-    report.end(new Progress(3, 0, 0, 0));
+    report.end(new CrawlProgress(3, 0, 0, 0));
     List<String> lines = out.toString().lines().toList();
     assertThat(lines.get(1)).endsWith("on another chain: its block 0 is ab1" + name(OTHER));
     assertThat(lines.get(2)).endsWith("7");
@@ -57,9 +57,9 @@ class CrawlReportTest {
     return io.fencewire.protocol.identity.aleo.AleoNetwork.blockName(hash).substring(3);
   }
 
-  private static Finding node(int number, NodeType type, long version, Bytes first) {
-    return new Finding.Node(
-        new Lead(new ListenAddress("127.0.0.1", 4130 + number), null),
+  private static CrawlResult node(int number, NodeType type, long version, Bytes first) {
+    return new CrawlResult.Node(
+        new CrawlTarget(new ListenAddress("127.0.0.1", 4130 + number), null),
         PeerId.of(new byte[PeerId.SIZE]),
         new PeerTraits(type, version, 0),
         42L,

@@ -96,20 +96,20 @@ class FileCommandsTest {
     DialTarget target = DialTarget.parse(address.substring(at + 1));
     PairingCode code = PairingCode.parse(address.substring(0, at));
     Buffer offer = new JsonObject().put("name", "a").put("bytes", 3).toBuffer();
-    try (OwnNode sender = code.sender(target)) {
+    try (TemporaryNode sender = code.sender(target)) {
       PeerId receiver = sender.connect(target);
-      sender.await(network -> network.request(receiver, Incoming.OFFER, offer));
+      sender.await(network -> network.request(receiver, FileReceiver.OFFER, offer));
       sender.await(network -> network
-          .openStream(receiver, Incoming.BYTES)
+          .openStream(receiver, FileReceiver.BYTES)
           .compose(stream -> stream.write(Buffer.buffer("ab")).compose(written -> stream.end())));
-      assertThatThrownBy(() ->
-              sender.await(network -> network.request(receiver, Incoming.SUM, Buffer.buffer("?"))))
+      assertThatThrownBy(() -> sender.await(
+              network -> network.request(receiver, FileReceiver.SUM, Buffer.buffer("?"))))
           .hasMessageContaining("REFUSED: what has arrived is not what was offered: 2 bytes of 3");
       assertThat(there).isEmptyDirectory();
 
-      sender.await(network -> network.request(receiver, Incoming.OFFER, offer));
+      sender.await(network -> network.request(receiver, FileReceiver.OFFER, offer));
       sender.await(network -> network
-          .openStream(receiver, Incoming.BYTES)
+          .openStream(receiver, FileReceiver.BYTES)
           .compose(stream -> stream.write(Buffer.buffer("ab"))));
     }
     // the goodbye may overtake the bytes on their way to the file
@@ -169,9 +169,9 @@ class FileCommandsTest {
 
   @Test
   void aFileIsRefusedWhereThereIsTooLittleRoomAndNotWhereNobodyKnows() {
-    assertThat(Incoming.fits(2, 1)).isFalse();
-    assertThat(Incoming.fits(1, 1)).isTrue();
-    assertThat(Incoming.fits(2, 0)).isTrue();
+    assertThat(FileReceiver.fits(2, 1)).isFalse();
+    assertThat(FileReceiver.fits(1, 1)).isTrue();
+    assertThat(FileReceiver.fits(2, 0)).isTrue();
   }
 
   @Test
@@ -205,7 +205,7 @@ class FileCommandsTest {
 
   private CompletableFuture<Integer> receive() {
     var around = new Surroundings(Map.of(), Map.of(), NodeVerticle.class.getName());
-    return CompletableFuture.supplyAsync(() -> Commands.commandLine(around, launch -> -1)
+    return CompletableFuture.supplyAsync(() -> CommandParser.commandLine(around, launch -> -1)
         .setOut(new PrintWriter(new Lines(), true))
         .execute("receive", "--listen", "127.0.0.1:0", "--to", there.toString()));
   }

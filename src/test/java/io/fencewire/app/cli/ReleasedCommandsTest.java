@@ -3,7 +3,7 @@ package io.fencewire.app.cli;
 import io.fencewire.NodeVerticle;
 import io.fencewire.TwoNodes;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
-import io.fencewire.options.Quantity;
+import io.fencewire.options.QuantityFormatter;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.vertx.core.json.JsonObject;
@@ -35,7 +35,7 @@ class ReleasedCommandsTest {
   void everyCommandHasItsFlagsAndItsArguments() throws Exception {
     var around = new Surroundings(Map.of(), Map.of(), NodeVerticle.class.getName());
     Set<String> now = new TreeSet<>();
-    describe("fencewire", Commands.commandLine(around, launch -> 0), now);
+    describe("fencewire", CommandParser.commandLine(around, launch -> 0), now);
 
     new Released("commands.txt").mustBeAmong(now);
   }
@@ -105,6 +105,6 @@ class ReleasedCommandsTest {
   }
 
   private static String readable(String value) {
-    return value.startsWith("PT") ? Quantity.text(Duration.parse(value)) : value;
+    return value.startsWith("PT") ? QuantityFormatter.text(Duration.parse(value)) : value;
   }
 }

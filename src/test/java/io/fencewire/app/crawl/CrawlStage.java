@@ -23,10 +23,10 @@ abstract class CrawlStage {
 
   final RecordingPort port = new RecordingPort();
   long now = Long.MAX_VALUE - 1_000; // a monotonic clock may wrap
-  Crawl crawl = crawl(100, Duration.ofMinutes(1), A);
+  CrawlScheduler crawl = crawl(100, Duration.ofMinutes(1), A);
 
-  Crawl crawl(int limit, Duration time, DialTarget... starts) {
-    return new Crawl(new CrawlOptions(List.of(starts), limit, time, 8, true), port, now);
+  CrawlScheduler crawl(int limit, Duration time, DialTarget... starts) {
+    return new CrawlScheduler(new CrawlOptions(List.of(starts), limit, time, 8, true), port, now);
   }
 
   void tick() {
@@ -36,7 +36,7 @@ abstract class CrawlStage {
   ConnectionToken live(DialTarget target, NodeType type) {
     ConnectionToken token = token(port.dials.indexOf(target) + 1);
     crawl.connected(facts(token, (ListenAddress) target, type), now);
-    crawl.dialled(target, new DialEnd(token, null, ""), now);
+    crawl.dialled(target, new DialResult(token, null, ""), now);
     return token;
   }
 

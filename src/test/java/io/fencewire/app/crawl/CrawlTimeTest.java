@@ -2,7 +2,7 @@ package io.fencewire.app.crawl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.app.crawl.Finding.Node;
+import io.fencewire.app.crawl.CrawlResult.Node;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.ListenAddress;
@@ -17,7 +17,7 @@ class CrawlTimeTest extends CrawlStage {
   void aNodeThatAnswersNothingIsLeftInTime() {
     tick();
     ConnectionToken a = live(A, NodeType.CLIENT);
-    now += Crawl.STAY_NANOS - 1;
+    now += CrawlScheduler.STAY_NANOS - 1;
     tick();
     assertThat(port.left).isEmpty();
     now++;
@@ -25,7 +25,7 @@ class CrawlTimeTest extends CrawlStage {
     assertThat(port.left).containsExactly(a);
     assertThat(port.nodes())
         .containsExactly(new Node(
-            new Lead(A, null),
+            new CrawlTarget(A, null),
             PEER,
             traits(NodeType.CLIENT),
             null,
@@ -37,7 +37,7 @@ class CrawlTimeTest extends CrawlStage {
     crawl.told(a, List.of(B), now);
     crawl.measured(a, 1, now);
     assertThat(port.found).hasSize(1);
-    now += Crawl.LEAVE_NANOS;
+    now += CrawlScheduler.LEAVE_NANOS;
     tick();
     assertThat(crawl.isOver()).as("its end was never announced").isTrue();
   }
@@ -46,7 +46,7 @@ class CrawlTimeTest extends CrawlStage {
   void aQuestionThatSeemsToBeLostIsAskedOnceMore() {
     tick();
     ConnectionToken a = live(A, NodeType.CLIENT);
-    now += Crawl.PATIENCE_NANOS - 1;
+    now += CrawlScheduler.PATIENCE_NANOS - 1;
     tick();
     assertThat(port.asked).containsExactly(a);
     now++;
@@ -64,7 +64,7 @@ class CrawlTimeTest extends CrawlStage {
     tick();
     ConnectionToken a = live(A, NodeType.CLIENT);
     crawl.told(a, List.of(), now);
-    now += Crawl.PATIENCE_NANOS;
+    now += CrawlScheduler.PATIENCE_NANOS;
     tick();
     assertThat(port.asked).containsExactly(a);
   }
@@ -79,7 +79,7 @@ class CrawlTimeTest extends CrawlStage {
     tick();
     assertThat(port.dials).as("one that says goodbye has its place still").hasSize(8);
     crawl.ended(first, CloseReason.REQUESTED);
-    crawl.dialled(port.dials.get(1), new DialEnd(null, CloseReason.DIAL_TIMEOUT, ""), now);
+    crawl.dialled(port.dials.get(1), new DialResult(null, CloseReason.DIAL_TIMEOUT, ""), now);
     tick();
     assertThat(port.dials).hasSize(10);
   }
@@ -95,10 +95,11 @@ class CrawlTimeTest extends CrawlStage {
     crawl.ended(a, CloseReason.REQUESTED);
     for (int i = 1; !crawl.isOver(); i++) {
       tick();
-      crawl.dialled(port.dials.get(i), new DialEnd(null, CloseReason.DIAL_FAILED, ""), now);
+      crawl.dialled(port.dials.get(i), new DialResult(null, CloseReason.DIAL_FAILED, ""), now);
     }
     assertThat(port.dials).hasSize(20).doesNotHaveDuplicates();
-    assertThat(crawl.progress()).isEqualTo(new Progress(1, 19, 0, Frontier.WAITING_MAX - 19));
+    assertThat(crawl.progress())
+        .isEqualTo(new CrawlProgress(1, 19, 0, CrawlFrontier.WAITING_MAX - 19));
   }
 
   @Test
@@ -114,9 +115,9 @@ class CrawlTimeTest extends CrawlStage {
     assertThat(port.dials).hasSize(3);
     crawl.ended(a, CloseReason.REQUESTED);
     assertThat(crawl.isOver()).isTrue();
-    assertThat(crawl.progress()).isEqualTo(new Progress(1, 0, 0, 3));
+    assertThat(crawl.progress()).isEqualTo(new CrawlProgress(1, 0, 0, 3));
 
-    crawl.dialled(B, new DialEnd(token(7), null, ""), now);
+    crawl.dialled(B, new DialResult(token(7), null, ""), now);
     assertThat(port.left).as("too late for a visit").containsExactly(a, token(7));
     assertThat(port.found).hasSize(1);
   }

@@ -1,6 +1,6 @@
 package io.fencewire.app.crawl;
 
-import io.fencewire.app.crawl.Finding.Node;
+import io.fencewire.app.crawl.CrawlResult.Node;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ final class RecordingPort implements CrawlPort {
   final List<DialTarget> dials = new ArrayList<>();
   final List<ConnectionToken> asked = new ArrayList<>();
   final List<ConnectionToken> left = new ArrayList<>();
-  final List<Finding> found = new ArrayList<>();
+  final List<CrawlResult> found = new ArrayList<>();
 
   List<Node> nodes() {
     return found.stream().filter(Node.class::isInstance).map(Node.class::cast).toList();
@@ -33,10 +33,10 @@ final class RecordingPort implements CrawlPort {
   }
 
   @Override
-  public void found(Finding finding) {
+  public void found(CrawlResult finding) {
     found.add(finding);
   }
 
   @Override
-  public void became(DialTarget target, Visit.State state, String why) {}
+  public void became(DialTarget target, CrawlVisit.State state, String why) {}
 }

@@ -119,10 +119,11 @@ class DevnetReportTest {
         .containsEntry("alone", 2)
         .containsEntry("below_min", 3)
         .containsEntry("one_network", false);
-    assertThat(new Summary(never).lines()).contains("  formed       never");
+    assertThat(new ReportFormatter(never).lines()).contains("  formed       never");
     DevnetReport late = formed(new Formed(12.34, 10, 0, 1, true, 2));
     assertBad(late, "0 had no peer and 1 fewer than 2; it did after 12.3 s");
-    assertThat(new Summary(late).lines()).contains("  formed       12.3 s after the last start");
+    assertThat(new ReportFormatter(late).lines())
+        .contains("  formed       12.3 s after the last start");
   }
 
   @Test
@@ -133,7 +134,7 @@ class DevnetReportTest {
         .containsEntry("lost_goodbyes", 2)
         .containsEntry("slow_handshakes", 3)
         .containsEntry("machine_late_seconds", 1.25);
-    assertThat(new Summary(report).lines())
+    assertThat(new ReportFormatter(report).lines())
         .contains("  late machine 1.3 s; 2 goodbyes lost, 3 handshakes too slow");
   }
 
@@ -143,12 +144,14 @@ class DevnetReportTest {
 
   @Test
   void theSummaryEndsWithTheResult() {
-    List<String> good = new Summary(report(ALL_DELIVERED, NO_WRONG, NONE, NO_LEAKS)).lines();
+    List<String> good =
+        new ReportFormatter(report(ALL_DELIVERED, NO_WRONG, NONE, NO_LEAKS)).lines();
     assertThat(good).last().asString().isEqualTo("  result       good");
     assertThat(good)
         .contains("  rotations    7")
         .anyMatch(line -> line.endsWith("p50 1.5 ms, p99 12.3 ms"));
-    List<String> bad = new Summary(report(ALL_DELIVERED, NO_WRONG, NONE, new Leaks(2, 0))).lines();
+    List<String> bad =
+        new ReportFormatter(report(ALL_DELIVERED, NO_WRONG, NONE, new Leaks(2, 0))).lines();
     assertThat(bad).contains("  result       BAD").last().asString().endsWith("2 timers leaked");
   }
 

@@ -3,7 +3,7 @@ package io.fencewire.app.devnet;
 import static io.fencewire.app.devnet.Story.SECOND;
 import static io.fencewire.app.devnet.Story.identity;
 
-import io.fencewire.app.devnet.CloseJudge.Excuse;
+import io.fencewire.app.devnet.CloseChecker.Excuse;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
@@ -116,7 +116,7 @@ class LateMachineTest {
   @Test
   void theOtherEndHasLongerToNoticeIfTheMachineIsLate() {
     story.connect(1, 0, 1).zeroCloses(1, CloseReason.ROTATION, CloseOrigin.COMMAND);
-    story.later(Auditor.GRACE_NANOS + SECOND).wasLate(SECOND).sweep().isNotStrange();
+    story.later(DevnetAuditor.GRACE_NANOS + SECOND).wasLate(SECOND).sweep().isNotStrange();
     story.later(1).sweep().hasOneUnexplainedClose("the other end never noticed");
   }
 

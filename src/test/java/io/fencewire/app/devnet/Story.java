@@ -2,7 +2,7 @@ package io.fencewire.app.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.app.devnet.CloseJudge.Excuse;
+import io.fencewire.app.devnet.CloseChecker.Excuse;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
@@ -20,10 +20,10 @@ import java.util.stream.IntStream;
 final class Story {
   static final long SECOND = 1_000_000_000L;
 
-  final Machine machine = new Machine();
-  final Formation formation = new Formation(4, 1, 10 * SECOND, machine.loops());
-  final Auditor auditor =
-      new Auditor(IntStream.range(0, 4).mapToObj(Story::identity).toList(), formation, machine);
+  final MachineLag machine = new MachineLag();
+  final ConnectivityCheck formation = new ConnectivityCheck(4, 1, 10 * SECOND, machine.loops());
+  final DevnetAuditor auditor = new DevnetAuditor(
+      IntStream.range(0, 4).mapToObj(Story::identity).toList(), formation, machine);
   private long now = 7 * SECOND;
 
   static PeerId identity(int node) {

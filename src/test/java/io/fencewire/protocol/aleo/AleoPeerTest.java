@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.BlockResponse;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SplittableRandom;
@@ -29,16 +29,16 @@ class AleoPeerTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void inNoFiveSecondsIsAPeerSentTooMuch(long seed) {
-    assertNeverTooMuch(Rate.ofMessages(), 5 * SECOND, SNARKOS_MESSAGES - 50, seed);
+    assertNeverTooMuch(MessageRateLimiter.ofMessages(), 5 * SECOND, SNARKOS_MESSAGES - 50, seed);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void inNoMinuteIsAPeerSentTooManySolutions(long seed) {
-    assertNeverTooMuch(Rate.ofSolutions(), 60 * SECOND, SNARKOS_SOLUTIONS, seed);
+    assertNeverTooMuch(MessageRateLimiter.ofSolutions(), 60 * SECOND, SNARKOS_SOLUTIONS, seed);
   }
 
-  private static void assertNeverTooMuch(Rate rate, long span, int bound, long seed) {
+  private static void assertNeverTooMuch(MessageRateLimiter rate, long span, int bound, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Deque<Long> window = new ArrayDeque<>();
     long now = random.nextLong();
@@ -69,7 +69,7 @@ class AleoPeerTest {
   @ParameterizedTest
   @CsvSource({"17, false", "33, false", "34, true", "35, true"})
   void thatThereAreNoSuchBlocksIsToldToThoseWhoKnowTheWord(long version, boolean sent) {
-    Message none = new NoBlocks(1, 2, NoBlocks.Why.PRUNED, 7);
+    WireMessage none = new NoBlocks(1, 2, NoBlocks.Why.PRUNED, 7);
     assertThat(AleoPeer.refusal(none, 19, version, false))
         .isEqualTo(sent ? null : Outcome.UNSUPPORTED);
   }
@@ -78,7 +78,7 @@ class AleoPeerTest {
   @ValueSource(ints = {127_961, 127_962, 200_000})
   void aLongTransactionGoesToThoseWhoTakeIt(int length) {
     Bytes body = Bytes.wrap(new byte[length]);
-    Message item = new UnconfirmedTransaction(BYTES, body);
+    WireMessage item = new UnconfirmedTransaction(BYTES, body);
     int size = 2 + 32 + 5 + length;
     boolean refused = size > 128_000;
     assertThat(AleoPeer.refusal(item, size, 31, true))

@@ -8,15 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.BlockLocators;
 import io.fencewire.protocol.wire.BlockLocators.Locator;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The handshake of an Aleo network: what it says, and what it refuses before it costs anything. */
 class AleoHandshakeTest {
-  private static final Identity ALICE = Impostor.account();
-  private static final Identity BOB = Impostor.account();
-  private static final Profile TESTNET = Profile.ofAleo("aleo", AleoNetwork.TESTNET);
+  private static final SigningIdentity ALICE = Impostor.account();
+  private static final SigningIdentity BOB = Impostor.account();
+  private static final NetworkParameters TESTNET =
+      NetworkParameters.ofAleo("aleo", AleoNetwork.TESTNET);
 
   @Test
   void twoAccountsShakeHandsWithoutAVerdict() {
@@ -55,8 +56,8 @@ class AleoHandshakeTest {
     byte[] header = AleoNetwork.TESTNET.genesis().toArray();
     header[32] = 1;
     header[33] = 0;
-    Profile devnet =
-        new Profile("devnet", Protocol.ALEO, Bytes.of(header), TESTNET.restrictionsId(), null);
+    NetworkParameters devnet = new NetworkParameters(
+        "devnet", ProtocolFamily.ALEO, Bytes.of(header), TESTNET.restrictionsId(), null);
     HandshakePair pair = pair(devnet, NodeType.CLIENT, devnet, NodeType.CLIENT);
     for (Handshake side : List.of(pair.initiator, pair.responder)) {
       assertThat(side.proven().traits().extensions()).isZero();
@@ -69,8 +70,8 @@ class AleoHandshakeTest {
   void everyByteOfTheHeaderCounts(int at) {
     byte[] header = AleoNetwork.TESTNET.genesis().toArray();
     header[at] ^= 1;
-    Profile other =
-        new Profile("other", Protocol.ALEO, Bytes.of(header), TESTNET.restrictionsId(), null);
+    NetworkParameters other = new NetworkParameters(
+        "other", ProtocolFamily.ALEO, Bytes.of(header), TESTNET.restrictionsId(), null);
     HandshakePair pair = pair(TESTNET, NodeType.CLIENT, other, NodeType.CLIENT);
     assertRefused(pair, CloseReason.OTHER_NETWORK, "header with SHA-256 ");
   }
@@ -85,8 +86,8 @@ class AleoHandshakeTest {
     "PROVER, VALIDATOR, true"
   })
   void restrictionsCountUnlessOneEndIsAProver(NodeType dialer, NodeType dialed, boolean passes) {
-    Profile other =
-        new Profile("other", Protocol.ALEO, TESTNET.genesis(), Bytes.wrap(new byte[32]), null);
+    NetworkParameters other = new NetworkParameters(
+        "other", ProtocolFamily.ALEO, TESTNET.genesis(), Bytes.wrap(new byte[32]), null);
     HandshakePair pair = pair(TESTNET, dialer, other, dialed);
     if (passes) {
       assertThat(pair.initiator.isComplete()).isTrue();
@@ -127,13 +128,13 @@ class AleoHandshakeTest {
     BlockLocators locators = new BlockLocators(List.of(first), List.of(first));
     assertThat(TESTNET.ping(NodeType.CLIENT)).isEqualTo(new Ping(33, NodeType.CLIENT, locators));
     assertThat(TESTNET.ping(NodeType.PROVER)).isEqualTo(new Ping(33, NodeType.PROVER, null));
-    assertThat(Profile.ofPrivate("any").ping(NodeType.CLIENT))
+    assertThat(NetworkParameters.ofPrivate("any").ping(NodeType.CLIENT))
         .isEqualTo(new Ping(17, NodeType.CLIENT, null));
   }
 
   @Test
   void whoOnlyClaimsAnAddressIsRefused() {
-    HandshakeTerms claimed = terms(Impostor.of(BOB.peerId()), TESTNET, NodeType.CLIENT);
+    HandshakeSettings claimed = terms(Impostor.of(BOB.peerId()), TESTNET, NodeType.CLIENT);
     HandshakePair pair = new HandshakePair(terms(ALICE, TESTNET, NodeType.CLIENT), claimed, 7);
     assertRefused(
         pair.run(), CloseReason.INVALID_CHALLENGE_RESPONSE, BOB.peerId().toString());
@@ -146,7 +147,7 @@ class AleoHandshakeTest {
         .isEqualTo(reason);
   }
 
-  private static void refuses(Message request, @Nullable CloseReason reason)
+  private static void refuses(WireMessage request, @Nullable CloseReason reason)
       throws HandshakeException {
     Handshake responder = terms(ALICE, TESTNET, NodeType.CLIENT).begin(false, new Random(1));
     if (reason == null) {
@@ -159,12 +160,16 @@ class AleoHandshakeTest {
   }
 
   private static HandshakePair pair(
-      Profile dialer, NodeType dialerType, Profile dialed, NodeType dialedType) {
+      NetworkParameters dialer,
+      NodeType dialerType,
+      NetworkParameters dialed,
+      NodeType dialedType) {
     return new HandshakePair(terms(ALICE, dialer, dialerType), terms(BOB, dialed, dialedType), 7)
         .run();
   }
 
-  private static HandshakeTerms terms(Identity identity, Profile profile, NodeType type) {
-    return new HandshakeTerms(identity, profile, 4130, type);
+  private static HandshakeSettings terms(
+      SigningIdentity identity, NetworkParameters profile, NodeType type) {
+    return new HandshakeSettings(identity, profile, 4130, type);
   }
 }

@@ -12,7 +12,7 @@ import io.fencewire.peer.PeerTraits;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -168,7 +168,8 @@ class HandshakeFieldsTest {
 
   private static HandshakePair withResponse(
       boolean toDialer, UnaryOperator<ChallengeResponse> change) {
-    Message wanted = HandshakePair.messages(toDialer ? HONEST.fromResponder : HONEST.fromInitiator)
+    WireMessage wanted = HandshakePair.messages(
+            toDialer ? HONEST.fromResponder : HONEST.fromInitiator)
         .get(toDialer ? 0 : 1);
     return HandshakePair.tampered(
         message -> message instanceof ChallengeResponse response && message.equals(wanted)

@@ -13,7 +13,7 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an attacker with recordings, or with connections of its own, can and can't do. */
 class HandshakeForgeryTest {
-  private static final HandshakeTerms MALLORY = HandshakePair.terms(3, "test", 4132);
+  private static final HandshakeSettings MALLORY = HandshakePair.terms(3, "test", 4132);
 
   @Test
   void anotherNetworkIsRefusedByName() {
@@ -45,8 +45,8 @@ class HandshakeForgeryTest {
   @Test
   void aRecordedTranscriptIsRefusedByFreshNonces() throws HandshakeException {
     HandshakePair recorded = new HandshakePair(ALICE, BOB, 7).run();
-    List<Message> ofAlice = messages(recorded.fromInitiator);
-    List<Message> ofBob = messages(recorded.fromResponder);
+    List<WireMessage> ofAlice = messages(recorded.fromInitiator);
+    List<WireMessage> ofBob = messages(recorded.fromResponder);
     Random nonces = new Random(8);
     Handshake responder = BOB.begin(false, nonces);
     tell(responder, ofAlice.get(0));
@@ -62,7 +62,8 @@ class HandshakeForgeryTest {
     Random nonces = new Random(7);
     Handshake dialing = ALICE.begin(true, nonces);
     ChallengeRequest asked = (ChallengeRequest) messages(dialing.opening()).get(0);
-    List<Message> reflected = tell(ALICE.begin(false, nonces), fromMallory(asked, asked.nonce()));
+    List<WireMessage> reflected =
+        tell(ALICE.begin(false, nonces), fromMallory(asked, asked.nonce()));
     tell(dialing, reflected.get(0));
     assertRefused(dialing, reflected.get(1), CloseReason.SELF_CONNECTION);
 
@@ -80,7 +81,7 @@ class HandshakeForgeryTest {
     Handshake second = ALICE.begin(false, nonces);
     ChallengeRequest hello = new ChallengeRequest(17, 4132, NodeType.CLIENT, mallory, 1);
     ChallengeRequest challenge = (ChallengeRequest) tell(first, hello).get(1);
-    Message oracle = tell(second, fromMallory(hello, challenge.nonce())).get(0);
+    WireMessage oracle = tell(second, fromMallory(hello, challenge.nonce())).get(0);
     assertRefused(first, oracle, CloseReason.INVALID_CHALLENGE_RESPONSE);
   }
 
@@ -106,7 +107,7 @@ class HandshakeForgeryTest {
     ChallengeRequest fromAlice = (ChallengeRequest) messages(alice.opening()).get(0);
     ChallengeRequest ofBob = (ChallengeRequest) tell(bob, fromAlice).get(1);
     Handshake mallory = MALLORY.begin(false, ofBob::nonce);
-    List<Message> asMallory = tell(mallory, fromAlice);
+    List<WireMessage> asMallory = tell(mallory, fromAlice);
     tell(alice, asMallory.get(0));
     tell(bob, tell(alice, asMallory.get(1)).get(0));
     assertThat(alice.proven().peer()).isEqualTo(MALLORY.identity().peerId());
@@ -118,7 +119,7 @@ class HandshakeForgeryTest {
     return new ChallengeRequest(like.version(), like.listenPort(), like.nodeType(), mallory, nonce);
   }
 
-  private static void assertRefused(Handshake side, Message message, CloseReason reason) {
+  private static void assertRefused(Handshake side, WireMessage message, CloseReason reason) {
     HandshakeException failure =
         catchThrowableOfType(HandshakeException.class, () -> tell(side, message));
     assertRefused(failure, reason);

@@ -9,8 +9,8 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.protocol.wire.FrameLimits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Two sides of a handshake, joined by a line on which bytes can be changed on their way. */
 public final class HandshakePair {
-  public static final HandshakeTerms ALICE = terms(1, "test", 4130);
-  public static final HandshakeTerms BOB = terms(2, "test", 4131);
+  public static final HandshakeSettings ALICE = terms(1, "test", 4130);
+  public static final HandshakeSettings BOB = terms(2, "test", 4131);
 
   private static final FrameLimits NONE = type -> Integer.MAX_VALUE;
 
@@ -49,8 +49,8 @@ public final class HandshakePair {
 
   /** What is written, counted from 0, is changed on its way. */
   HandshakePair(
-      HandshakeTerms dialler,
-      HandshakeTerms dialled,
+      HandshakeSettings dialler,
+      HandshakeSettings dialled,
       long randomSeed,
       BiFunction<Integer, byte[], byte[]> change) {
     Random random = new Random(randomSeed);
@@ -61,33 +61,36 @@ public final class HandshakePair {
     this.change = change;
   }
 
-  public HandshakePair(HandshakeTerms dialler, HandshakeTerms dialled, long randomSeed) {
+  public HandshakePair(HandshakeSettings dialler, HandshakeSettings dialled, long randomSeed) {
     this(dialler, dialled, randomSeed, (which, bytes) -> bytes);
   }
 
-  static HandshakeTerms terms(int seed, String network, int listenPort) {
+  static HandshakeSettings terms(int seed, String network, int listenPort) {
     byte[] bytes = new byte[Ed25519Identity.SEED_SIZE];
     Arrays.fill(bytes, (byte) seed);
-    return new HandshakeTerms(
-        Ed25519Identity.fromSeed(bytes), Profile.ofPrivate(network), listenPort, NodeType.CLIENT);
+    return new HandshakeSettings(
+        Ed25519Identity.fromSeed(bytes),
+        NetworkParameters.ofPrivate(network),
+        listenPort,
+        NodeType.CLIENT);
   }
 
   /** These terms as a node says them that knows no extensions. */
-  static HandshakeTerms withoutExtensions(HandshakeTerms terms) {
-    Profile full = terms.profile();
+  static HandshakeSettings withoutExtensions(HandshakeSettings terms) {
+    NetworkParameters full = terms.profile();
     byte[] genesis = full.genesis().toArray();
     genesis[32] = 0;
-    Profile plain = new Profile(
+    NetworkParameters plain = new NetworkParameters(
         full.network(), full.protocol(), Bytes.wrap(genesis), full.restrictionsId(), null);
-    return new HandshakeTerms(terms.identity(), plain, terms.listenPort(), terms.nodeType());
+    return new HandshakeSettings(terms.identity(), plain, terms.listenPort(), terms.nodeType());
   }
 
   /** Hands a side a message, and has proved what is to be proved then; answers what it says. */
-  static List<Message> tell(Handshake side, Message message) throws HandshakeException {
+  static List<WireMessage> tell(Handshake side, WireMessage message) throws HandshakeException {
     FrameDecoder stream = new FrameDecoder(NONE);
     stream.feed(Frame.encode(message));
     try {
-      Proof proof = Objects.requireNonNull(side.take(stream)).proof();
+      HandshakeComputation proof = Objects.requireNonNull(side.take(stream)).proof();
       return proof == null ? List.of() : messages(side.goOn(proof.run()));
     } catch (WireException e) {
       throw new AssertionError(e);
@@ -95,11 +98,11 @@ public final class HandshakePair {
   }
 
   /** What a side of the challenge handshake has written. */
-  static List<Message> messages(List<byte[]> frames) {
+  static List<WireMessage> messages(List<byte[]> frames) {
     return frames.stream().map(HandshakePair::message).toList();
   }
 
-  private static Message message(byte[] frame) {
+  private static WireMessage message(byte[] frame) {
     try {
       return Frame.decode(new ByteReader(frame, 0, frame.length));
     } catch (WireException e) {
@@ -108,7 +111,7 @@ public final class HandshakePair {
   }
 
   /** The usual two, changing what is on its way by {@code change}. */
-  static HandshakePair tampered(UnaryOperator<Message> change) {
+  static HandshakePair tampered(UnaryOperator<WireMessage> change) {
     return new HandshakePair(
             ALICE, BOB, 7, (which, bytes) -> Frame.encode(change.apply(message(bytes))))
         .run();
@@ -151,7 +154,7 @@ public final class HandshakePair {
       if (taken == null) {
         return false;
       }
-      Proof proof = taken.proof();
+      HandshakeComputation proof = taken.proof();
       write(side, proof == null ? List.of() : side.goOn(proof.run()));
     } catch (HandshakeException e) {
       failures.put(side, e);

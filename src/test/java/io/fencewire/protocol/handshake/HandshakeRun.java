@@ -3,16 +3,16 @@ package io.fencewire.protocol.handshake;
 import io.fencewire.fuzz.Allocation;
 import io.fencewire.fuzz.Script;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Limits;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -25,10 +25,10 @@ final class HandshakeRun {
   static final int THEY_ARE_PLAIN = 4;
 
   private static final int STEPS_MAX = 12;
-  private static final HandshakeTerms ALICE = ScriptedPeer.remembering(HandshakePair.ALICE);
+  private static final HandshakeSettings ALICE = ScriptedPeer.remembering(HandshakePair.ALICE);
 
   private final CountedIdentity identity = new CountedIdentity(ALICE.identity());
-  private final FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+  private final FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
   private final Script script;
   private final ScriptedPeer peer;
   private final Handshake node;
@@ -40,8 +40,9 @@ final class HandshakeRun {
   HandshakeRun(byte[] input) {
     script = new Script(input);
     int mode = script.u8();
-    HandshakeTerms full = new HandshakeTerms(identity, ALICE.profile(), 4130, ALICE.nodeType());
-    HandshakeTerms terms =
+    HandshakeSettings full =
+        new HandshakeSettings(identity, ALICE.profile(), 4130, ALICE.nodeType());
+    HandshakeSettings terms =
         (mode & WE_ARE_PLAIN) == 0 ? full : HandshakePair.withoutExtensions(full);
     node = terms.begin((mode & DIALED) == 0, new SplittableRandom(7));
     peer = new ScriptedPeer(script, (mode & THEY_ARE_PLAIN) == 0);
@@ -81,7 +82,7 @@ final class HandshakeRun {
   }
 
   private void takeIn() throws HandshakeException, WireException {
-    for (Message message = next(); message != null; message = next()) {
+    for (WireMessage message = next(); message != null; message = next()) {
       if (node.isComplete()) {
         checkOver(message);
       } else {
@@ -90,7 +91,7 @@ final class HandshakeRun {
     }
   }
 
-  private @Nullable Message next() throws WireException {
+  private @Nullable WireMessage next() throws WireException {
     long before = Allocation.soFar();
     try {
       return decoder.next();
@@ -99,13 +100,13 @@ final class HandshakeRun {
     }
   }
 
-  private void handle(Message message) throws HandshakeException {
+  private void handle(WireMessage message) throws HandshakeException {
     boolean proven = node.isProven();
     if (!proven && message instanceof ChallengeResponse response) {
       theirResponse = response;
     }
     long before = Allocation.soFar();
-    List<Message> answer;
+    List<WireMessage> answer;
     try {
       answer = HandshakePair.tell(node, message);
     } finally {
@@ -116,8 +117,8 @@ final class HandshakeRun {
     say(answer);
   }
 
-  private void say(List<Message> messages) {
-    for (Message message : messages) {
+  private void say(List<WireMessage> messages) {
+    for (WireMessage message : messages) {
       if (message instanceof ChallengeRequest request) {
         require(ourRequest == null, "asks twice");
         ourRequest = request;
@@ -144,7 +145,7 @@ final class HandshakeRun {
   }
 
   /** To speak to it then is a mistake of the caller, and an exception says so. */
-  private void checkOver(Message message) {
+  private void checkOver(WireMessage message) {
     try {
       HandshakePair.tell(node, message);
     } catch (IllegalStateException right) {
@@ -167,11 +168,11 @@ final class HandshakeRun {
   }
 
   /** An identity that counts what it signs. */
-  private static final class CountedIdentity implements Identity {
-    private final Identity identity;
+  private static final class CountedIdentity implements SigningIdentity {
+    private final SigningIdentity identity;
     private int signatures;
 
-    CountedIdentity(Identity identity) {
+    CountedIdentity(SigningIdentity identity) {
       this.identity = identity;
     }
 

@@ -17,10 +17,10 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
-import io.fencewire.protocol.wire.Message;
+import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.RandomMessages;
-import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -46,15 +46,15 @@ class HandshakeTest {
       new Way(false, 1, MessageType.CHALLENGE_RESPONSE));
 
   private final HandshakePair honest = new HandshakePair(ALICE, BOB, 7).run();
-  private final List<Message> toInitiator = messages(honest.fromResponder);
-  private final List<Message> toResponder = messages(honest.fromInitiator);
+  private final List<WireMessage> toInitiator = messages(honest.fromResponder);
+  private final List<WireMessage> toResponder = messages(honest.fromInitiator);
 
   @Test
   void bothEndsProveThemselves() {
     assertThat(honest.initiator.isComplete()).isTrue();
     assertThat(honest.responder.isComplete()).isTrue();
-    Proven bob = honest.initiator.proven();
-    Proven alice = honest.responder.proven();
+    AuthenticatedPeer bob = honest.initiator.proven();
+    AuthenticatedPeer alice = honest.responder.proven();
     assertThat(bob.peer()).isEqualTo(BOB.identity().peerId());
     assertThat(bob.listenPort()).isEqualTo(4131);
     assertThat(bob.traits()).isEqualTo(new PeerTraits(NodeType.CLIENT, 17, 3));
@@ -65,10 +65,10 @@ class HandshakeTest {
 
   @Test
   void bothEndsNameTheSessionAlikeAndEachHandshakeIsAnother() {
-    Proven alice = honest.responder.proven();
-    Proven bob = honest.initiator.proven();
+    AuthenticatedPeer alice = honest.responder.proven();
+    AuthenticatedPeer bob = honest.initiator.proven();
     assertThat(alice.session()).isEqualTo(bob.session());
-    Proven later = new HandshakePair(ALICE, BOB, 8).run().initiator.proven();
+    AuthenticatedPeer later = new HandshakePair(ALICE, BOB, 8).run().initiator.proven();
     assertThat(later.session()).isNotEqualTo(bob.session());
   }
 
@@ -78,8 +78,8 @@ class HandshakeTest {
     RandomGenerator ofResponder = () -> 0x99aabbccddeeff00L;
     Handshake initiator = ALICE.begin(true, ofInitiator);
     Handshake responder = BOB.begin(false, ofResponder);
-    for (Message message : tell(responder, messages(initiator.opening()).get(0))) {
-      for (Message answer : tell(initiator, message)) {
+    for (WireMessage message : tell(responder, messages(initiator.opening()).get(0))) {
+      for (WireMessage answer : tell(initiator, message)) {
         tell(responder, answer);
       }
     }
@@ -154,7 +154,7 @@ class HandshakeTest {
   void everyOtherMessageIsAViolationInEveryPhase() throws Exception {
     Set<MessageType> tried = EnumSet.noneOf(MessageType.class);
     for (Way way : WAYS) {
-      for (Message message : messagesOfEveryType()) {
+      for (WireMessage message : messagesOfEveryType()) {
         if (message.type() != way.wanted() && message.type() != MessageType.DISCONNECT) {
           assertFails(along(way), message, CloseReason.PROTOCOL_VIOLATION, CloseOrigin.SERVER);
           tried.add(message.type());
@@ -177,7 +177,7 @@ class HandshakeTest {
   @CsvSource({"18,ALREADY_CONNECTED", "64,TIE_BREAK", "12,SURPLUS", "67,BANNED"})
   void aRefusalTellsTheInitiatorWhy(int code, CloseReason reason) throws Exception {
     Handshake initiator = along(WAYS.get(2));
-    assertFails(initiator, new Verdict(false, code), reason, CloseOrigin.PEER);
+    assertFails(initiator, new HandshakeVerdict(false, code), reason, CloseOrigin.PEER);
     assertThat(initiator.proven().peer()).isEqualTo(BOB.identity().peerId());
   }
 
@@ -190,7 +190,7 @@ class HandshakeTest {
       assertFails(responder, new Disconnect(9, 0), CloseReason.SHUTDOWN, CloseOrigin.PEER);
     }
     Handshake over = responder;
-    for (Message message : messagesOfEveryType()) {
+    for (WireMessage message : messagesOfEveryType()) {
       assertThatIllegalStateException().isThrownBy(() -> tell(over, message));
     }
     assertThat(over.isComplete()).isEqualTo(!failed);
@@ -205,19 +205,20 @@ class HandshakeTest {
   @ParameterizedTest
   @EnumSource
   void everyNodeTypeIsPassedOn(NodeType type) {
-    HandshakeTerms terms = new HandshakeTerms(ALICE.identity(), ALICE.profile(), 0, type);
+    HandshakeSettings terms = new HandshakeSettings(ALICE.identity(), ALICE.profile(), 0, type);
     HandshakePair pair = new HandshakePair(terms, BOB, 7).run();
     assertThat(pair.responder.proven().traits().nodeType()).isEqualTo(type);
     assertThat(pair.responder.proven().listenPort()).isZero();
   }
 
   /** The orders of the messages in which this side reaches COMPLETE with the last one. */
-  private List<List<Message>> ordersThatComplete(boolean initiator, List<Message> messages) {
+  private List<List<WireMessage>> ordersThatComplete(
+      boolean initiator, List<WireMessage> messages) {
     return permutations(messages)
         .filter(order -> {
           Handshake side = fresh(initiator);
           try {
-            for (Message message : order) {
+            for (WireMessage message : order) {
               tell(side, message);
             }
           } catch (HandshakeException e) {
@@ -228,12 +229,12 @@ class HandshakeTest {
         .toList();
   }
 
-  private static Stream<List<Message>> permutations(List<Message> messages) {
+  private static Stream<List<WireMessage>> permutations(List<WireMessage> messages) {
     if (messages.isEmpty()) {
       return Stream.of(List.of());
     }
     return messages.stream().flatMap(first -> {
-      List<Message> others = new ArrayList<>(messages);
+      List<WireMessage> others = new ArrayList<>(messages);
       others.remove(first);
       return permutations(others)
           .map(rest -> Stream.concat(Stream.of(first), rest.stream()).toList());
@@ -248,15 +249,15 @@ class HandshakeTest {
 
   private Handshake along(Way way) throws HandshakeException {
     Handshake side = fresh(way.initiator());
-    List<Message> messages = way.initiator() ? toInitiator : toResponder;
-    for (Message message : messages.subList(0, way.messages())) {
+    List<WireMessage> messages = way.initiator() ? toInitiator : toResponder;
+    for (WireMessage message : messages.subList(0, way.messages())) {
       tell(side, message);
     }
     return side;
   }
 
   private static void assertFails(
-      Handshake side, Message message, CloseReason reason, CloseOrigin origin) {
+      Handshake side, WireMessage message, CloseReason reason, CloseOrigin origin) {
     HandshakeException failure =
         catchThrowableOfType(HandshakeException.class, () -> tell(side, message));
     assertThat(failure).as("%s", message).isNotNull();
@@ -266,7 +267,7 @@ class HandshakeTest {
     assertThatIllegalStateException().isThrownBy(() -> tell(side, message));
   }
 
-  private static List<Message> messagesOfEveryType() {
+  private static List<WireMessage> messagesOfEveryType() {
     RandomMessages messages = new RandomMessages(new Random(1));
     return Stream.of(MessageType.values()).map(messages::next).toList();
   }

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.NodeType;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.identity.aleo.NoiseHandshake;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Limits;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -27,19 +27,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Noise handshake: who is let in by it, and everything else that can be said in it. */
 class NoiseExchangeTest {
-  private static final Identity ALICE = Impostor.account();
-  private static final Identity BOB = Impostor.account();
+  private static final SigningIdentity ALICE = Impostor.account();
+  private static final SigningIdentity BOB = Impostor.account();
   private static final AleoNetwork NETWORK = AleoNetwork.TESTNET;
-  private static final HandshakeTerms OURS = terms(ALICE, NodeType.CLIENT);
-  private static final HandshakeTerms THEIRS = terms(BOB, NodeType.PROVER);
+  private static final HandshakeSettings OURS = terms(ALICE, NodeType.CLIENT);
+  private static final HandshakeSettings THEIRS = terms(BOB, NodeType.PROVER);
 
   @Test
   void bothKnowWhoTheOtherIsAndCallTheSessionTheSame() throws WireException {
     HandshakePair pair = pair(OURS, THEIRS).run();
     assertThat(pair.initiator.isComplete()).isTrue();
     assertThat(pair.responder.isComplete()).isTrue();
-    Proven bob = pair.initiator.proven();
-    Proven alice = pair.responder.proven();
+    AuthenticatedPeer bob = pair.initiator.proven();
+    AuthenticatedPeer alice = pair.responder.proven();
     assertThat(bob.peer()).isEqualTo(BOB.peerId());
     assertThat(alice.peer()).isEqualTo(ALICE.peerId());
     assertThat(bob.listenPort()).isEqualTo(4130);
@@ -117,9 +117,10 @@ class NoiseExchangeTest {
       value = NodeType.class,
       names = {"CLIENT", "PROVER"})
   void otherRestrictionsAreRefusedWhateverTheTypeIs(NodeType type) throws WireException {
-    Profile free =
-        new Profile("free", Protocol.ALEO, NETWORK.genesis(), Bytes.wrap(new byte[32]), null);
-    HandshakeTerms others = new HandshakeTerms(BOB, free.beginning(Opening.NOISE), 4130, type);
+    NetworkParameters free = new NetworkParameters(
+        "free", ProtocolFamily.ALEO, NETWORK.genesis(), Bytes.wrap(new byte[32]), null);
+    HandshakeSettings others =
+        new HandshakeSettings(BOB, free.beginning(HandshakeKind.NOISE), 4130, type);
     HandshakePair pair = pair(others, OURS).run();
     assertThat(reason(pair, pair.initiator)).isEqualTo(CloseReason.OTHER_NETWORK);
   }
@@ -141,7 +142,7 @@ class NoiseExchangeTest {
   @Test
   void aHintIsKnownBeforeAnythingIsAgreedSoThatWhoeverIsNotWantedCostsNothing() throws Exception {
     Handshake responder = new NoiseExchange(OURS, false, new Random(2));
-    FrameDecoder stream = new FrameDecoder(Limits.ALEO);
+    FrameDecoder stream = new FrameDecoder(WireLimits.ALEO);
     stream.feed(THEIRS.begin(true, new Random(1)).opening().get(1));
     assertThat(responder.claimed()).isNull();
     assertThat(responder.take(stream)).isNotNull();
@@ -154,7 +155,7 @@ class NoiseExchangeTest {
   /** Each end has its own channel with the attacker in between, so that no signature fits. */
   @Test
   void whatSomebodyInBetweenPassesOnIsRefused() throws WireException {
-    Identity mallory = Impostor.of(ALICE.peerId());
+    SigningIdentity mallory = Impostor.of(ALICE.peerId());
     HandshakePair pair = pair(terms(mallory, NodeType.CLIENT), THEIRS).run();
     assertThat(reason(pair, pair.responder)).isEqualTo(CloseReason.INVALID_CHALLENGE_RESPONSE);
     HandshakeException told = Objects.requireNonNull(pair.failureOf(pair.initiator));
@@ -184,14 +185,14 @@ class NoiseExchangeTest {
   @Test
   void nothingIsTakenInWhileSomethingIsProvedAndALongBlockNotAtAll() throws Exception {
     Handshake responder = new NoiseExchange(OURS, false, new Random(2));
-    FrameDecoder stream = new FrameDecoder(Limits.ALEO);
+    FrameDecoder stream = new FrameDecoder(WireLimits.ALEO);
     stream.feed(THEIRS.begin(true, new Random(1)).opening().get(1));
     responder.take(stream);
     assertThat(responder.isProving()).isTrue();
     assertThatThrownBy(() -> responder.take(stream)).isInstanceOf(IllegalStateException.class);
 
     Handshake other = new NoiseExchange(OURS, false, new Random(2));
-    FrameDecoder tooLong = new FrameDecoder(Limits.ALEO);
+    FrameDecoder tooLong = new FrameDecoder(WireLimits.ALEO);
     tooLong.feed(new byte[] {1, 4, 0, 0});
     assertThatThrownBy(() -> other.take(tooLong))
         .isInstanceOf(WireException.class)
@@ -215,7 +216,7 @@ class NoiseExchangeTest {
     pair.run();
     pair.toResponder.feed(pair.fromInitiator.get(2));
     Handshake.Taken taken = Objects.requireNonNull(pair.responder.take(pair.toResponder));
-    Proof.Result result = Objects.requireNonNull(taken.proof()).run();
+    HandshakeComputation.Result result = Objects.requireNonNull(taken.proof()).run();
     assertThat(pair.responder.farewell(CloseReason.HANDSHAKE_TIMEOUT, List.of()))
         .isNull();
     pair.responder.goOn(result);
@@ -232,7 +233,7 @@ class NoiseExchangeTest {
   }
 
   private static FrameDecoder streamOf(byte[] bytes) {
-    FrameDecoder stream = new FrameDecoder(Limits.ALEO);
+    FrameDecoder stream = new FrameDecoder(WireLimits.ALEO);
     stream.feed(bytes);
     return stream;
   }
@@ -249,12 +250,14 @@ class NoiseExchangeTest {
     return reason(pair, pair.responder);
   }
 
-  private static HandshakePair pair(HandshakeTerms dialler, HandshakeTerms dialled) {
+  private static HandshakePair pair(HandshakeSettings dialler, HandshakeSettings dialled) {
     return new HandshakePair(dialler, dialled, 1);
   }
 
   private static HandshakePair pair(
-      HandshakeTerms dialler, HandshakeTerms dialled, BiFunction<Integer, byte[], byte[]> change) {
+      HandshakeSettings dialler,
+      HandshakeSettings dialled,
+      BiFunction<Integer, byte[], byte[]> change) {
     return new HandshakePair(dialler, dialled, 1, change);
   }
 
@@ -269,15 +272,15 @@ class NoiseExchangeTest {
     return both;
   }
 
-  private static HandshakeTerms terms(Identity identity, NodeType type) {
-    return new HandshakeTerms(identity, profile(NETWORK), 4130, type);
+  private static HandshakeSettings terms(SigningIdentity identity, NodeType type) {
+    return new HandshakeSettings(identity, profile(NETWORK), 4130, type);
   }
 
-  private static HandshakeTerms in(AleoNetwork network, Identity identity) {
-    return new HandshakeTerms(identity, profile(network), 4130, NodeType.CLIENT);
+  private static HandshakeSettings in(AleoNetwork network, SigningIdentity identity) {
+    return new HandshakeSettings(identity, profile(network), 4130, NodeType.CLIENT);
   }
 
-  private static Profile profile(AleoNetwork network) {
-    return Profile.ofAleo("aleo", network).beginning(Opening.NOISE);
+  private static NetworkParameters profile(AleoNetwork network) {
+    return NetworkParameters.ofAleo("aleo", network).beginning(HandshakeKind.NOISE);
   }
 }

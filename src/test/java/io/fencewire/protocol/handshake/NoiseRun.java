@@ -2,14 +2,14 @@ package io.fencewire.protocol.handshake;
 
 import io.fencewire.fuzz.Script;
 import io.fencewire.peer.NodeType;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.identity.aleo.EncodingException;
 import io.fencewire.protocol.identity.aleo.NoiseHandshake;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.FrameDecoder;
-import io.fencewire.protocol.wire.Limits;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -20,14 +20,14 @@ final class NoiseRun {
   private static final int OTHER_WORDS = 2;
   private static final int BESIDE = 3;
 
-  private static final HandshakeTerms NODE = terms(HandshakePair.ALICE.identity());
-  private static final HandshakeTerms PEER = terms(HandshakePair.BOB.identity());
+  private static final HandshakeSettings NODE = terms(HandshakePair.ALICE.identity());
+  private static final HandshakeSettings PEER = terms(HandshakePair.BOB.identity());
 
   private final Script script;
   private final boolean dialled;
   private final NoiseHandshake channel;
   private final Handshake node;
-  private final FrameDecoder stream = new FrameDecoder(Limits.ALEO);
+  private final FrameDecoder stream = new FrameDecoder(WireLimits.ALEO);
   private int words;
 
   NoiseRun(byte[] input) {
@@ -58,7 +58,7 @@ final class NoiseRun {
   private boolean step() throws HandshakeException, WireException, EncodingException {
     say();
     Handshake.Taken taken = node.take(stream);
-    Proof proof = taken == null ? null : taken.proof();
+    HandshakeComputation proof = taken == null ? null : taken.proof();
     if (proof == null) {
       return false;
     }
@@ -110,9 +110,9 @@ final class NoiseRun {
     return Arrays.copyOfRange(block, Integer.BYTES, block.length);
   }
 
-  private static HandshakeTerms terms(Identity identity) {
+  private static HandshakeSettings terms(SigningIdentity identity) {
     AleoNetwork network = AleoNetwork.TESTNET;
-    Profile profile = Profile.ofAleo("aleo", network);
-    return new HandshakeTerms(new RememberingIdentity(identity), profile, 4130, NodeType.CLIENT);
+    NetworkParameters profile = NetworkParameters.ofAleo("aleo", network);
+    return new HandshakeSettings(new RememberingIdentity(identity), profile, 4130, NodeType.CLIENT);
   }
 }

@@ -2,7 +2,7 @@ package io.fencewire.protocol.handshake;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -11,14 +11,14 @@ import java.util.function.Supplier;
  * An identity that remembers what it was asked last: nearly all of a fuzzer's handshakes sign the
  * same few messages, and the arithmetic would take most of its time.
  */
-final class RememberingIdentity implements Identity {
+final class RememberingIdentity implements SigningIdentity {
   private static final int SIZE = 10_000;
 
-  private final Identity identity;
+  private final SigningIdentity identity;
   private final Map<Bytes, Bytes> signatures = new BoundedMap<>(SIZE);
   private final Map<Question, Boolean> answers = new BoundedMap<>(SIZE);
 
-  RememberingIdentity(Identity identity) {
+  RememberingIdentity(SigningIdentity identity) {
     this.identity = identity;
   }
 

@@ -9,8 +9,8 @@ import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Message;
-import io.fencewire.protocol.wire.Verdict;
+import io.fencewire.protocol.wire.HandshakeVerdict;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,13 +21,13 @@ import java.util.Set;
  * knows who the node and a third peer are, but not their private keys.
  */
 final class ScriptedPeer {
-  static final HandshakeTerms MALLORY = remembering(HandshakePair.terms(3, "test", 4132));
+  static final HandshakeSettings MALLORY = remembering(HandshakePair.terms(3, "test", 4132));
 
   private static final int STEPS = 9;
 
   private final Script script;
-  private final HandshakeTerms terms;
-  private final List<Message> heard = new ArrayList<>();
+  private final HandshakeSettings terms;
+  private final List<WireMessage> heard = new ArrayList<>();
   private final Set<Bytes> signed = new HashSet<>();
 
   ScriptedPeer(Script script, boolean extensions) {
@@ -36,8 +36,8 @@ final class ScriptedPeer {
   }
 
   /** The same terms, faster. */
-  static HandshakeTerms remembering(HandshakeTerms terms) {
-    return new HandshakeTerms(
+  static HandshakeSettings remembering(HandshakeSettings terms) {
+    return new HandshakeSettings(
         new RememberingIdentity(terms.identity()),
         terms.profile(),
         terms.listenPort(),
@@ -45,7 +45,7 @@ final class ScriptedPeer {
   }
 
   /** Takes in what the node says. */
-  void hear(List<Message> messages) {
+  void hear(List<WireMessage> messages) {
     heard.addAll(messages);
   }
 
@@ -62,8 +62,8 @@ final class ScriptedPeer {
       case 1 -> Frame.encode(response(challenge()));
       case 2 -> Frame.encode(anyRequest());
       case 3 -> Frame.encode(anyResponse());
-      case 4 -> Frame.encode(new Verdict(false, script.u8()));
-      case 5 -> Frame.encode(new Verdict(true, 0));
+      case 4 -> Frame.encode(new HandshakeVerdict(false, script.u8()));
+      case 5 -> Frame.encode(new HandshakeVerdict(true, 0));
       case 6 -> heard.isEmpty() ? new byte[0] : echo(heard.get(script.u8() % heard.size()));
       case 7 -> turned(Frame.encode(script.u8() % 2 == 0 ? request() : response(challenge())));
       default ->
@@ -111,7 +111,7 @@ final class ScriptedPeer {
   }
 
   /** What the node said, as it was or with one byte turned. */
-  private byte[] echo(Message message) {
+  private byte[] echo(WireMessage message) {
     return turned(Frame.encode(message));
   }
 

@@ -166,8 +166,8 @@ class Ed25519IdentityTest {
   @Test
   void eachGeneratedIdentityIsAnother() {
     SecureRandom random = new SecureRandom();
-    Identity one = Ed25519Identity.KEY_FORM.create(random);
-    Identity other = Ed25519Identity.KEY_FORM.create(random);
+    SigningIdentity one = Ed25519Identity.KEY_FORM.create(random);
+    SigningIdentity other = Ed25519Identity.KEY_FORM.create(random);
     assertThat(one.peerId()).isNotEqualTo(other.peerId());
     assertThat(alice.verify(one.peerId(), new byte[] {1}, one.sign(new byte[] {1})))
         .isTrue();

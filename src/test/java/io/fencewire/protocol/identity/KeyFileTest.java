@@ -67,9 +67,9 @@ class KeyFileTest {
 
   @Test
   void theFirstStartMakesTheKeyAndTheNextLoadsIt() throws IOException {
-    Identity made = load(path);
+    SigningIdentity made = load(path);
     byte[] content = Files.readAllBytes(path);
-    Identity loaded = load(path);
+    SigningIdentity loaded = load(path);
     assertThat(loaded.peerId()).isEqualTo(made.peerId());
     assertThat(Files.readAllBytes(path)).isEqualTo(content);
     assertThat(made.verify(loaded.peerId(), new byte[] {1}, loaded.sign(new byte[] {1})))
@@ -85,7 +85,7 @@ class KeyFileTest {
 
   @Test
   void aNewKeyFileExplainsItself() throws IOException {
-    Identity made = load(path);
+    SigningIdentity made = load(path);
     List<String> lines = Files.readAllLines(path);
     assertThat(lines).hasSize(3);
     assertThat(lines.get(0)).startsWith("# ").contains("keep it secret");
@@ -205,7 +205,7 @@ class KeyFileTest {
   @EnumSource(names = {"NO_LINKS", "NO_FOLDER_SYNC"})
   void aKeyIsMadeOnDrivesThatLackSomething(OddDrive.Oddity oddity) throws IOException {
     path = OddDrive.at(directory, oddity, OddDrive.Oddity.NO_LINKS).resolve("node.key");
-    Identity made = load(path);
+    SigningIdentity made = load(path);
     assertThat(load(path).peerId()).isEqualTo(made.peerId());
     assertThat(permissions()).isEqualTo("rw-------");
     assertThat(listing()).containsExactly(directory.resolve("node.key"));
@@ -301,7 +301,7 @@ class KeyFileTest {
     }
   }
 
-  private Identity load(Path file) throws IOException {
+  private SigningIdentity load(Path file) throws IOException {
     return KeyFile.loadOrCreate(file, Ed25519Identity.KEY_FORM, random);
   }
 }

@@ -10,7 +10,7 @@ class BlocksTest {
   private static final byte[] MAGIC = {(byte) 0xae, 0x1e, 0, (byte) 0xff};
   private static final byte[] PONG = Frame.encode(new Pong(Pong.Fork.NO_FORK));
 
-  private final FrameDecoder stream = new FrameDecoder(Limits.ALEO);
+  private final FrameDecoder stream = new FrameDecoder(WireLimits.ALEO);
 
   @Test
   void aBeginningIsTakenAwayOnceItIsAllThere() throws WireException {

@@ -31,11 +31,12 @@ class FrameDecoderFuzzTest {
   private static final int RUNS = 2;
 
   /** What came out. */
-  private record Decoded(List<Message> messages, @Nullable String failure) {
+  private record Decoded(
+      List<WireMessage> messages, @Nullable String failure) {
     /** What decoding may allocate if the buffer takes so many times the input. */
     long allowance(int input, int times) {
       long allowance = DECODER + (long) times * input;
-      for (Message message : messages) {
+      for (WireMessage message : messages) {
         int body = Frame.encode(message).length;
         allowance += body + WireOracle.objects(message.type(), body);
       }
@@ -55,7 +56,7 @@ class FrameDecoderFuzzTest {
   void stream(byte[] input) throws Exception {
     Script script = new Script(input);
     int mode = script.u8();
-    Limits limits = (mode & ALEO) == 0 ? Limits.PRIVATE : Limits.ALEO;
+    WireLimits limits = (mode & ALEO) == 0 ? WireLimits.PRIVATE : WireLimits.ALEO;
     List<byte[]> pieces = (mode & RUNS) == 0 ? cut(script) : runs(script);
     byte[] whole = joined(pieces);
     Decoded atOnce = Allocation.held(
@@ -64,7 +65,7 @@ class FrameDecoderFuzzTest {
         () -> decode(pieces, limits),
         decoded -> decoded.allowance(whole.length, TIMES_IN_PIECES) + 64L * pieces.size());
     WireOracle.require(inPieces.equals(atOnce), inPieces, "is not " + atOnce);
-    for (Message message : atOnce.messages()) {
+    for (WireMessage message : atOnce.messages()) {
       WireOracle.checkReread(message);
       int payload = Frame.encode(message).length - Integer.BYTES;
       WireOracle.require(payload <= limits.max(message.type()), message, "is too long");
@@ -128,16 +129,16 @@ class FrameDecoderFuzzTest {
     return all.toArray();
   }
 
-  private static Decoded decode(List<byte[]> pieces, Limits limits) {
+  private static Decoded decode(List<byte[]> pieces, WireLimits limits) {
     FrameDecoder decoder = new FrameDecoder(limits);
-    List<Message> messages = new ArrayList<>();
+    List<WireMessage> messages = new ArrayList<>();
     long fed = 0;
     try {
       for (byte[] piece : pieces) {
         decoder.feed(piece);
         fed += piece.length;
         checkHeld(decoder, fed);
-        for (Message next = decoder.next(); next != null; next = decoder.next()) {
+        for (WireMessage next = decoder.next(); next != null; next = decoder.next()) {
           messages.add(next);
           checkHeld(decoder, fed);
         }

@@ -19,7 +19,7 @@ class FrameDecoderMemoryTest {
 
   @Test
   void aLengthAloneTakesNoMemory() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.ALEO);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.ALEO);
     decoder.feed(Golden.hex("00002000 0c00")); // 2 MiB of a transaction
     assertThat(decoder.next()).isNull();
     assertThat(decoder.capacity()).isLessThanOrEqualTo(512);
@@ -50,7 +50,7 @@ class FrameDecoderMemoryTest {
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void oneByteAtATimeIsNotQuadratic() throws WireException {
-    Message message = new BlockResponse(1, 2, Bytes.wrap(new byte[1024 * 1024]));
+    WireMessage message = new BlockResponse(1, 2, Bytes.wrap(new byte[1024 * 1024]));
     byte[] frame = Frame.encode(message);
     FrameDecoder decoder = new FrameDecoder(Golden.NO_LIMITS);
     for (int i = 0; i < frame.length - 1; i++) {
@@ -65,7 +65,7 @@ class FrameDecoderMemoryTest {
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aBacklogThatIsReadAsSlowlyAsItGrowsIsNotQuadratic() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     byte[] frame = Frame.encode(new NoncePing(1));
     while (decoder.buffered() < 2_000_000
         || decoder.capacity() - decoder.buffered() > 2 * frame.length) {
@@ -84,7 +84,7 @@ class FrameDecoderMemoryTest {
   void aBigBufferIsGivenBack() throws WireException {
     byte[] big = Frame.encode(Batches.of(100_000));
     byte[] small = Frame.encode(new NoncePing(1));
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(big);
     assertThat(decoder.next()).isNotNull();
     assertThat(decoder.capacity()).as("when it is empty").isZero();
@@ -100,7 +100,7 @@ class FrameDecoderMemoryTest {
 
   @Test
   void whatComesWholeIsNotCopiedAndNeverChanged() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     byte[] frame = Frame.encode(new NoncePing(1));
     byte[] fed = frame.clone();
     decoder.feed(fed);
@@ -115,7 +115,7 @@ class FrameDecoderMemoryTest {
 
   @Test
   void aSmallBufferIsUsedAgain() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     byte[] frame = Frame.encode(new NoncePing(1));
     decoder.feed(Arrays.copyOf(frame, 7));
     decoder.feed(Arrays.copyOfRange(frame, 7, frame.length));

@@ -19,7 +19,7 @@ class FrameDecoderTest {
   @EnumSource
   void whatIsWrittenIsRead(MessageType type) throws WireException {
     for (int seed = 0; seed < 200; seed++) {
-      Message message = new RandomMessages(new SplittableRandom(seed)).next(type);
+      WireMessage message = new RandomMessages(new SplittableRandom(seed)).next(type);
       assertThat(messages(Frame.encode(message))).as("seed %d", seed).containsExactly(message);
     }
   }
@@ -58,7 +58,7 @@ class FrameDecoderTest {
   @Test
   void aStreamMayBeSplitAnywhere() throws WireException {
     byte[] stream = stream();
-    List<Message> expected = Golden.all().map(Golden::message).toList();
+    List<WireMessage> expected = Golden.all().map(Golden::message).toList();
     for (int cut = 0; cut <= stream.length; cut++) {
       byte[] head = Arrays.copyOf(stream, cut);
       byte[] tail = Arrays.copyOfRange(stream, cut, stream.length);
@@ -104,7 +104,7 @@ class FrameDecoderTest {
     "160303007c01, a TLS ClientHello",
   })
   void sixBytesAreEnoughToRefuse(String header, String found) {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(Golden.hex(header));
     assertThatExceptionOfType(WireException.class)
         .isThrownBy(decoder::next)
@@ -124,14 +124,14 @@ class FrameDecoderTest {
   @Test
   void aLongFrameThatBeginsLikeTlsIsNotTakenForIt() throws WireException {
     Bytes body = Bytes.wrap(new byte[0x10316 - 39]);
-    Message message = new UnconfirmedTransaction(Bytes.parse("ab".repeat(32)), body);
+    WireMessage message = new UnconfirmedTransaction(Bytes.parse("ab".repeat(32)), body);
     assertThat(Frame.encode(message)).startsWith(0x16, 0x03, 0x01, 0x00);
     assertThat(messages(Frame.encode(message))).containsExactly(message);
   }
 
   @Test
   void messagesBeforeAnErrorAreDeliveredAndTheErrorStays() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(Golden.hex("02000000 0500 03000000 0800 07", "02000000 0500"));
     assertThat(decoder.next()).isEqualTo(new AddressRequest());
     WireException first = thrownBy(decoder);
@@ -152,7 +152,7 @@ class FrameDecoderTest {
 
   private static WireException thrownBy(FrameDecoder decoder) {
     try {
-      List<Message> messages = rest(decoder);
+      List<WireMessage> messages = rest(decoder);
       throw new AssertionError("read as " + messages);
     } catch (WireException e) {
       return e;
@@ -173,9 +173,9 @@ class FrameDecoderTest {
     return stream.toByteArray();
   }
 
-  private static List<Message> messages(byte[]... pieces) throws WireException {
+  private static List<WireMessage> messages(byte[]... pieces) throws WireException {
     FrameDecoder decoder = new FrameDecoder(Golden.NO_LIMITS);
-    List<Message> messages = new ArrayList<>();
+    List<WireMessage> messages = new ArrayList<>();
     for (byte[] piece : pieces) {
       decoder.feed(piece);
       messages.addAll(rest(decoder));
@@ -184,9 +184,9 @@ class FrameDecoderTest {
     return messages;
   }
 
-  private static List<Message> rest(FrameDecoder decoder) throws WireException {
-    List<Message> messages = new ArrayList<>();
-    for (Message message = decoder.next(); message != null; message = decoder.next()) {
+  private static List<WireMessage> rest(FrameDecoder decoder) throws WireException {
+    List<WireMessage> messages = new ArrayList<>();
+    for (WireMessage message = decoder.next(); message != null; message = decoder.next()) {
       messages.add(message);
     }
     return messages;

@@ -56,7 +56,7 @@ class GarbageTest {
     decoder.feed(bytes);
     try {
       int count = 0;
-      for (Message message = decoder.next(); message != null; message = decoder.next()) {
+      for (WireMessage message = decoder.next(); message != null; message = decoder.next()) {
         FrameDecoder again = new FrameDecoder(Golden.NO_LIMITS);
         again.feed(Frame.encode(message));
         if (!message.equals(again.next())) {

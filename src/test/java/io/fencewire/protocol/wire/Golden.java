@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Messages with their frames, written out by hand from the specification. */
-record Golden(Message message, Bytes bytes) {
+record Golden(WireMessage message, Bytes bytes) {
   /** The limits of a profile that has everything. */
   static final FrameLimits NO_LIMITS = type -> 1 << 24;
 
@@ -147,10 +147,10 @@ record Golden(Message message, Bytes bytes) {
     LogRange range = new LogRange(log, 4, 5);
     String digits = "01".repeat(32) + "0900000000000000 0400000000000000 0500000000000000";
     return List.of(
-        of(new Verdict(true, 0), "03000000 0001 00"),
-        of(new Verdict(false, 17), "05000000 0001 01 11 00"),
+        of(new HandshakeVerdict(true, 0), "03000000 0001 00"),
+        of(new HandshakeVerdict(false, 17), "05000000 0001 01 11 00"),
         of(
-            new Verdict(false, 12, List.of(ListenAddress.parse("10.0.0.4:4130"))),
+            new HandshakeVerdict(false, 12, List.of(ListenAddress.parse("10.0.0.4:4130"))),
             "0c000000 0001 01 0c 01 00 0400000a 2210"),
         of(new NoncePing(0x0102030405060708L), "0a000000 0101 0807060504030201"),
         of(new NoncePong(Long.MIN_VALUE), "0a000000 0201 0000000000000080"),
@@ -183,7 +183,7 @@ record Golden(Message message, Bytes bytes) {
         of(new StreamReset(2, Failure.NO_HANDLER, 5), "0b000000 0d01 02000000 02 05000000"));
   }
 
-  private static Golden of(Message message, String... digits) {
+  private static Golden of(WireMessage message, String... digits) {
     return new Golden(message, Bytes.wrap(hex(digits)));
   }
 }

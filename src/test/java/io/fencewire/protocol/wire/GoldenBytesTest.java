@@ -39,14 +39,14 @@ class GoldenBytesTest {
     byte[] frame = Arrays.copyOf(plain.frame(), plain.frame().length + 40);
     frame[0] = 0x59; // 89
     Arrays.fill(frame, plain.frame().length, frame.length, (byte) '?');
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(frame);
     assertThat(decoder.next()).isEqualTo(plain.message());
   }
 
   @Test
   void anIpv4AddressThatIsWrappedInIpv6IsReadAsIpv4() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(Golden.hex("16000000 0600 01 01 0400000a ffff 00000000000000000000 2210"));
     assertThat(String.valueOf(decoder.next())).contains("10.0.0.4:4130");
   }

@@ -19,7 +19,7 @@ class LongerFormsTest {
 
   @Test
   void addressesMayComeWithTheHeightsOfTheirNodes() throws WireException {
-    Message message = aleo("0600 00 02 00 0100007f 2210 01 07000000" + SIX_BYTES + "00");
+    WireMessage message = aleo("0600 00 02 00 0100007f 2210 01 07000000" + SIX_BYTES + "00");
     assertThat(message).isEqualTo(new AddressResponse(List.of(FOUR, SIX)));
   }
 
@@ -33,7 +33,7 @@ class LongerFormsTest {
   @Test
   void theLongestAnswerThereCanBePasses() throws WireException {
     String one = SIX_BYTES + "01 ffffffff";
-    Message message = aleo("0600 00 ff" + one.repeat(255));
+    WireMessage message = aleo("0600 00 ff" + one.repeat(255));
     assertThat(message).isEqualTo(new AddressResponse(Collections.nCopies(255, SIX)));
   }
 
@@ -72,19 +72,19 @@ class LongerFormsTest {
   void aPrivateNetworkHasNone() {
     for (String payload : List.of("0600 00 01 00 0100007f 2210 00", "0400 13 01")) {
       assertThatExceptionOfType(WireException.class)
-          .isThrownBy(() -> decode(Limits.PRIVATE, payload));
+          .isThrownBy(() -> decode(WireLimits.PRIVATE, payload));
     }
   }
 
-  private static Message aleo(String payload) throws WireException {
-    return decode(Limits.ALEO, payload);
+  private static WireMessage aleo(String payload) throws WireException {
+    return decode(WireLimits.ALEO, payload);
   }
 
-  private static Message decode(Limits limits, String payload) throws WireException {
+  private static WireMessage decode(WireLimits limits, String payload) throws WireException {
     Bytes bytes = Bytes.parse(payload.replace(" ", ""));
     FrameDecoder decoder = new FrameDecoder(limits);
     decoder.feed(new ByteWriter(4 + bytes.size()).u32(bytes.size()).bytes(bytes).toArray());
-    Message message = decoder.next();
+    WireMessage message = decoder.next();
     assertThat(message).isNotNull();
     return message;
   }

@@ -31,8 +31,8 @@ class MessageRulesTest {
     refused(() -> new ChallengeResponse(zeros(280), zeros(33), zeros(64), 0), "is 33; 32");
     refused(() -> new ChallengeResponse(zeros(280), ID, Bytes.EMPTY, 0), "1 to 128");
     refused(() -> new ChallengeResponse(zeros(280), ID, zeros(129), 0), "1 to 128");
-    refused(() -> new Verdict(true, 1), "code (accepted) is 1; 0 would be right");
-    refused(() -> new Verdict(false, 256), "0 to 255");
+    refused(() -> new HandshakeVerdict(true, 1), "code (accepted) is 1; 0 would be right");
+    refused(() -> new HandshakeVerdict(false, 256), "0 to 255");
   }
 
   @Test
@@ -115,7 +115,7 @@ class MessageRulesTest {
 
   @Test
   void theReplacementCharacterItselfIsAFineTopic() throws WireException {
-    FrameDecoder decoder = new FrameDecoder(Limits.PRIVATE);
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
     decoder.feed(Golden.hex(batch(1, 1, "efbfbd", "0100 00000000")));
     assertThat(((Batch) decoder.next()).topic()).isEqualTo("\ufffd");
   }
@@ -136,7 +136,7 @@ class MessageRulesTest {
         .withMessageContaining(problem);
   }
 
-  private static void refused(Supplier<Message> message, String problem) {
+  private static void refused(Supplier<WireMessage> message, String problem) {
     assertThatIllegalArgumentException()
         .isThrownBy(message::get)
         .withMessageContaining(problem)

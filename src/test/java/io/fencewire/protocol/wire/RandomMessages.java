@@ -19,7 +19,7 @@ public final class RandomMessages {
     this.random = random;
   }
 
-  public Message next(MessageType type) {
+  public WireMessage next(MessageType type) {
     return switch (type) {
       case BLOCK_REQUEST -> new BlockRequest(random.nextInt(1000), 1000 + u32() / 2);
       case BLOCK_RESPONSE -> random.nextInt(4) == 0 ? noBlocks() : blocks();
@@ -40,8 +40,9 @@ public final class RandomMessages {
       case UNCONFIRMED_TRANSACTION -> new UnconfirmedTransaction(bytes(32), upTo(5000));
       case VERDICT ->
         random.nextBoolean()
-            ? new Verdict(true, 0)
-            : new Verdict(false, random.nextInt(256), list(0, Verdict.OTHERS_MAX, this::address));
+            ? new HandshakeVerdict(true, 0)
+            : new HandshakeVerdict(
+                false, random.nextInt(256), list(0, HandshakeVerdict.OTHERS_MAX, this::address));
       case NONCE_PING -> new NoncePing(u64());
       case NONCE_PONG -> new NoncePong(u64());
       case BATCH -> batch();

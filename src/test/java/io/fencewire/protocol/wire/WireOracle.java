@@ -41,15 +41,15 @@ final class WireOracle {
   /**
    * Checks that a message survives being written and read, and is written alike the second time.
    */
-  static void checkReread(Message message) throws WireException {
+  static void checkReread(WireMessage message) throws WireException {
     byte[] frame = Frame.encode(message);
-    Message again = Frame.decode(message.type(), new ByteReader(frame, 6, frame.length));
+    WireMessage again = Frame.decode(message.type(), new ByteReader(frame, 6, frame.length));
     require(message.equals(again), message, "is read as another: " + again);
     require(Arrays.equals(frame, Frame.encode(again)), message, "is written differently");
   }
 
   /** Checks that a message is written as it was read, where there is only one way to write it. */
-  static void checkCanonical(Message message, byte[] body) {
+  static void checkCanonical(WireMessage message, byte[] body) {
     byte[] frame = Frame.encode(message);
     boolean same = Arrays.equals(frame, 6, frame.length, body, 0, body.length);
     boolean longer = frame.length - 6 > body.length;

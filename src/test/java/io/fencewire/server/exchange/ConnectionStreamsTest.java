@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Message;
 import io.fencewire.protocol.wire.StreamCredit;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.StreamReset;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -81,7 +81,7 @@ class ConnectionStreamsTest {
     assertThat(take(new StreamReset(2, Failure.REFUSED, 0))).isTrue();
   }
 
-  private boolean take(Message message) throws WireException {
+  private boolean take(WireMessage message) throws WireException {
     boolean covered = streams.isCovered(message);
     streams.received(message);
     return covered;
@@ -116,7 +116,7 @@ class ConnectionStreamsTest {
   void aStreamThatNobodyHasTakenYetCanOnlyBeReset() throws WireException {
     streams.opened(new StreamOpen(2, "files"));
 
-    for (Message early :
+    for (WireMessage early :
         List.of(new StreamData(2, true, Bytes.EMPTY), new StreamCredit(2, 0, PIECE))) {
       assertThatThrownBy(() -> streams.received(early))
           .hasMessageEndingWith("before the stream was taken; a reset alone would be right");
@@ -184,7 +184,7 @@ class ConnectionStreamsTest {
     streams.received(new StreamCredit(id, PIECE + 1, PIECE));
 
     assertThat(streams.open()).isZero();
-    Message late = new StreamData(id, false, BODY);
+    WireMessage late = new StreamData(id, false, BODY);
     assertThat(streams.received(late)).as("for nobody").isNull();
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
-import io.fencewire.server.flight.Note.Ended;
+import io.fencewire.server.flight.FlightEvent.Ended;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A record as lines, in a file and back, and what is no record. */
 class FlightFileTest {
   private static final FlightRecord RECORD = Recorded.twoLives().record(3);
-  private static final List<String> LINES = FlightLines.of(RECORD);
+  private static final List<String> LINES = FlightFormatter.of(RECORD);
 
   @TempDir
   private Path folder;
@@ -113,23 +113,23 @@ class FlightFileTest {
     Recorded recorded = Recorded.twoLives();
     recorded.note(2, new Ended(true, CloseReason.SILENT, CloseOrigin.SOCKET, "x".repeat(100_000)));
 
-    assertThat(FlightLines.of(recorded.record()))
+    assertThat(FlightFormatter.of(recorded.record()))
         .allSatisfy(line -> assertThat(line).hasSizeLessThan(700));
   }
 
   @Test
   void aFolderHoldsTheNewestFiles() throws IOException {
-    for (int i = 0; i < FlightFolder.FILES_MAX + 3; i++) {
+    for (int i = 0; i < FlightDumpDirectory.FILES_MAX + 3; i++) {
       FlightRecord.Header old = RECORD.header();
       var header = new FlightRecord.Header(
           old.node(), old.server(), old.at(), old.wallMillis() + i, old.why(), old.dropped());
-      FlightFolder.write(folder.resolve("in"), new FlightRecord(header, RECORD.entries()));
+      FlightDumpDirectory.write(folder.resolve("in"), new FlightRecord(header, RECORD.entries()));
     }
 
     try (Stream<Path> files = Files.list(folder.resolve("in"))) {
       List<String> names =
           files.map(file -> file.getFileName().toString()).sorted().toList();
-      assertThat(names).hasSize(FlightFolder.FILES_MAX);
+      assertThat(names).hasSize(FlightDumpDirectory.FILES_MAX);
       assertThat(names.get(0)).isEqualTo("flight-20231114T221320.003Z-9f3a01c2.jsonl");
       assertThat(FlightFile.read(folder.resolve("in").resolve(names.get(0))).records())
           .extracting(FlightRecord::entries)

@@ -6,9 +6,9 @@ import io.fencewire.peer.Direction;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
-import io.fencewire.server.flight.Note.Began;
-import io.fencewire.server.flight.Note.Connected;
-import io.fencewire.server.flight.Note.Order;
+import io.fencewire.server.flight.FlightEvent.Began;
+import io.fencewire.server.flight.FlightEvent.Connected;
+import io.fencewire.server.flight.FlightEvent.Order;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -30,27 +30,28 @@ class FlightRecorderTest {
     live(new Connected());
 
     assertThat(recorder.entries())
-        .extracting(Entry::number)
+        .extracting(FlightEntry::number)
         .containsExactly(1L, 16L, 17L, 18L, 19L, 20L, 21L, 22L);
     assertThat(recorder.size()).isEqualTo(8);
     assertThat(recorder.dropped())
-        .isEqualTo(Map.of(Lane.APPROACH, 7L, Lane.LIFE, 0L, Lane.TRAFFIC, 7L));
+        .isEqualTo(Map.of(
+            FlightCategory.APPROACH, 7L, FlightCategory.LIFE, 0L, FlightCategory.TRAFFIC, 7L));
   }
 
   @Test
   void aCommandThatClosesIsPartOfALifeUnlessItWasRefused() {
-    List<Note> notes = List.of(
+    List<FlightEvent> notes = List.of(
         Recorded.command(Order.CLOSE, 1, Lease.NONE, 5, Outcome.WRITTEN),
         Recorded.command(Order.YIELD, 1, Lease.NONE, 5, Outcome.WRITTEN),
         Recorded.command(Order.CLOSE, 1, Lease.NONE, 5, Outcome.STALE));
     notes.forEach(this::live);
 
     assertThat(recorder.entries())
-        .extracting(Entry::lane)
-        .containsExactly(Lane.LIFE, Lane.LIFE, Lane.TRAFFIC);
+        .extracting(FlightEntry::lane)
+        .containsExactly(FlightCategory.LIFE, FlightCategory.LIFE, FlightCategory.TRAFFIC);
   }
 
-  private void live(Note note) {
+  private void live(FlightEvent note) {
     recorder.note(7, 1, Recorded.token(1), Recorded.PEER, note);
   }
 }

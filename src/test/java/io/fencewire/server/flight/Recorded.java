@@ -11,17 +11,17 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.server.flight.FlightEvent.Became;
+import io.fencewire.server.flight.FlightEvent.Began;
+import io.fencewire.server.flight.FlightEvent.Commanded;
+import io.fencewire.server.flight.FlightEvent.Connected;
+import io.fencewire.server.flight.FlightEvent.Ended;
+import io.fencewire.server.flight.FlightEvent.Leased;
+import io.fencewire.server.flight.FlightEvent.Order;
+import io.fencewire.server.flight.FlightEvent.Prepared;
+import io.fencewire.server.flight.FlightEvent.Timed;
+import io.fencewire.server.flight.FlightEvent.Timing;
 import io.fencewire.server.flight.FlightRecord.Header;
-import io.fencewire.server.flight.Note.Became;
-import io.fencewire.server.flight.Note.Began;
-import io.fencewire.server.flight.Note.Commanded;
-import io.fencewire.server.flight.Note.Connected;
-import io.fencewire.server.flight.Note.Ended;
-import io.fencewire.server.flight.Note.Leased;
-import io.fencewire.server.flight.Note.Order;
-import io.fencewire.server.flight.Note.Prepared;
-import io.fencewire.server.flight.Note.Timed;
-import io.fencewire.server.flight.Note.Timing;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,7 +35,7 @@ final class Recorded {
   static final Lease GOSSIP = new Lease(2);
   private static final ListenAddress ADDRESS = new ListenAddress("127.0.0.1", 4131);
 
-  final List<Entry> entries = new ArrayList<>();
+  final List<FlightEntry> entries = new ArrayList<>();
   private long number;
   private long at = 1_000_000_000L;
 
@@ -93,9 +93,9 @@ final class Recorded {
   }
 
   /** Of a connection that has its token, or of none. */
-  void note(long connection, Note note) {
+  void note(long connection, FlightEvent note) {
     boolean met = connection != 0;
-    entries.add(new Entry(
+    entries.add(new FlightEntry(
         ++number,
         at += 1_000_000,
         connection,
@@ -104,13 +104,13 @@ final class Recorded {
         note));
   }
 
-  void approach(long connection, Note note) {
-    entries.add(new Entry(++number, at += 1_000_000, connection, null, null, note));
+  void approach(long connection, FlightEvent note) {
+    entries.add(new FlightEntry(++number, at += 1_000_000, connection, null, null, note));
   }
 
   /** Removes the first entry with this note's class from where the connection's entries begin. */
-  void remove(long connection, Class<? extends Note> type) {
-    Entry first = entries.stream()
+  void remove(long connection, Class<? extends FlightEvent> type) {
+    FlightEntry first = entries.stream()
         .filter(entry -> entry.connection() == connection && type.isInstance(entry.note()))
         .findFirst()
         .orElseThrow();
@@ -126,9 +126,9 @@ final class Recorded {
   }
 
   FlightRecord record(long lifeDropped) {
-    Map<Lane, Long> dropped = new EnumMap<>(Lane.class);
-    for (Lane lane : Lane.values()) {
-      dropped.put(lane, lane == Lane.LIFE ? lifeDropped : 0);
+    Map<FlightCategory, Long> dropped = new EnumMap<>(FlightCategory.class);
+    for (FlightCategory lane : FlightCategory.values()) {
+      dropped.put(lane, lane == FlightCategory.LIFE ? lifeDropped : 0);
     }
     return new FlightRecord(
         new Header("alpha", SERVER.toString(), at, 1_700_000_000_000L, "asked for", dropped),

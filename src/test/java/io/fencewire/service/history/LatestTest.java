@@ -11,13 +11,13 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Latest.Change;
 import io.fencewire.api.Topic;
-import io.fencewire.bus.Tables;
+import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.journal.Disk;
 import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -134,11 +134,11 @@ class LatestTest {
         .mapToObj(i -> new LogRange(log, 2 * i, 2 * i))
         .toList();
     List<LogRange> none = List.of();
-    Tables.Coverage coverage = new Tables.Coverage(
+    TableService.Coverage coverage = new TableService.Coverage(
         none, covered, none, none, none, Map.of(), SyncMessage.Compaction.NO_HORIZON, 0, List.of());
-    try (Disk disk = Disk.folder(folder.resolve("shop"))) {
+    try (StorageDirectory disk = StorageDirectory.folder(folder.resolve("shop"))) {
       new TableStore(disk, NetworkFilter.any())
-          .save("prices", "", () -> new Tables.Saved(List.of(), coverage));
+          .save("prices", "", () -> new TableService.Saved(List.of(), coverage));
     }
     Node shop = keeping("shop");
     table(shop);

@@ -4,8 +4,8 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TestCluster;
-import io.fencewire.bus.Bookmarks.Bookmark;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage.GapList;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 class ReaderHandoverTest {
   private static final Position START = new Position(Batches.LOG, 3, 3);
 
-  private static Readers start(Vertx vertx, Position end) throws IOException {
-    Readers readers = new Readers(
+  private static ReaderRegistry start(Vertx vertx, Position end) throws IOException {
+    ReaderRegistry readers = new ReaderRegistry(
         vertx,
         new NodeBus(vertx, "shop"),
         null,
@@ -37,11 +37,11 @@ class ReaderHandoverTest {
     return readers;
   }
 
-  private static Bookmark open(Readers readers, String name) {
+  private static Bookmark open(ReaderRegistry readers, String name) {
     return Objects.requireNonNull(await(readers.open("t", name, true, 10_000)));
   }
 
-  private static List<Gap> gaps(Readers readers) {
+  private static List<Gap> gaps(ReaderRegistry readers) {
     ReaderCall call = new ReaderCall("t", "billing", new ReaderCommand.ListGaps());
     return ((GapList) await(readers.call(call))).gaps();
   }
@@ -49,7 +49,7 @@ class ReaderHandoverTest {
   @Test
   void aJvmThatJoinsLaterGetsStartsOffsetsGapsAndDeletions() throws IOException {
     try (TestCluster cluster = new TestCluster()) {
-      Readers first = start(cluster.join(), START);
+      ReaderRegistry first = start(cluster.join(), START);
       await(open(first, "audit").close());
       Bookmark before = open(first, "billing");
       before.skip(new Gap(Batches.LOG, 3, 4, Gap.Reason.LOST), null);
@@ -57,7 +57,7 @@ class ReaderHandoverTest {
       first.everySecond();
       await(before.close());
 
-      Readers second = start(cluster.join(), new Position(Batches.LOG, 50, 50));
+      ReaderRegistry second = start(cluster.join(), new Position(Batches.LOG, 50, 50));
       Bookmark after = open(second, "billing");
       assertThat(after.position().start().starts()).containsExactly(START);
       assertThat(after.position().offsets()).containsExactly(new Position(Batches.LOG, 3, 5));

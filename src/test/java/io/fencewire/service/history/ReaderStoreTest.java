@@ -16,8 +16,8 @@ import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.storage.journal.Disk;
 import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -42,7 +42,7 @@ class ReaderStoreTest {
   @TempDir
   private Path folder;
 
-  private Disk disk;
+  private StorageDirectory disk;
   private long origins;
 
   /** Files with this ending can't be written. */
@@ -50,9 +50,11 @@ class ReaderStoreTest {
 
   @BeforeEach
   void open() throws IOException {
-    Disk real = Disk.folder(folder);
-    disk = (Disk) Proxy.newProxyInstance(
-        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+    StorageDirectory real = StorageDirectory.folder(folder);
+    disk = (StorageDirectory) Proxy.newProxyInstance(
+        StorageDirectory.class.getClassLoader(),
+        new Class<?>[] {StorageDirectory.class},
+        (proxy, method, arguments) -> {
           if (method.getName().matches("replace|update")
               && ((String) arguments[0]).endsWith(full)) {
             throw new IOException("No space left on device");
@@ -70,7 +72,7 @@ class ReaderStoreTest {
     disk.close();
   }
 
-  private ReaderStore create(@Nullable Disk on) throws IOException {
+  private ReaderStore create(@Nullable StorageDirectory on) throws IOException {
     ReaderProgress first = ReaderProgress.startingAt(
         "t", "billing", 0, new ReaderStart(NOW, 0), List.of(new Position(LOG, 3, 3)));
     return ReaderStore.create(on, first, ++origins, NOW, failures);

@@ -6,10 +6,10 @@ import static io.fencewire.service.history.SyncSamples.batch;
 import static io.fencewire.service.history.SyncSamples.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.bus.Tables.Coverage;
-import io.fencewire.bus.Tables.Kept;
-import io.fencewire.bus.Tables.Mark;
-import io.fencewire.bus.Tables.Saved;
+import io.fencewire.bus.TableService.Coverage;
+import io.fencewire.bus.TableService.Kept;
+import io.fencewire.bus.TableService.Mark;
+import io.fencewire.bus.TableService.Saved;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.ForgetfulDisk;

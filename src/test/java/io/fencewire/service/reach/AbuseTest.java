@@ -68,7 +68,7 @@ class AbuseTest {
     }
 
     assertThat(await(enough.future()) - begun).isGreaterThan(1_700_000_000L);
-    assertThat(streams).hasValueBetween(1, Relay.STREAMS_OF_ONE_MAX);
+    assertThat(streams).hasValueBetween(1, RelayService.STREAMS_OF_ONE_MAX);
   }
 
   private static void pour(PeerStream stream) {
@@ -93,7 +93,8 @@ class AbuseTest {
           nobody[1] = (byte) (number >> 8);
           return curious
               .network()
-              .request(relay.identity(), QUESTIONS, Questions.ASK_NETWORK.of(PeerId.of(nobody)));
+              .request(
+                  relay.identity(), QUESTIONS, ReachRequestCodec.ASK_NETWORK.of(PeerId.of(nobody)));
         })
         .toList();
     long published = answers.stream()
@@ -122,8 +123,8 @@ class AbuseTest {
           socket.close();
         })
         .listen(0, "127.0.0.1"));
-    Way way = new Way(null, new ListenAddress("127.0.0.1", victim.actualPort()));
-    Buffer card = Buffer.buffer(new Card(List.of(way)).encode());
+    PeerRoute way = new PeerRoute(null, new ListenAddress("127.0.0.1", victim.actualPort()));
+    Buffer card = Buffer.buffer(new PeerRecord(List.of(way)).encode());
 
     for (int i = 0; i < 3; i++) {
       Future<Buffer> answer = alice.network().request(liar.identity(), "any", Buffer.buffer());

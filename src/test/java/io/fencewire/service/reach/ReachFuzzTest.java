@@ -24,26 +24,26 @@ class ReachFuzzTest {
   @MethodSource("seeds")
   @FuzzTest
   void body(byte[] input) throws Exception {
-    check(input, bytes -> Questions.read(Buffer.buffer(bytes)), ReachFuzzTest::encode);
-    check(input, bytes -> Card.decode(afterKind(bytes)), Card::encode);
-    check(input, bytes -> Wanted.read(afterKind(bytes)), Wanted::encode);
+    check(input, bytes -> ReachRequestCodec.read(Buffer.buffer(bytes)), ReachFuzzTest::encode);
+    check(input, bytes -> PeerRecord.decode(afterKind(bytes)), PeerRecord::encode);
+    check(input, bytes -> ProviderQuery.read(afterKind(bytes)), ProviderQuery::encode);
     check(
         input,
         bytes -> {
           ByteReader in = afterKind(bytes);
-          return Map.entry(Wanted.readService(in), Card.decode(in));
+          return Map.entry(ProviderQuery.readService(in), PeerRecord.decode(in));
         },
-        offer -> Wanted.offer(offer.getKey(), offer.getValue()));
+        offer -> ProviderQuery.offer(offer.getKey(), offer.getValue()));
     check(
         input,
-        bytes -> Optional.ofNullable(Questions.address(Buffer.buffer(bytes)))
+        bytes -> Optional.ofNullable(ReachRequestCodec.address(Buffer.buffer(bytes)))
             .filter(one -> one.port() != 0),
-        address -> Questions.answer(address.orElse(null)).getBytes());
+        address -> ReachRequestCodec.answer(address.orElse(null)).getBytes());
   }
 
-  private static byte[] encode(Questions.Asked asked) {
+  private static byte[] encode(ReachRequestCodec.Asked asked) {
     PeerId peer = asked.peer();
-    Wanted wanted = asked.wanted();
+    ProviderQuery wanted = asked.wanted();
     return (peer != null
             ? asked.kind().of(peer)
             : wanted != null ? asked.kind().of(wanted) : asked.kind().alone())
@@ -75,15 +75,15 @@ class ReachFuzzTest {
   static Stream<byte[]> seeds() {
     PeerId peer = PeerId.of(new byte[PeerId.SIZE]);
     ListenAddress address = new ListenAddress("127.0.0.1", 4130);
-    Card card =
-        new Card(List.of(new Way(null, address), new Way(peer, new ListenAddress("::1", 1))));
-    Wanted wanted = new Wanted(new Service("resize", false), 5);
+    PeerRecord card = new PeerRecord(
+        List.of(new PeerRoute(null, address), new PeerRoute(peer, new ListenAddress("::1", 1))));
+    ProviderQuery wanted = new ProviderQuery(new Service("resize", false), 5);
     return Stream.of(
         card.encode(),
-        Card.question(peer),
+        PeerRecord.question(peer),
         wanted.encode(),
-        Wanted.offer(wanted.service(), card),
-        Questions.DO_YOU.of(wanted).getBytes(),
-        Questions.answer(address).getBytes());
+        ProviderQuery.offer(wanted.service(), card),
+        ReachRequestCodec.DO_YOU.of(wanted).getBytes(),
+        ReachRequestCodec.answer(address).getBytes());
   }
 }

@@ -43,7 +43,7 @@ class ReplicaDiscoveryTest {
     private final PeerId id =
         PeerId.of(ByteBuffer.allocate(PeerId.SIZE).putInt(members.size()).array());
     private final ReplicaDiscovery discovery = new ReplicaDiscovery(this, () -> now, random);
-    private final Offers offers = new Offers();
+    private final ReplySuppressor offers = new ReplySuppressor();
     private final Set<PeerId> found = new HashSet<>();
     private final boolean isReplica;
     private boolean isReleased;
@@ -66,16 +66,16 @@ class ReplicaDiscoveryTest {
       boolean isPassedOn = refusals-- <= 0;
       questionTimes.add(now);
       if (isPassedOn) {
-        publish(member -> member.asked(new Wanted(service, odds)));
+        publish(member -> member.asked(new ProviderQuery(service, odds)));
       }
       after(isPassedOn ? 1_260 : 20, () -> result.accept(isPassedOn));
     }
 
-    private void asked(Wanted wanted) {
+    private void asked(ProviderQuery wanted) {
       discovery.overheard(wanted.service());
       long before = offers.heardOf(wanted.service());
       if (wanted.service().isStream() ? isReleased : isReplica) {
-        after(1 + Offers.pause(random.nextDouble()) / 1_000_000, () -> {
+        after(1 + ReplySuppressor.pause(random.nextDouble()) / 1_000_000, () -> {
           if (offers.answers(wanted, before, now * 1_000_000)) {
             offer(wanted.service());
           }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many nodes that look for each other with the real {@link Search}, {@link Cards} and {@link Card},
+ * Many nodes that look for each other with the real {@link RouteLookup}, {@link PeerRecordCache} and {@link PeerRecord},
  * in one thread and in simulated time. Half of them can't be dialled, and a share of them leaves
  * and comes back all the time. Questions to everybody and their answers go over the real gossip, or
  * over a model of it that is good for more nodes: there they take the quickest way.
@@ -174,7 +174,7 @@ final class SearchWorld {
     private final Set<Node> peers = new LinkedHashSet<>();
     private final Set<Node> dialled = new LinkedHashSet<>();
     private final Map<PeerId, Errand> errands = new HashMap<>();
-    private Cards cards = new Cards();
+    private PeerRecordCache cards = new PeerRecordCache();
     private long since = crowd.now();
 
     private Node(int number, PeerId id) {
@@ -221,7 +221,7 @@ final class SearchWorld {
       }
       peers.clear();
       dialled.clear();
-      cards = new Cards();
+      cards = new PeerRecordCache();
       open -= errands.size();
       errands.clear();
       if (isReal) {
@@ -253,18 +253,18 @@ final class SearchWorld {
     private void hear(PeerId author, byte[] body) {
       ByteReader in = new ByteReader(body, 0, body.length);
       try {
-        if (in.u8("kind") == Card.CARD) {
-          Card card = Card.decode(in);
+        if (in.u8("kind") == PeerRecord.CARD) {
+          PeerRecord card = PeerRecord.decode(in);
           cards.told(author, card, crowd.now());
           Errand errand = errands.get(author);
           if (errand != null) {
             errand.turn(search -> search.told(card, crowd.now()));
           }
         } else if (id.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))) {
-          publish(new Card(Stream.concat(dialled.stream(), peers.stream())
+          publish(new PeerRecord(Stream.concat(dialled.stream(), peers.stream())
                   .filter(peer -> !peer.isHidden())
                   .distinct()
-                  .map(peer -> new Way(peer.id, peer.address))
+                  .map(peer -> new PeerRoute(peer.id, peer.address))
                   .toList())
               .encode());
         }
@@ -285,7 +285,7 @@ final class SearchWorld {
   /** The model of gossip. Only nodes that make something of it are told. */
   private void spread(Node author, byte[] body) {
     Set<Node> concerned = new HashSet<>();
-    if (body[0] == Card.CARD) {
+    if (body[0] == PeerRecord.CARD) {
       latest.put(author.id, new Told(Bytes.wrap(body), crowd.now() + SPREAD_NANOS));
       nodes.stream().filter(node -> node.errands.containsKey(author.id)).forEach(concerned::add);
     } else {
@@ -318,12 +318,12 @@ final class SearchWorld {
   private record Step(Node node, long at) {}
 
   /** A node looks for another one, as the verticle does. */
-  private final class Errand implements Search.Port {
+  private final class Errand implements RouteLookup.Port {
     private final Node asker;
     private final Node wanted;
     private final long begun = crowd.now();
     private final long wantedSince;
-    private @Nullable Search search;
+    private @Nullable RouteLookup search;
     private long armedFor;
     private double found = -1;
 
@@ -337,23 +337,23 @@ final class SearchWorld {
       List<PeerId> neighbours =
           new ArrayList<>(asker.peers.stream().map(peer -> peer.id).toList());
       Collections.shuffle(neighbours, random);
-      search = new Search(neighbours, neighbours, doubted -> false, this, crowd.now());
-      Card known = asker.cards.of(wanted.id, crowd.now());
+      search = new RouteLookup(neighbours, neighbours, doubted -> false, this, crowd.now());
+      PeerRecord known = asker.cards.of(wanted.id, crowd.now());
       if (known != null && !known.ways().isEmpty()) {
         search.remember(known.ways().get(0));
       }
       arm(search);
     }
 
-    private void turn(Consumer<Search> event) {
+    private void turn(Consumer<RouteLookup> event) {
       if (asker.errands.get(wanted.id) == this) {
-        Search current = Objects.requireNonNull(search);
+        RouteLookup current = Objects.requireNonNull(search);
         event.accept(current);
         arm(current);
       }
     }
 
-    private void arm(Search current) {
+    private void arm(RouteLookup current) {
       OptionalLong next = current.deadline(crowd.now());
       if (next.isPresent() && next.getAsLong() != armedFor) {
         armedFor = next.getAsLong();
@@ -384,13 +384,13 @@ final class SearchWorld {
       crowd.after(delay(asker, other), () -> {
         if (other.peers.contains(asker)) {
           questions++;
-          other.publish(Card.question(wanted.id));
+          other.publish(PeerRecord.question(wanted.id));
         }
       });
     }
 
     @Override
-    public void take(Way way) {
+    public void take(PeerRoute way) {
       Node relay = node(Objects.requireNonNull(way.relay()));
       if (found < 0 && relay.peers.contains(wanted)) {
         found = millis();
@@ -410,7 +410,7 @@ final class SearchWorld {
       }
     }
 
-    private void through(Way way, Node relay) {
+    private void through(PeerRoute way, Node relay) {
       crowd.after(delay(asker, relay), () -> {
         if (!relay.peers.contains(wanted)) {
           lose(way, delay(relay, asker));
@@ -419,7 +419,7 @@ final class SearchWorld {
         long rounds = THROUGH_ROUNDS * (round(asker, relay) + round(relay, wanted));
         crowd.after(rounds - delay(asker, relay), () -> {
           if (relay.peers.contains(wanted)) {
-            turn(Search::found);
+            turn(RouteLookup::found);
           } else {
             lose(way, 0);
           }
@@ -427,7 +427,7 @@ final class SearchWorld {
       });
     }
 
-    private void lose(Way way, long after) {
+    private void lose(PeerRoute way, long after) {
       crowd.after(after, () -> turn(one -> one.lost(way, crowd.now())));
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers and workers in simulated time, with the real {@link Jobs}. Each worker does four jobs of
+ * Callers and workers in simulated time, with the real {@link JobQueue}. Each worker does four jobs of
  * 10 to 30 ms at a time, and is 2 to 80 ms away from each caller, there and back.
  */
 final class WorkWorld {
@@ -122,8 +122,8 @@ final class WorkWorld {
   }
 
   /** One node that has jobs. */
-  final class Caller implements Jobs.Port {
-    private final Jobs jobs = new Jobs(this, now);
+  final class Caller implements JobQueue.Port {
+    private final JobQueue jobs = new JobQueue(this, now);
     private final Map<Worker, Long> ways = new HashMap<>();
     private final boolean isRepeatable;
     long timeoutNanos = 3_600 * SECOND;
@@ -184,7 +184,7 @@ final class WorkWorld {
       }
     }
 
-    private void give(Job job, Jobs.Choice choice) {
+    private void give(Job job, JobQueue.Choice choice) {
       if (choice.worker() == null) {
         unanswered++;
         return;
@@ -195,7 +195,7 @@ final class WorkWorld {
       arm();
     }
 
-    private void begin(Job job, Jobs.Choice choice, Worker worker, long way) {
+    private void begin(Job job, JobQueue.Choice choice, Worker worker, long way) {
       if (!worker.lives) {
         after(way / 2, () -> end(job, choice, Failure.NOT_CONNECTED, way));
       } else if (worker.isSilent) {
@@ -225,7 +225,7 @@ final class WorkWorld {
       }
     }
 
-    private void end(Job job, Jobs.Choice choice, @Nullable Failure failure, long way) {
+    private void end(Job job, JobQueue.Choice choice, @Nullable Failure failure, long way) {
       jobs.ended(choice, failure, way, now);
       job.isOver = failure == null || failure == Failure.TIMEOUT;
       if (failure == null) {
@@ -258,7 +258,7 @@ final class WorkWorld {
 
     /** A few answer, which have not done so lately, and all callers hear them. */
     @Override
-    public void search(Jobs.Reach reach, int odds) {
+    public void search(JobQueue.Reach reach, int odds) {
       List<Worker> some = new ArrayList<>(workers.stream()
           .filter(one -> one.lives && now - one.told >= 30 * SECOND)
           .toList());

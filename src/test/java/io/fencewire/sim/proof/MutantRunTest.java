@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class MutantRunTest {
   private static final Path ROOT = Path.of("").toAbsolutePath();
-  private static final String TIE_BREAK = "src/main/java/io/fencewire/server/TieBreak.java";
+  private static final String TIE_BREAK =
+      "src/main/java/io/fencewire/server/ConnectionTieBreaker.java";
 
   @TempDir
   private Path scratch;

@@ -6,7 +6,7 @@ import static io.fencewire.storage.journal.StoreFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.Inventory;
@@ -29,20 +29,20 @@ class BatchStoreTest {
   @Test
   void aFullStoreTakesNewerBatchesAndEvictsNothingForOlderOnes() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
-    store.live(1, 1, 600, Row.WANTED);
+    store.live(1, 1, 600, RetentionClass.WANTED);
     store.pass(60_000);
-    assertThat(store.fetch(2, 200, YEAR, Row.WANTED)).isEqualTo(AddResult.STORED);
-    assertThat(store.fetch(3, 1_000, 2 * YEAR, Row.WANTED))
+    assertThat(store.fetch(2, 200, YEAR, RetentionClass.WANTED)).isEqualTo(AddResult.STORED);
+    assertThat(store.fetch(3, 1_000, 2 * YEAR, RetentionClass.WANTED))
         .isIn(AddResult.STORED, AddResult.TOO_OLD);
     assertThat(store.numbers(1)).hasSize(600);
     assertThat(store.read(2)).hasSize(200).allMatch(one -> one.age() == YEAR);
-    assertThat(store.fetch(4, 500, 1_000, Row.WANTED)).isEqualTo(AddResult.STORED);
+    assertThat(store.fetch(4, 500, 1_000, RetentionClass.WANTED)).isEqualTo(AddResult.STORED);
     assertThat(store.numbers(2)).isEmpty();
     assertThat(store.numbers(1)).hasSizeBetween(200, 400).endsWith(600L);
-    assertThat(store.fetch(5, 100, YEAR, Row.WANTED)).isEqualTo(AddResult.TOO_OLD);
-    assertThat(store.journal.fetchAgeMax(Row.WANTED)).isBetween(60_000L, 61_000L);
+    assertThat(store.fetch(5, 100, YEAR, RetentionClass.WANTED)).isEqualTo(AddResult.TOO_OLD);
+    assertThat(store.journal.fetchAgeMax(RetentionClass.WANTED)).isBetween(60_000L, 61_000L);
     assertThat(store.journal.bytes()).isLessThanOrEqualTo(MIB);
-    store.live(1, 601, 700, Row.WANTED);
+    store.live(1, 601, 700, RetentionClass.WANTED);
     assertThat(store.numbers(4)).hasSize(500);
   }
 
@@ -67,7 +67,7 @@ class BatchStoreTest {
     store.restart();
     assertThat(store.numbers(1)).isEqualTo(before);
 
-    store.live(2, 1, 1, Row.WANTED);
+    store.live(2, 1, 1, RetentionClass.WANTED);
     store.pass(10_000);
 
     assertThat(store.journal.trouble()).isEmpty();
@@ -75,7 +75,7 @@ class BatchStoreTest {
 
   private static void addSmallBatches(StoreFixture store) throws IOException {
     for (int number = 1; number <= 8_000; number++) {
-      store.journal.addLive(batch(1, number, 10), number, Row.WANTED, false);
+      store.journal.addLive(batch(1, number, 10), number, RetentionClass.WANTED, false);
       store.pass(10);
     }
     store.journal.awaitKept();
@@ -84,28 +84,28 @@ class BatchStoreTest {
   @Test
   void fetchedBatchesWaitUntilOwnOnesHaveAReplica() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
-    store.live(0, 1, 880, Row.WANTED);
+    store.live(0, 1, 880, RetentionClass.WANTED);
     store.restart();
-    assertThat(store.fetch(2, 200, 0, Row.WANTED)).isEqualTo(AddResult.LATER);
-    assertThat(store.journal.fetchAgeMax(Row.WANTED)).isNegative();
+    assertThat(store.fetch(2, 200, 0, RetentionClass.WANTED)).isEqualTo(AddResult.LATER);
+    assertThat(store.journal.fetchAgeMax(RetentionClass.WANTED)).isNegative();
     assertThat(store.numbers(0)).hasSize(880);
-    Ranges replicated = new Ranges();
+    RangeSet replicated = new RangeSet();
     replicated.add(1, 400);
     store.journal.markReplicated(log(0), replicated);
-    assertThat(store.fetch(2, 200, 0, Row.WANTED)).isEqualTo(AddResult.STORED);
-    store.fetch(3, 1_000, 0, Row.WANTED);
+    assertThat(store.fetch(2, 200, 0, RetentionClass.WANTED)).isEqualTo(AddResult.STORED);
+    store.fetch(3, 1_000, 0, RetentionClass.WANTED);
     assertThat(store.journal.floor(log(0))).isBetween(200L, 400L);
   }
 
   @Test
   void fetchedBatchesOfOtherTopicsLeaveThreeQuartersToThoseInUse() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
-    store.fetch(2, 1_000, 0, Row.OTHERS);
+    store.fetch(2, 1_000, 0, RetentionClass.OTHERS);
     store.journal.close();
     store.files(".idx").forEach(store.disk::delete);
     store.restart();
-    assertThat(store.fetch(4, 600, YEAR, Row.WANTED)).isEqualTo(AddResult.STORED);
-    store.fetch(3, 1_000, 0, Row.OTHERS);
+    assertThat(store.fetch(4, 600, YEAR, RetentionClass.WANTED)).isEqualTo(AddResult.STORED);
+    store.fetch(3, 1_000, 0, RetentionClass.OTHERS);
     assertThat(store.numbers(4)).hasSize(600);
   }
 
@@ -114,35 +114,37 @@ class BatchStoreTest {
     DiskJournal journal = new StoreFixture(1 << 30).journal;
     int afterStop = 0;
     for (int i = 1;
-        journal.addFetched(new StoredBatch(batch(1, i, MIB), 0, i), Row.WANTED) == AddResult.STORED;
+        journal.addFetched(new StoredBatch(batch(1, i, MIB), 0, i), RetentionClass.WANTED)
+            == AddResult.STORED;
         i++) {
-      afterStop += journal.fetchAgeMax(Row.WANTED) < 0 ? 1 : 0;
+      afterStop += journal.fetchAgeMax(RetentionClass.WANTED) < 0 ? 1 : 0;
     }
     assertThat(afterStop).isBetween(8, 16);
-    assertThat(journal.addLive(batch(2, 1, 10), 1, Row.WANTED, false)).isTrue();
+    assertThat(journal.addLive(batch(2, 1, 10), 1, RetentionClass.WANTED, false))
+        .isTrue();
   }
 
   @Test
   void aDamagedRecordLeavesWithoutAFloorAndCanBeStoredAgain() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
-    store.live(1, 1, 3, Row.WANTED);
+    store.live(1, 1, 3, RetentionClass.WANTED);
     store.restart();
     store.disk.damage(store.files(".log").get(0), 1_500);
     assertThat(store.numbers(1)).containsExactly(1L, 3L);
     assertThat(store.journal.takeRemoved()).containsExactly(new LogRange(log(1), 2, 2));
     assertThat(store.journal.damaged())
-        .isEqualTo(Segment.RECORD + batch(1, 2, 1_000).size());
+        .isEqualTo(SegmentWriter.RECORD + batch(1, 2, 1_000).size());
     store.restart();
     assertThat(store.journal.inventory().logs().get(0).batches().count()).isEqualTo(2);
     assertThat(store.journal.floor(log(1))).isZero();
-    store.fetch(1, 3, 0, Row.WANTED);
+    store.fetch(1, 3, 0, RetentionClass.WANTED);
     assertThat(store.numbers(1)).containsExactly(1L, 2L, 3L);
   }
 
   @Test
   void aReadErrorRemovesNothing() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
-    store.live(1, 1, 3, Row.WANTED);
+    store.live(1, 1, 3, RetentionClass.WANTED);
     store.restart();
     store.disk.failReads(true);
     assertThatThrownBy(() -> store.read(1)).isInstanceOf(IOException.class);
@@ -155,21 +157,21 @@ class BatchStoreTest {
   void whatTheQueueDropsIsReportedWithoutAFloor() throws IOException {
     StoreFixture store = new StoreFixture(1, MIB, null, 3_000);
     store.disk.leave(0);
-    store.live(1, 1, 10, Row.WANTED);
+    store.live(1, 1, 10, RetentionClass.WANTED);
     assertThat(store.journal.takeRemoved()).containsExactly(new LogRange(log(1), 1, 8));
     assertThat(store.numbers(1)).containsExactly(9L, 10L);
     assertThat(store.journal.floor(log(1))).isZero();
-    assertThat(store.fetch(2, 1, 0, Row.WANTED)).isEqualTo(AddResult.LATER);
+    assertThat(store.fetch(2, 1, 0, RetentionClass.WANTED)).isEqualTo(AddResult.LATER);
   }
 
   @Test
   void theTimerRemovesExpiredBatches() throws IOException {
     StoreFixture store = new StoreFixture(1, MIB, Duration.ofMinutes(1), MIB);
-    store.live(1, 1, 10, Row.WANTED);
+    store.live(1, 1, 10, RetentionClass.WANTED);
     store.pass(59_995);
     assertThat(store.journal.takeRemoved()).containsExactly(new LogRange(log(1), 1, 5));
     assertThat(store.journal.floor(log(1))).isEqualTo(5);
-    assertThat(store.fetch(2, 1, 60_001, Row.WANTED)).isEqualTo(AddResult.TOO_OLD);
+    assertThat(store.fetch(2, 1, 60_001, RetentionClass.WANTED)).isEqualTo(AddResult.TOO_OLD);
   }
 
   @Test
@@ -229,8 +231,8 @@ class BatchStoreTest {
   @Test
   void rangesShareTheBytesOfARead() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
-    store.live(1, 1, 10, Row.WANTED);
-    store.live(2, 1, 10, Row.OTHERS);
+    store.live(1, 1, 10, RetentionClass.WANTED);
+    store.live(2, 1, 10, RetentionClass.OTHERS);
     List<LogRange> both = List.of(whole(2), whole(1));
     assertThat(store.journal.read(both, 5_000))
         .map(one -> one.batch().log().run())
@@ -246,7 +248,7 @@ class BatchStoreTest {
       store.journal.addLive(
           batch(i % 1_000 * 2, i / 1_000 + 1, 100),
           store.now() * BatchStore.ORDER_PER_MILLI,
-          Row.WANTED,
+          RetentionClass.WANTED,
           false);
       store.pass(1);
     }

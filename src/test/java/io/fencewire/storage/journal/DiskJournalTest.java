@@ -61,7 +61,7 @@ class DiskJournalTest {
         NetworkFilter.any(), null, memory, () -> wall, () -> nanos, new Random());
   }
 
-  private void add(DiskJournal journal, Batch batch, Row row) {
+  private void add(DiskJournal journal, Batch batch, RetentionClass row) {
     journal.addLive(batch, wall * BatchStore.ORDER_PER_MILLI + batch.number() - 1, row, false);
   }
 
@@ -84,7 +84,7 @@ class DiskJournalTest {
     try (DiskJournal journal =
         new DiskJournal(disk, JournalOptions.NONE, context(1_000), 1, null)) {
       for (int i = 0; i < 1_000; i++) {
-        journal.addLive(next("prices", 1, 900), i + 1, Row.WANTED, true);
+        journal.addLive(next("prices", 1, 900), i + 1, RetentionClass.WANTED, true);
       }
       settle(journal);
       assertThat(read(journal, "prices")).isEqualTo(upTo(1_000));
@@ -128,8 +128,8 @@ class DiskJournalTest {
     for (int day = 0; day < 3; day++) {
       try (DiskJournal journal = open(OPTIONS)) {
         for (int i = 0; i < 100; i++) {
-          add(journal, next("prices", 1, 100), Row.WANTED);
-          add(journal, next("others", 1, 100), Row.OTHERS);
+          add(journal, next("prices", 1, 100), RetentionClass.WANTED);
+          add(journal, next("others", 1, 100), RetentionClass.OTHERS);
         }
       }
     }
@@ -148,12 +148,12 @@ class DiskJournalTest {
     for (int round = 0; round < rounds; round++) {
       DiskJournal journal = open(OPTIONS.keeping(1 << 24));
       for (int i = random.nextInt(20); i > 0; i--) {
-        add(journal, next("prices", 1, random.nextInt(3_000)), Row.WANTED);
+        add(journal, next("prices", 1, random.nextInt(3_000)), RetentionClass.WANTED);
       }
       settle(journal);
       kept = numbers.getOrDefault("prices1", 0L);
       for (int i = random.nextInt(20); i > 0; i--) {
-        add(journal, next("prices", 1, random.nextInt(3_000)), Row.WANTED);
+        add(journal, next("prices", 1, random.nextInt(3_000)), RetentionClass.WANTED);
       }
       ForgetfulDisk after = disk.afterPowerCut(random);
       journal.close();
@@ -179,7 +179,7 @@ class DiskJournalTest {
   void aDamagedFileLosesOnlyWhatIsDamaged() throws Exception {
     try (DiskJournal journal = open(OPTIONS)) {
       for (int i = 0; i < 12; i++) {
-        add(journal, next("t", 1, i), Row.WANTED);
+        add(journal, next("t", 1, i), RetentionClass.WANTED);
       }
     }
     String name =
@@ -201,21 +201,23 @@ class DiskJournalTest {
       System.arraycopy(garbage, 0, garbled, at, garbage.length);
       byte[] altered = good.clone();
       altered[at] ^= 1;
-      long intact = at < Segment.HEAD ? 0 : before;
+      long intact = at < SegmentWriter.HEAD ? 0 : before;
       assertThat(count(cut)).as("cut at %d", at).isEqualTo(intact);
       assertThat(count(zeroed)).as("zeroed from %d", at).isBetween(intact, intact + 1);
       assertThat(count(garbled)).as("garbage from %d", at).isBetween(intact, intact + 1);
-      assertThat(count(altered)).as("altered at %d", at).isEqualTo(at < Segment.HEAD ? 0 : 11);
+      assertThat(count(altered))
+          .as("altered at %d", at)
+          .isEqualTo(at < SegmentWriter.HEAD ? 0 : 11);
     }
   }
 
   private static List<Integer> ends(byte[] file) {
     List<Integer> ends = new ArrayList<>();
     ByteBuffer bytes = ByteBuffer.wrap(file).order(java.nio.ByteOrder.LITTLE_ENDIAN);
-    int at = Segment.HEAD;
-    while (at + Segment.RECORD < file.length && bytes.getInt(at + 4) > 0) {
-      boolean isBatch = file[at + Segment.RECORD - 1] == Segment.BATCH;
-      at += Segment.RECORD + bytes.getInt(at + 4);
+    int at = SegmentWriter.HEAD;
+    while (at + SegmentWriter.RECORD < file.length && bytes.getInt(at + 4) > 0) {
+      boolean isBatch = file[at + SegmentWriter.RECORD - 1] == SegmentWriter.BATCH;
+      at += SegmentWriter.RECORD + bytes.getInt(at + 4);
       if (isBatch && at <= file.length) {
         ends.add(at);
       }
@@ -229,7 +231,7 @@ class DiskJournalTest {
     long count = 0;
     try (SegmentReader reader = new SegmentReader(other.open("f"))) {
       while (reader.next()) {
-        count += reader.kind() == Segment.BATCH ? 1 : 0;
+        count += reader.kind() == SegmentWriter.BATCH ? 1 : 0;
       }
       assertThat(reader.damaged() > 0 || count == 12 || file.length == 0 || endsEmpty(file))
           .isTrue();
@@ -240,7 +242,7 @@ class DiskJournalTest {
   /** Behind its last record it ends, or has zeros: as far as anybody can tell it is whole. */
   private static boolean endsEmpty(byte[] file) {
     List<Integer> ends = ends(file);
-    int last = ends.isEmpty() ? Segment.HEAD : ends.get(ends.size() - 1);
+    int last = ends.isEmpty() ? SegmentWriter.HEAD : ends.get(ends.size() - 1);
     for (int at = last; at < file.length; at++) {
       if (file[at] != 0) {
         return false;
@@ -252,16 +254,16 @@ class DiskJournalTest {
   @Test
   void whileTheDiskIsFullMessagesGoOnAndLaterTheyAreWritten() throws Exception {
     DiskJournal journal = open(OPTIONS);
-    add(journal, next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), RetentionClass.WANTED);
     settle(journal);
     disk.leave(0);
-    add(journal, next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), RetentionClass.WANTED);
     settle(journal); // nobody has to wait for a disk that takes nothing
     while (journal.trouble().isEmpty()) {
       settle(journal);
     }
     assertThat(journal.trouble()).contains("No space left");
-    add(journal, next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), RetentionClass.WANTED);
     disk.leave(Long.MAX_VALUE);
     while (!journal.trouble().isEmpty()) {
       settle(journal);
@@ -274,10 +276,10 @@ class DiskJournalTest {
   @Test
   void aFolderThatWasDeletedIsMadeAnew() throws Exception {
     DiskJournal journal = open(OPTIONS);
-    add(journal, next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), RetentionClass.WANTED);
     settle(journal);
     disk.clear();
-    add(journal, next("prices", 1, 100), Row.WANTED);
+    add(journal, next("prices", 1, 100), RetentionClass.WANTED);
     settle(journal); // fails
     settle(journal);
     assertThat(journal.trouble()).isEmpty();
@@ -290,19 +292,20 @@ class DiskJournalTest {
     long room = 1 << 20;
     try (DiskJournal journal = open(OPTIONS.keeping(room))) {
       for (int i = 0; i < 500; i++) {
-        add(journal, next("prices", 1, 1_000), Row.WANTED);
+        add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
       }
       for (int i = 0; i < 100; i++) {
         for (int k = 0; k < 100; k++) {
-          add(journal, next("loud", 2, 1_000), Row.OTHERS);
+          add(journal, next("loud", 2, 1_000), RetentionClass.OTHERS);
         }
         settle(journal);
       }
       assertThat(read(journal, "prices")).isEqualTo(upTo(500));
-      assertThat(journal.bytes(Row.WANTED) + journal.bytes(Row.OTHERS)).isLessThan(room * 9 / 8);
+      assertThat(journal.bytes(RetentionClass.WANTED) + journal.bytes(RetentionClass.OTHERS))
+          .isLessThan(room * 9 / 8);
       for (int i = 0; i < 10; i++) {
         for (int k = 0; k < 200; k++) {
-          add(journal, next("prices", 1, 1_000), Row.WANTED);
+          add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
         }
         settle(journal);
       }
@@ -316,13 +319,13 @@ class DiskJournalTest {
   void aTopicThatComesIntoUseKeepsWhatThereIsOfIt() throws Exception {
     try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
       for (int i = 0; i < 50; i++) {
-        add(journal, next("prices", 1, 1_000), Row.OTHERS);
+        add(journal, next("prices", 1, 1_000), RetentionClass.OTHERS);
       }
       settle(journal);
       assertThat(journal.want("prices")).isEqualTo(50);
       for (int i = 0; i < 50; i++) {
         for (int k = 0; k < 100; k++) {
-          add(journal, next("loud", 2, 1_000), Row.OTHERS);
+          add(journal, next("loud", 2, 1_000), RetentionClass.OTHERS);
         }
         settle(journal);
       }
@@ -334,14 +337,14 @@ class DiskJournalTest {
   void aTopicCanBeDeletedAndTheOthersStay() throws Exception {
     try (DiskJournal journal = open(OPTIONS)) {
       for (int i = 0; i < 50; i++) {
-        add(journal, next("prices", 1, 1_000), Row.WANTED);
-        add(journal, next("secrets", 1, 1_000), Row.WANTED);
+        add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
+        add(journal, next("secrets", 1, 1_000), RetentionClass.WANTED);
       }
-      long before = journal.bytes(Row.WANTED);
+      long before = journal.bytes(RetentionClass.WANTED);
       journal.delete("secrets");
       assertThat(read(journal, "secrets")).isEmpty();
       assertThat(read(journal, "prices")).isEqualTo(upTo(50));
-      add(journal, next("prices", 1, 1_000), Row.WANTED);
+      add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
       settle(journal);
       assertThat(before).isZero();
     }
@@ -362,7 +365,7 @@ class DiskJournalTest {
     JournalOptions aDay = new JournalOptions(null, 1 << 24, Duration.ofDays(1), 1, 1, true);
     try (DiskJournal journal = open(aDay)) {
       for (int hour = 0; hour < 100; hour++) {
-        add(journal, next("prices", 1, 100), Row.WANTED);
+        add(journal, next("prices", 1, 100), RetentionClass.WANTED);
         settle(journal);
         pass(Duration.ofHours(1));
       }
@@ -378,7 +381,7 @@ class DiskJournalTest {
         journal.note("reader a", Bytes.wrap(new byte[] {(byte) i}));
         journal.note("gone", Bytes.wrap(new byte[] {1}));
         for (int k = 0; k < 1_000; k++) { // several files
-          add(journal, next("prices", 1, 1_000), Row.WANTED);
+          add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
         }
         settle(journal);
         journal.note("gone", Bytes.EMPTY);
@@ -401,7 +404,7 @@ class DiskJournalTest {
       }
       settle(journal);
       for (int k = 0; k < 500; k++) {
-        add(journal, next("prices", 1, 1_000), Row.WANTED);
+        add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
       }
       settle(journal);
       assertThat(journal.notes("used ")).hasSizeLessThan(1_000).containsKey("19999");
@@ -419,7 +422,7 @@ class DiskJournalTest {
           .isInstanceOf(IOException.class)
           .hasMessageContaining("another node");
       assertThat(Files.getPosixFilePermissions(path)).hasSize(3);
-      add(journal, next("prices", 1, 10), Row.WANTED);
+      add(journal, next("prices", 1, 10), RetentionClass.WANTED);
     }
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
       assertThat(read(journal, "prices")).containsExactly(1L);
@@ -432,7 +435,7 @@ class DiskJournalTest {
 
   private void runWithOneMessage(JournalOptions options) throws IOException {
     try (DiskJournal journal = open(options)) {
-      add(journal, next("prices", 1, 100), Row.WANTED);
+      add(journal, next("prices", 1, 100), RetentionClass.WANTED);
     }
   }
 
@@ -440,7 +443,7 @@ class DiskJournalTest {
   void anIdleJournalDeletesExpiredMessagesAndKeepsItsNotes() throws Exception {
     try (DiskJournal journal = open(keepFor(Duration.ofSeconds(1)))) {
       journal.note("note", Bytes.wrap(new byte[1]));
-      add(journal, next("prices", 1, 100), Row.WANTED);
+      add(journal, next("prices", 1, 100), RetentionClass.WANTED);
       settle(journal);
       String segment = disk.names().get(0);
       pass(Duration.ofSeconds(2));
@@ -473,7 +476,7 @@ class DiskJournalTest {
     try (DiskJournal journal = open(keepFor(Duration.ofDays(1)))) {
       for (int jump : new int[] {0, days, -days}) {
         jumpDays(jump);
-        add(journal, next("prices", 1, 100), Row.WANTED);
+        add(journal, next("prices", 1, 100), RetentionClass.WANTED);
         settle(journal);
         assertThat(read(journal, "prices")).isEqualTo(upTo(numbers.get("prices1")));
       }
@@ -501,7 +504,7 @@ class DiskJournalTest {
   void anExistingFolderKeepsItsModeAndItsFilesArePrivate(@TempDir Path path) throws Exception {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwx---"));
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
-      add(journal, next("prices", 1, 10), Row.WANTED);
+      add(journal, next("prices", 1, 10), RetentionClass.WANTED);
     }
     assertThat(Files.getPosixFilePermissions(path)).hasSize(6);
     assertThat(Files.getPosixFilePermissions(
@@ -512,11 +515,11 @@ class DiskJournalTest {
   @Test
   void deletingATopicOnAFullDiskBeginsWithTheSmallestCopy() throws Exception {
     try (DiskJournal journal = open(OPTIONS)) {
-      add(journal, next("prices", 1, 20_000), Row.WANTED);
-      add(journal, next("films", 1, 100), Row.WANTED);
+      add(journal, next("prices", 1, 20_000), RetentionClass.WANTED);
+      add(journal, next("films", 1, 100), RetentionClass.WANTED);
     }
     try (DiskJournal journal = open(OPTIONS)) {
-      add(journal, next("films", 1, 50_000), Row.WANTED);
+      add(journal, next("films", 1, 50_000), RetentionClass.WANTED);
       settle(journal);
       disk.leave(2_000); // this disk does not reuse freed space
       assertThatThrownBy(() -> journal.delete("films")).hasMessageContaining("No space");

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * A disk whose power can be cut. What was not forced may then be there, in part, or not at all, and
  * in its place there may be old bytes. It can also be full, or fail.
  */
-public final class ForgetfulDisk implements Disk {
+public final class ForgetfulDisk implements StorageDirectory {
   private static final int PAGE = 512;
   private static final int BLOCK = 512;
 

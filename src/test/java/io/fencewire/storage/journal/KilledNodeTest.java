@@ -64,7 +64,7 @@ class KilledNodeTest {
     Map<LogId, Long> next = new HashMap<>();
     try (DiskJournal journal =
         DiskJournal.open(JournalOptions.NONE.in(messages), 1 << 20, () -> 1L)) {
-      for (Stored stored : journal.recover(Long.MAX_VALUE).newest()) {
+      for (JournalRecord stored : journal.recover(Long.MAX_VALUE).newest()) {
         long first = stored.batch().first();
         assertThat(first)
             .as("%s: the order of %s", when, stored.batch())

@@ -24,9 +24,9 @@ class RetentionRulesTest {
     return new RetentionRule(topic, MIB, keepFor);
   }
 
-  private static Row row(StoreFixture store, int log) {
+  private static RetentionClass row(StoreFixture store, int log) {
     return Objects.requireNonNullElse(
-        store.journal.options().rules().row("topic " + log / 2), Row.WANTED);
+        store.journal.options().rules().row("topic " + log / 2), RetentionClass.WANTED);
   }
 
   private static int count(StoreFixture store, int log) {
@@ -56,8 +56,8 @@ class RetentionRulesTest {
     assertThat(store.fetch(3, 100, 1_000 * HOUR, row(store, 3))).isEqualTo(AddResult.STORED);
 
     store.live(4, 1, 3_000, row(store, 4));
-    store.live(6, 1, 3_000, Row.WANTED);
-    store.live(8, 1, 3_000, Row.OTHERS);
+    store.live(6, 1, 3_000, RetentionClass.WANTED);
+    store.live(8, 1, 3_000, RetentionClass.OTHERS);
     store.fetch(5, 10, 2_000 * HOUR, row(store, 5));
     List<String> files = store.files(".log");
     store.restart();
@@ -75,7 +75,7 @@ class RetentionRulesTest {
   void fetchedBatchesCompeteOnlyWithinTheirRule() throws IOException {
     StoreFixture store = new StoreFixture(8 * MIB);
     store.restart(rule("topic 1", null));
-    store.live(6, 1, 100, Row.WANTED);
+    store.live(6, 1, 100, RetentionClass.WANTED);
     store.live(2, 1, 500, row(store, 2));
 
     assertThat(store.fetch(3, 1_000, HOUR, row(store, 3))).isEqualTo(AddResult.TOO_OLD);
@@ -111,12 +111,12 @@ class RetentionRulesTest {
     StoreFixture store = new StoreFixture(32 * MIB);
     store.journal.note("used", Bytes.wrap(new byte[] {1}));
     for (int i = 1; i <= 100; i++) {
-      store.live(2, i, i, i <= 50 ? Row.OTHERS : Row.WANTED);
-      store.live(4, 20L * i - 19, 20L * i, Row.WANTED);
+      store.live(2, i, i, i <= 50 ? RetentionClass.OTHERS : RetentionClass.WANTED);
+      store.live(4, 20L * i - 19, 20L * i, RetentionClass.WANTED);
       store.pass(i % 10 == 0 ? HOUR : 0);
     }
-    store.fetch(3, 20, 0, Row.OTHERS);
-    store.fetch(6, 20, 0, Row.OTHERS);
+    store.fetch(3, 20, 0, RetentionClass.OTHERS);
+    store.fetch(6, 20, 0, RetentionClass.OTHERS);
     return store;
   }
 
@@ -125,7 +125,7 @@ class RetentionRulesTest {
     assertThat(store.numbers(3)).isEqualTo(range(1, 20));
     assertThat(store.numbers(6)).isEqualTo(range(1, 20));
     assertThat(store.journal.notes("used")).hasSize(1);
-    assertThat(store.journal.bytes(Row.WANTED)).isLessThan(1_000);
+    assertThat(store.journal.bytes(RetentionClass.WANTED)).isLessThan(1_000);
   }
 
   @Test

@@ -78,7 +78,7 @@ public final class SimFolder {
 
   /** Flips a bit in one byte of a record. */
   public void damage(BatchRecord record, int index) {
-    try (Disk.Output out = disk.update(record.file)) {
+    try (StorageDirectory.Output out = disk.update(record.file)) {
       int at = record.offset + index;
       out.write(ByteBuffer.wrap(new byte[] {(byte) (disk.readAll(record.file)[at] ^ 4)}), at);
       out.force();
@@ -89,10 +89,12 @@ public final class SimFolder {
   }
 
   /** The disk for one run of the node. After a power cut, its writes change nothing. */
-  public Disk mount() {
+  public StorageDirectory mount() {
     ForgetfulDisk mounted = disk;
-    return (Disk) Proxy.newProxyInstance(
-        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (self, method, args) -> {
+    return (StorageDirectory) Proxy.newProxyInstance(
+        StorageDirectory.class.getClassLoader(),
+        new Class<?>[] {StorageDirectory.class},
+        (self, method, args) -> {
           Object result;
           try {
             result = method.invoke(mounted, args);
@@ -101,7 +103,8 @@ public final class SimFolder {
           }
           if (mounted == disk) {
             switch (method.getName()) {
-              case "create" -> result = new WatchedOutput((String) args[0], (Disk.Output) result);
+              case "create" ->
+                result = new WatchedOutput((String) args[0], (StorageDirectory.Output) result);
               case "delete" -> deleted((String) args[0]);
               case "rename" -> {
                 deleted((String) args[0]);
@@ -163,11 +166,11 @@ public final class SimFolder {
     return (int) checksum.getValue() == bytes.getInt(at + 8);
   }
 
-  private final class WatchedOutput implements Disk.Output {
+  private final class WatchedOutput implements StorageDirectory.Output {
     private final String file;
-    private final Disk.Output out;
+    private final StorageDirectory.Output out;
 
-    private WatchedOutput(String file, Disk.Output out) {
+    private WatchedOutput(String file, StorageDirectory.Output out) {
       this.file = file;
       this.out = out;
     }

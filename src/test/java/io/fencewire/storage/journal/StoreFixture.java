@@ -58,7 +58,7 @@ final class StoreFixture {
   }
 
   /** Opens the journal with other rules, on a disk that may wrap its own. */
-  void open(Disk wrapped, RetentionRule... rules) throws IOException {
+  void open(StorageDirectory wrapped, RetentionRule... rules) throws IOException {
     options = options.with(new StorageRules(List.of(rules), List.of()));
     journal = open(wrapped, options);
   }
@@ -67,7 +67,7 @@ final class StoreFixture {
     return open(disk, options);
   }
 
-  private DiskJournal open(Disk folder, JournalOptions told) throws IOException {
+  private DiskJournal open(StorageDirectory folder, JournalOptions told) throws IOException {
     JournalContext context = new JournalContext(
         NetworkFilter.any(),
         log(0).author(),
@@ -103,7 +103,7 @@ final class StoreFixture {
   }
 
   /** Adds batches of 1,000 bytes, a millisecond apart, and writes them. */
-  void live(int log, long from, long to, Row row) throws IOException {
+  void live(int log, long from, long to, RetentionClass row) throws IOException {
     for (long number = from; number <= to; number++) {
       journal.addLive(batch(log, number, 1_000), now() * BatchStore.ORDER_PER_MILLI, row, log == 0);
       pass(1);
@@ -112,7 +112,7 @@ final class StoreFixture {
   }
 
   /** Adds fetched batches from number 1 on, until one is not stored. */
-  AddResult fetch(int log, long to, long age, Row row) throws IOException {
+  AddResult fetch(int log, long to, long age, RetentionClass row) throws IOException {
     AddResult result = AddResult.STORED;
     for (long number = 1; number <= to && result == AddResult.STORED; number++) {
       result = journal.addFetched(new StoredBatch(batch(log, number, 1_000), age, number), row);

@@ -4,7 +4,7 @@ import static io.fencewire.storage.journal.StoreFixture.batch;
 import static io.fencewire.storage.journal.StoreFixture.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -97,7 +97,7 @@ class StoreModelTest {
     }
 
     private void add(int log) {
-      Row row = random.nextBoolean() ? Row.WANTED : Row.OTHERS;
+      RetentionClass row = random.nextBoolean() ? RetentionClass.WANTED : RetentionClass.OTHERS;
       boolean isLive = random.nextBoolean();
       long from = random.nextInt(3) == 0 ? 1 + random.nextLong(last[log] + 4) : last[log] + 1;
       long to = from + random.nextInt(6);
@@ -232,7 +232,7 @@ class StoreModelTest {
           .hasSize((int) model.stream().filter(log -> !log.isEmpty()).count());
       for (LogSummary summary : inventory) {
         TreeMap<Long, Added> log = model.get((int) summary.log().run());
-        Ranges numbers = new Ranges();
+        RangeSet numbers = new RangeSet();
         log.keySet().forEach(numbers::add);
         assertThat(summary.batches().all()).isEqualTo(numbers.all());
         assertThat(summary.time()).isEqualTo(log.firstKey());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.bus.message.SyncMessage.LogAck;
-import io.fencewire.common.Ranges;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
@@ -30,8 +30,8 @@ class CopyFileTest {
     return PeerId.of(bytes);
   }
 
-  private static OwnLog sample() {
-    OwnLog log = new OwnLog(LOG, "orders");
+  private static OwnLogCopies sample() {
+    OwnLogCopies log = new OwnLogCopies(LOG, "orders");
     log.lastBatch = 5;
     log.abandoned.add(1, 2);
     log.tracked.add(3, 20);
@@ -47,7 +47,7 @@ class CopyFileTest {
   @Test
   void theFirstFormatIsRead() throws IOException, WireException {
     byte[] file = Files.readAllBytes(SAMPLE);
-    OwnLog log = CopyFile.decode(file).get(0);
+    OwnLogCopies log = CopyFile.decode(file).get(0);
     assertThat(log.uncopied().all()).isEqualTo(Map.of(9L, 10L, 13L, 18L));
     assertThat(log.unreceived().all()).isEqualTo(Map.of(16L, 20L));
     assertThat(CopyFile.encode(List.of(log)))
@@ -69,7 +69,7 @@ class CopyFileTest {
 
   @Test
   void aPeerCannotAcknowledgeWhatIsPublishedLater() {
-    OwnLog log = sample();
+    OwnLogCopies log = sample();
     log.tracked.add(21, 30);
     assertThat(log.uncopied().has(21)).isTrue();
   }
@@ -78,10 +78,11 @@ class CopyFileTest {
   void copiesAreCountedForEachMessage() {
     for (long seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
-      List<Ranges> sets = Stream.generate(Ranges::new).limit(random.nextInt(6)).toList();
+      List<RangeSet> sets =
+          Stream.generate(RangeSet::new).limit(random.nextInt(6)).toList();
       sets.forEach(set -> random.longs(20, 1, 30).forEach(set::add));
       int copies = 1 + random.nextInt(4);
-      Ranges enough = OwnLog.inAtLeast(copies, sets);
+      RangeSet enough = OwnLogCopies.inAtLeast(copies, sets);
       for (long message = 0; message <= 30; message++) {
         long number = message;
         assertThat(enough.has(number))

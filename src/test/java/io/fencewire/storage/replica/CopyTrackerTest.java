@@ -19,7 +19,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.journal.Row;
+import io.fencewire.storage.journal.RetentionClass;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -116,7 +116,7 @@ class CopyTrackerTest {
     LogId log = new LogId(SELF, ++topics);
     Bytes filler = Bytes.wrap(new byte[64]);
     Batch batch = Batch.signed(filler, log, 1, 1, 0, "t" + topics, List.of(filler), any -> filler);
-    engine.store().addLive(batch, Row.OTHERS, false);
+    engine.store().addLive(batch, RetentionClass.OTHERS, false);
     await(new LogRange(log, 1, 1));
   }
 

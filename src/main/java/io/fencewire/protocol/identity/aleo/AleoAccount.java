@@ -9,7 +9,7 @@ import java.util.List;
  * from.
  *
  * <p>The secret scalars are multiplied with the generator, and hashed, in steps that don't depend
- * on them (see {@link Fp}). Additions and products of scalars are BigInteger's, as are conversions:
+ * on them (see {@link AleoFieldElement}). Additions and products of scalars are BigInteger's, as are conversions:
  * one such product goes into each signature, and its time depends on the secret a little.
  */
 public final class AleoAccount {
@@ -21,15 +21,15 @@ public final class AleoAccount {
 
   private static final int KEY_LENGTH = 59;
 
-  private final Fp seed;
-  private final Scalar signingSecret;
+  private final AleoFieldElement seed;
+  private final AleoScalar signingSecret;
   private final ComputeKey computeKey;
   private final AleoAddress address;
 
-  private AleoAccount(Fp seed) {
+  private AleoAccount(AleoFieldElement seed) {
     this.seed = seed;
     this.signingSecret = part("AleoAccountSignatureSecretKey0", seed);
-    Scalar randomizer = part("AleoAccountSignatureRandomizer0.0", seed);
+    AleoScalar randomizer = part("AleoAccountSignatureRandomizer0.0", seed);
     this.computeKey =
         ComputeKey.of(GeneratorTable.times(signingSecret), GeneratorTable.times(randomizer));
     this.address = computeKey.address();
@@ -37,7 +37,8 @@ public final class AleoAccount {
 
   /** A new account, its seed drawn from {@code random}. */
   public static AleoAccount generate(SecureRandom random) {
-    return new AleoAccount(Fp.of(Uniform.below(Fp.MODULUS, random)));
+    return new AleoAccount(
+        AleoFieldElement.of(UniformSampler.below(AleoFieldElement.MODULUS, random)));
   }
 
   /**
@@ -48,9 +49,10 @@ public final class AleoAccount {
   public static AleoAccount parse(String privateKey) throws EncodingException {
     if (privateKey.length() == KEY_LENGTH) {
       String digits = HexFormat.of().formatHex(Base58.decode(privateKey));
-      if (digits.startsWith(PREFIX) && digits.length() == PREFIX.length() + 2 * Fp.SIZE) {
+      if (digits.startsWith(PREFIX)
+          && digits.length() == PREFIX.length() + 2 * AleoFieldElement.SIZE) {
         byte[] seed = HexFormat.of().parseHex(digits.substring(PREFIX.length()));
-        return new AleoAccount(Fp.decode(seed, 0));
+        return new AleoAccount(AleoFieldElement.decode(seed, 0));
       }
     }
     throw new EncodingException(
@@ -74,7 +76,7 @@ public final class AleoAccount {
    * @throws IllegalArgumentException if it has more than 131,071 bytes
    */
   public AleoSignature sign(byte[] message, SecureRandom random) {
-    return AleoSignature.make(this, message, Scalar.random(random));
+    return AleoSignature.make(this, message, AleoScalar.random(random));
   }
 
   ComputeKey computeKey() {
@@ -82,12 +84,12 @@ public final class AleoAccount {
   }
 
   /** The secret sk_sig, which each signature hides behind its nonce. */
-  Scalar signingSecret() {
+  AleoScalar signingSecret() {
     return signingSecret;
   }
 
-  private static Scalar part(String use, Fp seed) {
-    return Poseidon.RATE_2.hashToScalar(List.of(Poseidon.separator(use), seed));
+  private static AleoScalar part(String use, AleoFieldElement seed) {
+    return PoseidonHash.RATE_2.hashToScalar(List.of(PoseidonHash.separator(use), seed));
   }
 
   /** The public half only: this text may end up in a log. */

@@ -6,18 +6,18 @@ import org.jspecify.annotations.Nullable;
 /** Who an account is: a point of the curve, in 32 bytes its x-coordinate, in text aleo1… */
 public final class AleoAddress {
   /** Length of an encoded address, in bytes. */
-  public static final int SIZE = Fp.SIZE;
+  public static final int SIZE = AleoFieldElement.SIZE;
 
   private static final String KIND = "aleo";
 
-  private final Fp x;
+  private final AleoFieldElement x;
 
-  private AleoAddress(Fp x) {
+  private AleoAddress(AleoFieldElement x) {
     this.x = x;
   }
 
   /** The address that is this point. */
-  static AleoAddress of(Point point) {
+  static AleoAddress of(AleoPoint point) {
     return new AleoAddress(point.affineX());
   }
 
@@ -30,8 +30,8 @@ public final class AleoAddress {
     if (bytes.length < SIZE) {
       throw new EncodingException("an address has " + SIZE + " bytes, not " + bytes.length);
     }
-    Fp x = Fp.decode(bytes, 0);
-    Point.decode(x); // only to see that there is one
+    AleoFieldElement x = AleoFieldElement.decode(bytes, 0);
+    AleoPoint.decode(x); // only to see that there is one
     return new AleoAddress(x);
   }
 
@@ -49,7 +49,7 @@ public final class AleoAddress {
     return Bytes.wrap(x.encode());
   }
 
-  Fp x() {
+  AleoFieldElement x() {
     return x;
   }
 

@@ -1,12 +1,12 @@
 package io.fencewire.protocol.identity.aleo;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import java.security.SecureRandom;
 
 /** An Aleo account as a node's identity: its address, in 32 bytes, is who the node is. */
-public final class AleoIdentity implements Identity {
+public final class AleoIdentity implements SigningIdentity {
   private final AleoAccount account;
   private final SecureRandom nonces;
   private final PeerId peerId;

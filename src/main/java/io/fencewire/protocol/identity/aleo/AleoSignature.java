@@ -7,13 +7,13 @@ import java.util.List;
 /** A Schnorr signature over a message, with the compute key that checks it: 128 bytes. */
 public final class AleoSignature {
   /** Length of an encoded signature, in bytes. */
-  public static final int SIZE = 2 * Scalar.SIZE + ComputeKey.SIZE;
+  public static final int SIZE = 2 * AleoScalar.SIZE + ComputeKey.SIZE;
 
-  private final Scalar challenge;
-  private final Scalar response;
+  private final AleoScalar challenge;
+  private final AleoScalar response;
   private final ComputeKey key;
 
-  private AleoSignature(Scalar challenge, Scalar response, ComputeKey key) {
+  private AleoSignature(AleoScalar challenge, AleoScalar response, ComputeKey key) {
     this.challenge = challenge;
     this.response = response;
     this.key = key;
@@ -24,14 +24,14 @@ public final class AleoSignature {
    *
    * @throws IllegalArgumentException if the message is too long
    */
-  static AleoSignature make(AleoAccount account, byte[] message, Scalar nonce) {
+  static AleoSignature make(AleoAccount account, byte[] message, AleoScalar nonce) {
     if (!MessageFields.areFew(message)) {
       throw new IllegalArgumentException("a message of " + message.length
           + " bytes is too long: it may have " + MessageFields.COUNT_MAX + " field elements");
     }
-    Fp commitment = GeneratorTable.times(nonce).affineX();
+    AleoFieldElement commitment = GeneratorTable.times(nonce).affineX();
     ComputeKey key = account.computeKey();
-    Scalar challenge = challenge(commitment, key, account.address(), message);
+    AleoScalar challenge = challenge(commitment, key, account.address(), message);
     return new AleoSignature(challenge, nonce.minus(challenge.times(account.signingSecret())), key);
   }
 
@@ -46,17 +46,17 @@ public final class AleoSignature {
       throw new EncodingException("a signature has " + SIZE + " bytes, not " + bytes.length);
     }
     return new AleoSignature(
-        Scalar.decode(bytes, 0),
-        Scalar.decode(bytes, Scalar.SIZE),
-        ComputeKey.decode(bytes, 2 * Scalar.SIZE));
+        AleoScalar.decode(bytes, 0),
+        AleoScalar.decode(bytes, AleoScalar.SIZE),
+        ComputeKey.decode(bytes, 2 * AleoScalar.SIZE));
   }
 
   /** The 128 bytes. */
   public Bytes encode() {
     byte[] bytes = new byte[SIZE];
-    System.arraycopy(challenge.encode(), 0, bytes, 0, Scalar.SIZE);
-    System.arraycopy(response.encode(), 0, bytes, Scalar.SIZE, Scalar.SIZE);
-    System.arraycopy(key.encode(), 0, bytes, 2 * Scalar.SIZE, ComputeKey.SIZE);
+    System.arraycopy(challenge.encode(), 0, bytes, 0, AleoScalar.SIZE);
+    System.arraycopy(response.encode(), 0, bytes, AleoScalar.SIZE, AleoScalar.SIZE);
+    System.arraycopy(key.encode(), 0, bytes, 2 * AleoScalar.SIZE, ComputeKey.SIZE);
     return Bytes.wrap(bytes);
   }
 
@@ -68,15 +68,15 @@ public final class AleoSignature {
     if (!MessageFields.areFew(message) || !key.belongsTo(signer)) {
       return false;
     }
-    Point commitment = GeneratorTable.times(response).plus(key.signing().times(challenge));
+    AleoPoint commitment = GeneratorTable.times(response).plus(key.signing().times(challenge));
     return challenge(commitment.affineX(), key, signer, message).equals(challenge);
   }
 
-  private static Scalar challenge(
-      Fp commitment, ComputeKey key, AleoAddress signer, byte[] message) {
-    List<Fp> inputs =
+  private static AleoScalar challenge(
+      AleoFieldElement commitment, ComputeKey key, AleoAddress signer, byte[] message) {
+    List<AleoFieldElement> inputs =
         new ArrayList<>(List.of(commitment, key.signingX(), key.randomizerX(), signer.x()));
     inputs.addAll(MessageFields.of(message));
-    return Poseidon.RATE_8.hashToScalar(inputs);
+    return PoseidonHash.RATE_8.hashToScalar(inputs);
   }
 }

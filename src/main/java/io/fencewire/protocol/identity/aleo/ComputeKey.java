@@ -8,23 +8,27 @@ import java.util.List;
  */
 final class ComputeKey {
   /** Length of an encoded key, in bytes. */
-  static final int SIZE = 2 * Fp.SIZE;
+  static final int SIZE = 2 * AleoFieldElement.SIZE;
 
-  private final Point signing;
-  private final Fp signingX;
-  private final Fp randomizerX;
-  private final Point address;
+  private final AleoPoint signing;
+  private final AleoFieldElement signingX;
+  private final AleoFieldElement randomizerX;
+  private final AleoPoint address;
 
-  private ComputeKey(Point signing, Fp signingX, Point randomizer, Fp randomizerX) {
+  private ComputeKey(
+      AleoPoint signing,
+      AleoFieldElement signingX,
+      AleoPoint randomizer,
+      AleoFieldElement randomizerX) {
     this.signing = signing;
     this.signingX = signingX;
     this.randomizerX = randomizerX;
-    Scalar prf = Poseidon.RATE_4.hashToScalar(List.of(signingX, randomizerX));
+    AleoScalar prf = PoseidonHash.RATE_4.hashToScalar(List.of(signingX, randomizerX));
     this.address = signing.plus(randomizer).plus(GeneratorTable.times(prf));
   }
 
   /** The key with these two points, pk_sig and pr_sig. */
-  static ComputeKey of(Point signing, Point randomizer) {
+  static ComputeKey of(AleoPoint signing, AleoPoint randomizer) {
     return new ComputeKey(signing, signing.affineX(), randomizer, randomizer.affineX());
   }
 
@@ -34,16 +38,17 @@ final class ComputeKey {
    * @throws EncodingException if they are not the x-coordinates of two points of prime order
    */
   static ComputeKey decode(byte[] bytes, int offset) throws EncodingException {
-    Fp signingX = Fp.decode(bytes, offset);
-    Fp randomizerX = Fp.decode(bytes, offset + Fp.SIZE);
-    return new ComputeKey(Point.decode(signingX), signingX, Point.decode(randomizerX), randomizerX);
+    AleoFieldElement signingX = AleoFieldElement.decode(bytes, offset);
+    AleoFieldElement randomizerX = AleoFieldElement.decode(bytes, offset + AleoFieldElement.SIZE);
+    return new ComputeKey(
+        AleoPoint.decode(signingX), signingX, AleoPoint.decode(randomizerX), randomizerX);
   }
 
   /** The x-coordinates of both points. */
   byte[] encode() {
     byte[] bytes = new byte[SIZE];
-    System.arraycopy(signingX.encode(), 0, bytes, 0, Fp.SIZE);
-    System.arraycopy(randomizerX.encode(), 0, bytes, Fp.SIZE, Fp.SIZE);
+    System.arraycopy(signingX.encode(), 0, bytes, 0, AleoFieldElement.SIZE);
+    System.arraycopy(randomizerX.encode(), 0, bytes, AleoFieldElement.SIZE, AleoFieldElement.SIZE);
     return bytes;
   }
 
@@ -58,15 +63,15 @@ final class ComputeKey {
   }
 
   /** The point of which the account knows the secret that signs. */
-  Point signing() {
+  AleoPoint signing() {
     return signing;
   }
 
-  Fp signingX() {
+  AleoFieldElement signingX() {
     return signingX;
   }
 
-  Fp randomizerX() {
+  AleoFieldElement randomizerX() {
     return randomizerX;
   }
 }

@@ -7,14 +7,14 @@ import java.math.BigInteger;
  * scalar is a sum: for each four bits of a scalar the 16 multiples that they can stand for.
  *
  * <p>A product takes the same steps for every scalar: each row is read whole, and the multiple is
- * picked with masks. As with {@link Fp}, that is a property of the source, not of machine code.
+ * picked with masks. As with {@link AleoFieldElement}, that is a property of the source, not of machine code.
  */
 final class GeneratorTable {
   /** Hashed to the curve from "AleoAccountEncryptionAndSignatureScheme0 in 1". */
-  private static final Point GENERATOR = Point.of(
-      Fp.of(new BigInteger(
+  private static final AleoPoint GENERATOR = AleoPoint.of(
+      AleoFieldElement.of(new BigInteger(
           "522678458525321116977504528531602186870683848189190546523208313015552693483")),
-      Fp.of(new BigInteger(
+      AleoFieldElement.of(new BigInteger(
           "4625467284263880392848236339834904393692054417272076479096796531274999498606")));
 
   private static final int DIGIT_BITS = 4;
@@ -24,9 +24,9 @@ final class GeneratorTable {
   private GeneratorTable() {}
 
   /** The product of G with a scalar. */
-  static Point times(Scalar scalar) {
+  static AleoPoint times(AleoScalar scalar) {
     byte[] bytes = scalar.encode();
-    Point sum = Point.NEUTRAL;
+    AleoPoint sum = AleoPoint.NEUTRAL;
     for (int i = 0; i < ROWS.length; i++) {
       int digit = bytes[i / 2] >>> (i % 2 * DIGIT_BITS) & (DIGITS - 1);
       sum = sum.plus(ROWS[i].select(digit));
@@ -35,11 +35,11 @@ final class GeneratorTable {
   }
 
   private static Row[] rows() {
-    Row[] rows = new Row[(Scalar.MODULUS.bitLength() + DIGIT_BITS - 1) / DIGIT_BITS];
-    Point step = GENERATOR;
+    Row[] rows = new Row[(AleoScalar.MODULUS.bitLength() + DIGIT_BITS - 1) / DIGIT_BITS];
+    AleoPoint step = GENERATOR;
     for (int i = 0; i < rows.length; i++) {
-      Point[] multiples = new Point[DIGITS];
-      multiples[0] = Point.NEUTRAL;
+      AleoPoint[] multiples = new AleoPoint[DIGITS];
+      multiples[0] = AleoPoint.NEUTRAL;
       for (int digit = 1; digit < DIGITS; digit++) {
         multiples[digit] = multiples[digit - 1].plus(step);
       }
@@ -51,15 +51,15 @@ final class GeneratorTable {
 
   /** The multiples for one digit, coordinate by coordinate. */
   private static final class Row {
-    private final Fp[] sums = new Fp[DIGITS];
-    private final Fp[] differences = new Fp[DIGITS];
-    private final Fp[] products = new Fp[DIGITS];
-    private final Fp[] twiceZs = new Fp[DIGITS];
+    private final AleoFieldElement[] sums = new AleoFieldElement[DIGITS];
+    private final AleoFieldElement[] differences = new AleoFieldElement[DIGITS];
+    private final AleoFieldElement[] products = new AleoFieldElement[DIGITS];
+    private final AleoFieldElement[] twiceZs = new AleoFieldElement[DIGITS];
 
-    private static Row of(Point[] multiples) {
+    private static Row of(AleoPoint[] multiples) {
       Row row = new Row();
       for (int digit = 0; digit < DIGITS; digit++) {
-        Point.Addend multiple = multiples[digit].addend();
+        AleoPoint.Addend multiple = multiples[digit].addend();
         row.sums[digit] = multiple.sum();
         row.differences[digit] = multiple.difference();
         row.products[digit] = multiple.product();
@@ -68,12 +68,12 @@ final class GeneratorTable {
       return row;
     }
 
-    private Point.Addend select(int digit) {
-      return new Point.Addend(
-          Fp.select(sums, digit),
-          Fp.select(differences, digit),
-          Fp.select(products, digit),
-          Fp.select(twiceZs, digit));
+    private AleoPoint.Addend select(int digit) {
+      return new AleoPoint.Addend(
+          AleoFieldElement.select(sums, digit),
+          AleoFieldElement.select(differences, digit),
+          AleoFieldElement.select(products, digit),
+          AleoFieldElement.select(twiceZs, digit));
     }
   }
 }

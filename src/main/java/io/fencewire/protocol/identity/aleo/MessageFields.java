@@ -16,7 +16,7 @@ final class MessageFields {
   /** How many elements a message can have. */
   static final int COUNT_MAX = 4161;
 
-  private static final int CHUNK_BITS = Fp.MODULUS.bitLength() - 1;
+  private static final int CHUNK_BITS = AleoFieldElement.MODULUS.bitLength() - 1;
   private static final BigInteger CHUNK_MASK =
       BigInteger.ONE.shiftLeft(CHUNK_BITS).subtract(BigInteger.ONE);
 
@@ -27,10 +27,10 @@ final class MessageFields {
     return count(message) <= COUNT_MAX;
   }
 
-  static List<Fp> of(byte[] message) {
-    List<Fp> fields = new ArrayList<>();
+  static List<AleoFieldElement> of(byte[] message) {
+    List<AleoFieldElement> fields = new ArrayList<>();
     for (int i = 0; i < count(message); i++) {
-      fields.add(Fp.of(chunk(message, i * CHUNK_BITS)));
+      fields.add(AleoFieldElement.of(chunk(message, i * CHUNK_BITS)));
     }
     return fields;
   }

@@ -16,48 +16,48 @@ final class PoseidonConstants {
   static final int PARTIAL_ROUNDS = 31;
 
   /** Added before the S-box, one row for each round of the definition. */
-  final Fp[][] additions;
+  final AleoFieldElement[][] additions;
 
   /** Mixes after the S-box: a row for each element of the result. */
-  final Fp[][] mixing;
+  final AleoFieldElement[][] mixing;
 
   /** Takes the place of {@link #mixing} just before the partial rounds. */
-  final Fp[][] entryMixing;
+  final AleoFieldElement[][] entryMixing;
 
   /** Added to all elements before the first partial round. */
-  final Fp[] entryAdditions;
+  final AleoFieldElement[] entryAdditions;
 
   /** Added to the first element after the S-box of each partial round; 0 in the last. */
-  final Fp[] carried;
+  final AleoFieldElement[] carried;
 
   /** For each partial round: how much of each of the others is added to the first element. */
-  final Fp[][] rows;
+  final AleoFieldElement[][] rows;
 
   /** For each partial round: how much of the first element is added to each of the others. */
-  final Fp[][] columns;
+  final AleoFieldElement[][] columns;
 
   PoseidonConstants(int width) {
-    Grain grain = new Grain(width, FULL_ROUNDS, PARTIAL_ROUNDS);
-    this.additions = new Fp[FULL_ROUNDS + PARTIAL_ROUNDS][width];
-    for (Fp[] round : additions) {
+    GrainLfsr grain = new GrainLfsr(width, FULL_ROUNDS, PARTIAL_ROUNDS);
+    this.additions = new AleoFieldElement[FULL_ROUNDS + PARTIAL_ROUNDS][width];
+    for (AleoFieldElement[] round : additions) {
       Arrays.setAll(round, i -> grain.below());
     }
     this.mixing = cauchy(grain, width);
-    this.carried = new Fp[PARTIAL_ROUNDS];
-    this.rows = new Fp[PARTIAL_ROUNDS][];
-    this.columns = new Fp[PARTIAL_ROUNDS][];
-    Fp[] gathered = gatherAdditions();
-    Fp[][] moved = bordered(gatherMixing());
-    this.entryMixing = Matrix.product(moved, mixing);
-    this.entryAdditions = Matrix.times(moved, gathered);
+    this.carried = new AleoFieldElement[PARTIAL_ROUNDS];
+    this.rows = new AleoFieldElement[PARTIAL_ROUNDS][];
+    this.columns = new AleoFieldElement[PARTIAL_ROUNDS][];
+    AleoFieldElement[] gathered = gatherAdditions();
+    AleoFieldElement[][] moved = bordered(gatherMixing());
+    this.entryMixing = FieldMatrix.product(moved, mixing);
+    this.entryAdditions = FieldMatrix.times(moved, gathered);
   }
 
-  private static Fp[][] cauchy(Grain grain, int width) {
-    Fp[] xs = new Fp[width];
-    Fp[] ys = new Fp[width];
+  private static AleoFieldElement[][] cauchy(GrainLfsr grain, int width) {
+    AleoFieldElement[] xs = new AleoFieldElement[width];
+    AleoFieldElement[] ys = new AleoFieldElement[width];
     Arrays.setAll(xs, i -> grain.reduced());
     Arrays.setAll(ys, i -> grain.reduced());
-    Fp[][] matrix = new Fp[width][width];
+    AleoFieldElement[][] matrix = new AleoFieldElement[width][width];
     for (int i = 0; i < width; i++) {
       for (int j = 0; j < width; j++) {
         matrix[i][j] = xs[i].plus(ys[j]).inverse();
@@ -72,12 +72,12 @@ final class PoseidonConstants {
    *
    * @return what is added before the first partial round
    */
-  private Fp[] gatherAdditions() {
-    Fp[][] unmixing = Matrix.inverse(mixing);
-    carried[PARTIAL_ROUNDS - 1] = Fp.ZERO;
-    Fp[] gathered = partialAdditions(PARTIAL_ROUNDS - 1);
+  private AleoFieldElement[] gatherAdditions() {
+    AleoFieldElement[][] unmixing = FieldMatrix.inverse(mixing);
+    carried[PARTIAL_ROUNDS - 1] = AleoFieldElement.ZERO;
+    AleoFieldElement[] gathered = partialAdditions(PARTIAL_ROUNDS - 1);
     for (int round = PARTIAL_ROUNDS - 2; round >= 0; round--) {
-      Fp[] moved = Matrix.times(unmixing, gathered);
+      AleoFieldElement[] moved = FieldMatrix.times(unmixing, gathered);
       carried[round] = moved[0];
       gathered = partialAdditions(round).clone();
       for (int i = 1; i < gathered.length; i++) {
@@ -87,7 +87,7 @@ final class PoseidonConstants {
     return gathered;
   }
 
-  private Fp[] partialAdditions(int round) {
+  private AleoFieldElement[] partialAdditions(int round) {
     return additions[FULL_ROUNDS / 2 + round];
   }
 
@@ -98,41 +98,44 @@ final class PoseidonConstants {
    *
    * @return what has come together before the first partial round: M to the power of their number
    */
-  private Fp[][] gatherMixing() {
-    Fp[][] others = others();
-    Fp[][] backwards = Matrix.transposed(Matrix.inverse(others));
-    Fp[] row = tail(mixing[0]);
-    Fp[] column = tail(Matrix.transposed(mixing)[0]);
-    Fp[][] power = others;
+  private AleoFieldElement[][] gatherMixing() {
+    AleoFieldElement[][] others = others();
+    AleoFieldElement[][] backwards = FieldMatrix.transposed(FieldMatrix.inverse(others));
+    AleoFieldElement[] row = tail(mixing[0]);
+    AleoFieldElement[] column = tail(FieldMatrix.transposed(mixing)[0]);
+    AleoFieldElement[][] power = others;
     for (int round = PARTIAL_ROUNDS - 1; round >= 0; round--) {
-      row = Matrix.times(backwards, row);
+      row = FieldMatrix.times(backwards, row);
       rows[round] = row;
       columns[round] = column;
-      column = Matrix.times(others, column);
-      power = round == 0 ? power : Matrix.product(power, others);
+      column = FieldMatrix.times(others, column);
+      power = round == 0 ? power : FieldMatrix.product(power, others);
     }
     return power;
   }
 
   /** The part of the matrix without the first row and column. */
-  private Fp[][] others() {
-    return Arrays.stream(mixing).skip(1).map(PoseidonConstants::tail).toArray(Fp[][]::new);
+  private AleoFieldElement[][] others() {
+    return Arrays.stream(mixing)
+        .skip(1)
+        .map(PoseidonConstants::tail)
+        .toArray(AleoFieldElement[][]::new);
   }
 
   /** A matrix for the others as one for all elements, which leaves the first as it is. */
-  private static Fp[][] bordered(Fp[][] others) {
-    Fp[][] result = new Fp[others.length + 1][others.length + 1];
-    for (Fp[] row : result) {
-      Arrays.fill(row, Fp.ZERO);
+  private static AleoFieldElement[][] bordered(AleoFieldElement[][] others) {
+    AleoFieldElement[][] result = new AleoFieldElement[others.length + 1][others.length + 1];
+    for (AleoFieldElement[] row : result) {
+      Arrays.fill(row, AleoFieldElement.ZERO);
     }
-    result[0][0] = Fp.ONE;
+    result[0][0] = AleoFieldElement.ONE;
     for (int i = 0; i < others.length; i++) {
       System.arraycopy(others[i], 0, result[i + 1], 1, others.length);
     }
     return result;
   }
 
-  private static Fp[] tail(Fp[] row) {
+  private static AleoFieldElement[] tail(AleoFieldElement[] row) {
     return Arrays.copyOfRange(row, 1, row.length);
   }
 }

@@ -1,7 +1,7 @@
 package io.fencewire.protocol.identity.aleo;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -30,7 +30,7 @@ public final class AleoBenchmark {
     SecureRandom random = new SecureRandom();
     byte[] message = new byte[16];
     long start = cpuNanos();
-    Identity us = new AleoIdentity(AleoAccount.generate(random), random);
+    SigningIdentity us = new AleoIdentity(AleoAccount.generate(random), random);
     print("tables and the first account, cold", cpuNanos() - start);
     start = cpuNanos();
     Bytes signature = us.sign(message);
@@ -43,7 +43,7 @@ public final class AleoBenchmark {
     System.out.println("(" + sink + ")");
   }
 
-  private static void measureHandshake(Identity us, byte[] message, Bytes signature) {
+  private static void measureHandshake(SigningIdentity us, byte[] message, Bytes signature) {
     PeerId peer = us.peerId();
     measure(
         "sign (at most 1.5; prototype 0.70; WebAssembly 2.0)",
@@ -64,8 +64,8 @@ public final class AleoBenchmark {
     measure("- decode the signature (0.65; 1.9)", () -> decodedSignature(encoded));
     measure("- check it, decoded (1.23; 1.5)", () -> decoded.isValid(address, message) ? 1 : 0);
     Random random = new Random(1);
-    Fp[] values = new Fp[16];
-    Arrays.setAll(values, i -> Fp.of(new BigInteger(252, random)));
+    AleoFieldElement[] values = new AleoFieldElement[16];
+    Arrays.setAll(values, i -> AleoFieldElement.of(new BigInteger(252, random)));
     measure("- 10,000 field products (0.68)", () -> products(values, 10_000));
   }
 
@@ -85,8 +85,8 @@ public final class AleoBenchmark {
     }
   }
 
-  private static int products(Fp[] values, int count) {
-    Fp product = values[0];
+  private static int products(AleoFieldElement[] values, int count) {
+    AleoFieldElement product = values[0];
     for (int i = 0; i < count; i++) {
       product = product.times(values[i % values.length]);
     }

@@ -47,7 +47,7 @@ class AleoIdentityTest {
     Bytes signature = alice.sign(message);
     assertThat(bob.verify(alice.peerId(), message, Bytes.EMPTY)).isFalse();
     assertThat(bob.verify(alice.peerId(), message, signature.slice(0, 127))).isFalse();
-    PeerId nobody = PeerId.of(LittleEndian.encode(Fp.MODULUS, PeerId.SIZE));
+    PeerId nobody = PeerId.of(LittleEndian.encode(AleoFieldElement.MODULUS, PeerId.SIZE));
     assertThat(bob.verify(nobody, message, signature)).isFalse();
     assertThat(bob.verify(PeerId.of(new byte[PeerId.SIZE]), message, signature)).isFalse();
   }

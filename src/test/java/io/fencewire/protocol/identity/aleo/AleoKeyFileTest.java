@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.identity.Identity;
 import io.fencewire.protocol.identity.KeyFile;
+import io.fencewire.protocol.identity.SigningIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,9 +32,9 @@ class AleoKeyFileTest {
 
   @Test
   void theFirstStartMakesAnAccountAndTheNextLoadsIt() throws IOException {
-    Identity made = load();
+    SigningIdentity made = load();
     byte[] content = Files.readAllBytes(path);
-    Identity loaded = load();
+    SigningIdentity loaded = load();
     assertThat(loaded.peerId()).isEqualTo(made.peerId());
     assertThat(loaded).hasToString(made.toString());
     assertThat(Files.readAllBytes(path)).isEqualTo(content);
@@ -46,7 +46,7 @@ class AleoKeyFileTest {
 
   @Test
   void theFileNamesTheAddressAndHoldsTheKeyAsWalletsWriteIt() throws IOException {
-    Identity made = load();
+    SigningIdentity made = load();
     List<String> lines = Files.readAllLines(path);
     assertThat(lines).hasSize(3);
     assertThat(lines.get(1)).startsWith("# ").endsWith(made + " (" + made.peerId() + ")");
@@ -76,8 +76,8 @@ class AleoKeyFileTest {
     refusedWith("can be used by others than its owner");
   }
 
-  private Identity load() throws IOException {
-    return KeyFile.loadOrCreate(path, AleoKeyForm.FORM, random);
+  private SigningIdentity load() throws IOException {
+    return KeyFile.loadOrCreate(path, AleoKeyFormat.FORM, random);
   }
 
   private void refusedWith(String problem) {

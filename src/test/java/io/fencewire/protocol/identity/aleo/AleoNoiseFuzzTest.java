@@ -15,12 +15,14 @@ class AleoNoiseFuzzTest {
   @MethodSource("io.fencewire.protocol.identity.aleo.AleoDecodingFuzzTest#seeds")
   @FuzzTest
   void noise(byte[] input) {
-    byte[] secret = new byte[Fp.SIZE];
+    byte[] secret = new byte[AleoFieldElement.SIZE];
     NoiseHandshake responder = new NoiseHandshake(false, input, secret, secret);
     NoiseHandshake initiator = new NoiseHandshake(true, input, secret, secret);
     initiator.write(secret);
     try {
-      require(responder.read(input).length == input.length - Fp.SIZE, "another payload is read");
+      require(
+          responder.read(input).length == input.length - AleoFieldElement.SIZE,
+          "another payload is read");
       initiator.read(input);
       throw new AssertionError("a message that nobody has sealed is believed");
     } catch (EncodingException e) {

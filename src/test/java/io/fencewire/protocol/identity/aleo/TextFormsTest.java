@@ -103,14 +103,14 @@ class TextFormsTest {
 
   @Test
   void aSeedThatIsNoFieldElementIsRefusedAndNotQuoted() {
-    byte[] seed = LittleEndian.encode(Fp.MODULUS, Fp.SIZE);
+    byte[] seed = LittleEndian.encode(AleoFieldElement.MODULUS, AleoFieldElement.SIZE);
     String text = Base58.encode(
         HexFormat.of().parseHex("7f86bd74d2ddd2899112fd" + HexFormat.of().formatHex(seed)));
     assertThat(text).startsWith("APrivateKey1");
     assertThatThrownBy(() -> AleoAccount.parse(text))
         .isInstanceOf(EncodingException.class)
         .message()
-        .isEqualTo("a field element is not below " + Fp.MODULUS);
+        .isEqualTo("a field element is not below " + AleoFieldElement.MODULUS);
   }
 
   @Test

@@ -40,7 +40,8 @@ class VectorsTest {
     AleoAccount account = account(vector);
     BigInteger hidden =
         number(vector, "challenge").multiply(account.signingSecret().value());
-    Scalar nonce = new Scalar(number(vector, "response").add(hidden).mod(Scalar.MODULUS));
+    AleoScalar nonce =
+        new AleoScalar(number(vector, "response").add(hidden).mod(AleoScalar.MODULUS));
     AleoSignature signature = AleoSignature.make(account, Vectors.hex(vector, "messageHex"), nonce);
     assertThat(signature.encode()).isEqualTo(bytes(vector, "signatureHex"));
   }
@@ -133,7 +134,7 @@ class VectorsTest {
   @MethodSource("handshakes")
   void theBytesOfAHandshakeAreSignedAlike(JsonObject network) throws EncodingException {
     AleoAccount account = AleoAccount.parse(network.getString("privateKey"));
-    Scalar nonce = new Scalar(new BigInteger(network.getString("schnorrNonceDecimal")));
+    AleoScalar nonce = new AleoScalar(new BigInteger(network.getString("schnorrNonceDecimal")));
     byte[] message = Vectors.hex(network, "signedBytesHex");
     assertThat(account.address()).hasToString(network.getString("address"));
     assertThat(AleoSignature.make(account, message, nonce).encode())

@@ -21,7 +21,7 @@ public final class Ed25519Benchmark {
 
   private final byte[][] keys = new byte[SIGNERS][Ed25519.PUBLIC_KEY_SIZE];
   private final PublicPoint[] points = new PublicPoint[SIGNERS];
-  private final KeyCheck[] checks = new KeyCheck[SIGNERS];
+  private final PrecomputedVerifier[] checks = new PrecomputedVerifier[SIGNERS];
   private final byte[][] messages = new byte[SIGNATURES][32];
   private final byte[][] signatures = new byte[SIGNATURES][Ed25519.SIGNATURE_SIZE];
 
@@ -45,7 +45,7 @@ public final class Ed25519Benchmark {
   }
 
   private void run() {
-    double first = micros(1, () -> checks[0] = new KeyCheck(keys[0]));
+    double first = micros(1, () -> checks[0] = new PrecomputedVerifier(keys[0]));
     System.out.printf("the first table of a JVM, cold: %.0f us%n", first);
     double[] ratios = new double[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
@@ -63,7 +63,7 @@ public final class Ed25519Benchmark {
 
   private void makeTables() {
     for (int i = 0; i < 10 * SIGNERS; i++) {
-      checks[i % SIGNERS] = new KeyCheck(keys[i % SIGNERS]);
+      checks[i % SIGNERS] = new PrecomputedVerifier(keys[i % SIGNERS]);
     }
   }
 

@@ -74,7 +74,7 @@ class FieldElementTest {
     FieldElement inverse = new FieldElement();
     for (FieldElement x : elements(PRODUCT_LIMIT)) {
       if (number(x).signum() != 0) {
-        Inversion.invert(inverse, x);
+        ModularInverse.invert(inverse, x);
         assertThat(number(inverse))
             .as(() -> "1 / " + text(x))
             .isEqualTo(number(x).modInverse(MODULUS));

@@ -14,9 +14,9 @@ public final class OddSigner {
   static final BigInteger ORDER = new BigInteger(
       "7237005577332262213973186563042994240857116359379907606001950938285454250989");
 
-  private static final Point BASE =
-      Point.decode(bytes(BigInteger.valueOf(4).multiply(inverse(5)).mod(FieldElement.MODULUS)));
-  private static final Point OF_ORDER_8 = ofOrder8();
+  private static final Ed25519Point BASE = Ed25519Point.decode(
+      bytes(BigInteger.valueOf(4).multiply(inverse(5)).mod(FieldElement.MODULUS)));
+  private static final Ed25519Point OF_ORDER_8 = ofOrder8();
 
   private final Random random;
   private final BigInteger secret;
@@ -42,7 +42,7 @@ public final class OddSigner {
   /** To R comes a point of an order that divides 8, which Bouncy Castle multiplies away. */
   public byte[] signWithSmallOrder(byte[] message, int timesOfOrder8) {
     BigInteger r = new BigInteger(252, random);
-    Point added = times(OF_ORDER_8, BigInteger.valueOf(timesOfOrder8));
+    Ed25519Point added = times(OF_ORDER_8, BigInteger.valueOf(timesOfOrder8));
     return sign(message, times(BASE, r).plus(added).encode(), r);
   }
 
@@ -63,8 +63,8 @@ public final class OddSigner {
   }
 
   /** One addition or two for each bit: slow, and easy to believe. */
-  static Point times(Point point, BigInteger factor) {
-    Point product = new Point();
+  static Ed25519Point times(Ed25519Point point, BigInteger factor) {
+    Ed25519Point product = new Ed25519Point();
     for (int bit = factor.bitLength() - 1; bit >= 0; bit--) {
       product = product.plus(product);
       if (factor.testBit(bit)) {
@@ -74,7 +74,7 @@ public final class OddSigner {
     return product;
   }
 
-  static Point base() {
+  static Ed25519Point base() {
     return BASE;
   }
 
@@ -92,11 +92,11 @@ public final class OddSigner {
   }
 
   /** Of the points with small y, one in two has a part of order 8; the rest is multiplied away. */
-  private static Point ofOrder8() {
-    byte[] neutral = new Point().encode();
+  private static Ed25519Point ofOrder8() {
+    byte[] neutral = new Ed25519Point().encode();
     for (int y = 2; ; y++) {
       try {
-        Point small = times(Point.decode(bytes(BigInteger.valueOf(y))), ORDER);
+        Ed25519Point small = times(Ed25519Point.decode(bytes(BigInteger.valueOf(y))), ORDER);
         if (!Arrays.equals(times(small, BigInteger.valueOf(4)).encode(), neutral)) {
           return small;
         }

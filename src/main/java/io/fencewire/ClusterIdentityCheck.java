@@ -1,0 +1,65 @@
+package io.fencewire;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer.Identified;
+import io.fencewire.bus.message.RoleQuestion.AskIdentity;
+import io.fencewire.options.ConfigurationException;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.MessageConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes all JVMs of a node prove themselves with one key: to its peers a node is one, and two
+ * identities of one node would be connected to each other. A JVM that starts asks one that is
+ * there. Without an answer in time it goes on: a JVM that hangs must not stop the others, and the
+ * servers compare their identities later anyway.
+ */
+record ClusterIdentityCheck(NodeBus bus, PeerId own) {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentityCheck.class);
+  private static final long ANSWER_MILLIS = 1_500;
+  private static final int TRIES = 2;
+
+  /** Fails with {@link ConfigurationException} if the node has another key; else answers those that come. */
+  Future<Void> begin() {
+    return ask(TRIES).compose(agreed -> {
+      MessageConsumer<BusRecord> consumer = bus.listen(bus.addresses().identity(), message -> {
+        if (message.body() instanceof AskIdentity) {
+          NodeBus.answer(message, new Identified(own));
+        }
+      });
+      return consumer.completion();
+    });
+  }
+
+  private Future<Void> ask(int tries) {
+    return bus.ask(bus.addresses().identity(), new AskIdentity(), ANSWER_MILLIS, Identified.class)
+        .transform(answer -> {
+          if (answer.succeeded()) {
+            return compare(answer.result().identity());
+          }
+          if (NodeBus.isAbsence(answer.cause())) {
+            return Future.succeededFuture();
+          }
+          if (tries > 1) {
+            return ask(tries - 1);
+          }
+          LOG.warn(
+              "no other JVM of node '{}' has said which key it has; going on",
+              bus.addresses().node());
+          return Future.succeededFuture();
+        });
+  }
+
+  private Future<Void> compare(PeerId theirs) {
+    return theirs.equals(own)
+        ? Future.succeededFuture()
+        : Future.failedFuture(new ConfigurationException("node '"
+            + bus.addresses().node()
+            + "' runs in this cluster with the identity " + theirs + ", and the key of this JVM is"
+            + " that of " + own + ": all JVMs of a node need the same key; copy the file that 'key'"
+            + " names, or give this node another name with 'node'"));
+  }
+}

@@ -1,0 +1,74 @@
+package io.fencewire;
+
+import io.fencewire.options.ConfigurationException;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What one node of a Vert.x has for itself: its name, its port and its identity. Vert.x itself
+ * would let two nodes share all of it, and hand each of them every other connection and message.
+ */
+final class NodeReservations {
+  private final LocalMap<String, String> taken;
+  private String node;
+  private final List<String> own = new ArrayList<>();
+
+  NodeReservations(Vertx vertx, String node) {
+    this.taken = vertx.sharedData().getLocalMap("fencewire.reservations");
+    this.node = node;
+  }
+
+  /** What the node is called. */
+  String node() {
+    return node;
+  }
+
+  /** Takes the name. If another node has it, a node that may be renamed gets one that is free. */
+  void name(boolean mayRename) {
+    if (!mayRename) {
+      reserve(
+          "name " + node,
+          "node = " + node + " is wrong: a node of this name runs in this"
+              + " Vert.x already; give each a name of its own");
+      return;
+    }
+    while (taken.putIfAbsent("name " + node, node) != null) {
+      node = FencewireOptions.drawName();
+    }
+    own.add("name " + node);
+  }
+
+  void port(ListenAddress listen) {
+    if (listen.port() != 0) {
+      reserve(
+          "port " + listen,
+          "listen.port = " + listen.port() + " is wrong: %s of this Vert.x" + " listens at "
+              + listen + "; name another port, or 0 for a free one");
+    }
+  }
+
+  void identity(PeerId identity) {
+    reserve(
+        "identity " + identity,
+        "the identity " + identity.brief() + " is that of %s in this"
+            + " Vert.x; give each node a key of its own, with another file in 'key' or none");
+  }
+
+  void release() {
+    own.forEach(taken::remove);
+    own.clear();
+  }
+
+  /** Throws {@link ConfigurationException}, with the name of who has it. */
+  private void reserve(String what, String refusal) {
+    String other = taken.putIfAbsent(what, node);
+    if (other != null) {
+      throw new ConfigurationException(refusal.replace("%s", "node '" + other + "'"));
+    }
+    own.add(what);
+  }
+}

@@ -1,0 +1,421 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderCommand.AddLetter;
+import io.fencewire.bus.message.ReaderMessage.Done;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a topic under a name, and remembers what is done. Each author's messages are handled one
+ * after the other, and those of several authors at a time. One that fails is retried after a backoff,
+ * or becomes a dead letter. It holds up only its own author's later messages: when those become too
+ * many, they are dropped from memory, and read again later.
+ */
+final class DurableReader<T> {
+  /** Bytes that wait here for the application. */
+  private static final long HELD_MAX = 1024 * 1024;
+
+  /** Failed messages have their own budget, so that they hold up no other author. */
+  private static final long FAILED_BYTES_MAX = 16 * 1024 * 1024;
+
+  private static final int FAILED_COUNT_MAX = 10_000;
+
+  /** Messages that were dropped are read again so often at most. */
+  private static final long AGAIN_MILLIS = 1_000;
+
+  private static final int OVERHEAD = 128;
+
+  /** An application that takes so long for one message holds up no other author. */
+  private static final long SLOW_NANOS = 5_000_000_000L;
+
+  private final ContextInternal context;
+  private final MessageStream<Buffer> stream;
+  private final ReaderHandler<T> handler;
+  private final Bookmark bookmark;
+  private final DeadLetterRetrier retrier;
+  private final LateMessageWatcher late;
+  private final LongSupplier nanoTime;
+  private final Map<PeerId, Author> authors = new LinkedHashMap<>();
+  private @Nullable PeerId retriedAuthor;
+  private long held;
+  private long failedBytes;
+  private int failedCount;
+  private boolean hasReportedBudget;
+  private boolean isPaused;
+  private boolean isComingAgain;
+  private volatile boolean isStopped;
+  private boolean over;
+
+  /** A message or a gap, in its place. An undecodable message is both. */
+  private static final class Item {
+    private final @Nullable Message<Buffer> message;
+    private final Position next;
+    private final int size;
+    private @Nullable Gap gap;
+    private @Nullable LogRange batches;
+    private int attempts;
+
+    // Set from the last attempt until the node has taken the dead letter.
+    private Letter.@Nullable Status deadLetter;
+    private boolean isDeadLetter;
+    private boolean hasWaitedForSpace;
+    private boolean isCountedAsFailed;
+
+    private Item(@Nullable Message<Buffer> message, Position next) {
+      this.message = message;
+      this.next = next;
+      this.size = OVERHEAD + (message == null ? 0 : message.body().length());
+    }
+  }
+
+  /** What waits of one author. */
+  private static final class Author {
+    private final ArrayDeque<Item> waiting = new ArrayDeque<>(1);
+    private boolean isBusy;
+    private long busySince;
+    private boolean isResting;
+
+    // Where it goes on, by log, if what came after this was dropped.
+    private @Nullable Map<LogId, Position> missed;
+
+    private boolean isIdle() {
+      return waiting.isEmpty() && !isBusy && missed == null;
+    }
+  }
+
+  /** Begins where the bookmark is. To be called on the context on which the handlers are to run. */
+  DurableReader(
+      ContextInternal context,
+      NodeBus bus,
+      MessageStream<Buffer> stream,
+      Bookmark bookmark,
+      ReaderHandler<T> handler) {
+    ReaderPosition position = bookmark.position();
+    this.context = context;
+    this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
+    this.stream = stream;
+    this.bookmark = bookmark;
+    this.handler = handler;
+    this.retrier = new DeadLetterRetrier(context, bookmark, handler, this::reserve);
+    this.late = new LateMessageWatcher(
+        context, bus, bookmark, position.generation(), handler, retrier::poll);
+    stream.goTo(position.offsets());
+    stream.startAt(position.start(), bookmark::moveStart);
+    stream.gapHandler(gap -> {
+      Item item = new Item(null, new Position(gap.log(), stream.batch(), gap.to() + 1));
+      item.gap = gap;
+      item.batches = stream.gapBatches();
+      heard(gap.log(), item);
+    });
+    stream.handler(message -> heard(
+        message.id().log(),
+        new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1))));
+    late.refresh();
+  }
+
+  private void heard(LogId log, Item item) {
+    Author author = authors.computeIfAbsent(log.author(), none -> new Author());
+    Map<LogId, Position> missed = author.missed;
+    if (missed != null) {
+      missed.putIfAbsent(log, first(item));
+      return;
+    }
+    author.waiting.add(item);
+    held += item.size;
+    handle(log.author(), author);
+    makeRoom();
+  }
+
+  /** Where a reader has to go to get this item once more. */
+  private static Position first(Item item) {
+    Gap gap = item.gap;
+    long message = gap != null ? gap.from() : item.next.message() - 1;
+    return new Position(item.next.log(), item.next.batch(), message);
+  }
+
+  /** Gives the application what is next, unless it works on that or has failed lately. */
+  private void handle(PeerId peer, Author author) {
+    while (!isStopped
+        && !author.isBusy
+        && !author.isResting
+        && !author.waiting.isEmpty()
+        && !peer.equals(retriedAuthor)) {
+      Item item = author.waiting.element();
+      author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
+      author.busySince = nanoTime.getAsLong();
+      Future<?> step = call(item);
+      if (step.succeeded()) {
+        stepped(peer, author, step);
+      } else {
+        step.onComplete(end -> context.runOnContext(turn -> {
+          if (!over) {
+            stepped(peer, author, end);
+            handle(peer, author);
+          }
+        }));
+      }
+    }
+    if (author.isIdle()) {
+      authors.remove(peer, author);
+    } else if (author.waiting.isEmpty() && author.missed != null) {
+      comeAgain();
+    }
+    if (isPaused && held < HELD_MAX / 2) {
+      isPaused = false;
+      stream.resume();
+    }
+  }
+
+  /** Takes an item's next step: an attempt, its dead letter, or its gap. */
+  private Future<?> call(Item item) {
+    Message<Buffer> message = item.message;
+    if (message != null && item.deadLetter != null) {
+      return bookmark.call(new AddLetter(
+          message.id(),
+          message.time().toEpochMilli(),
+          Bytes.wrap(message.body().getBytes()),
+          item.deadLetter));
+    }
+    item.attempts++;
+    return item.gap != null
+        ? handler.report(item.gap, bookmark)
+        : handler.attempt(context, Objects.requireNonNull(message));
+  }
+
+  private void stepped(PeerId peer, Author author, AsyncResult<?> step) {
+    Item item = author.waiting.element();
+    author.isBusy = false;
+    if (item.deadLetter != null) {
+      added(peer, author, item, step);
+    } else if (step.succeeded()) {
+      finished(author, item);
+    } else {
+      failed(peer, author, item, step.cause());
+    }
+    if (peer.equals(retriedAuthor)) {
+      retrier.poll();
+    }
+  }
+
+  private void failed(PeerId peer, Author author, Item item, Throwable problem) {
+    Letter.Status status = handler.statusAfter(problem, item.attempts);
+    if (item.message == null || item.isDeadLetter || status.isRetrying()) {
+      rest(peer, author, handler.policy().backoffMillis(item.attempts));
+    } else {
+      item.deadLetter = status;
+    }
+    if (status.reason() == Letter.Reason.FAILED) {
+      handler.reportFailure(context, problem);
+    }
+  }
+
+  /** Without space for its dead letter, a message blocks its author. */
+  private void added(PeerId peer, Author author, Item item, AsyncResult<?> reply) {
+    MessageId id = Objects.requireNonNull(item.message).id();
+    Letter.Status status = Objects.requireNonNull(item.deadLetter);
+    if (!(reply.result() instanceof Done done) || done.count() == 0) {
+      rest(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
+      if (reply.succeeded() && !item.hasWaitedForSpace) { // a failure restarts the reader
+        item.hasWaitedForSpace = true;
+        handler.reportFailure(context, handler.full(id));
+      }
+    } else if (status.reason() == Letter.Reason.UNDECODABLE) {
+      item.deadLetter = null;
+      item.isDeadLetter = true;
+      item.attempts = 0;
+      item.gap = new Gap(id.log(), id.number(), id.number(), Gap.Reason.UNREADABLE);
+    } else {
+      bookmark.logSkip("message " + id + " after " + status.attempts()
+          + " failed attempts, and keeps it as a dead letter");
+      finished(author, item);
+    }
+  }
+
+  private void finished(Author author, Item item) {
+    author.waiting.remove();
+    if (item.isCountedAsFailed) {
+      failedBytes -= item.size;
+      failedCount--;
+      hasReportedBudget &= failedCount > 0;
+    } else {
+      held -= item.size;
+    }
+    if (item.gap != null) {
+      bookmark.skip(item.gap, item.batches);
+      if (item.batches != null) {
+        late.refreshSoon();
+      }
+    }
+    bookmark.put(item.next);
+  }
+
+  private void rest(PeerId peer, Author author, long millis) {
+    author.isResting = true;
+    context
+        .owner()
+        .setTimer(
+            millis,
+            due -> context.runOnContext(turn -> {
+              author.isResting = false;
+              handle(peer, author);
+            }));
+    countAsFailed(author.waiting.element());
+  }
+
+  /** Beyond their budget, failed messages take the space of the other authors' messages. */
+  private void countAsFailed(Item item) {
+    if (item.isCountedAsFailed) {
+      return;
+    }
+    if (failedCount < FAILED_COUNT_MAX && failedBytes + item.size <= FAILED_BYTES_MAX) {
+      item.isCountedAsFailed = true;
+      failedBytes += item.size;
+      failedCount++;
+      held -= item.size;
+    } else if (!hasReportedBudget) {
+      hasReportedBudget = true;
+      handler.reportFailure(
+          context,
+          new IllegalStateException("reader '" + handler.name() + "' of '"
+              + handler.topic()
+              + "' may stop for all authors: its failed messages are at their limit"
+              + " of " + FAILED_COUNT_MAX + " authors or " + (FAILED_BYTES_MAX >> 20) + " MiB"));
+    }
+  }
+
+  /**
+   * Holds an author's messages back for the retry of a dead letter, and lets the author before
+   * continue. Returns whether the retry may begin now; else the retrier is polled when it may.
+   */
+  private boolean reserve(@Nullable PeerId peer) {
+    PeerId before = retriedAuthor;
+    retriedAuthor = peer;
+    Author released = before == null || before.equals(peer) ? null : authors.get(before);
+    if (before != null && released != null) {
+      handle(before, released);
+    }
+    Author author = peer == null ? null : authors.get(peer);
+    return !isStopped && (author == null || !author.isBusy);
+  }
+
+  /** Looks for dead letters that are to be retried. May be called on any thread. */
+  void pollRetries() {
+    context.runOnContext(turn -> retrier.poll());
+  }
+
+  /** What waits for a message that has failed goes first; else the application is slow. */
+  private void makeRoom() {
+    while (held > HELD_MAX) {
+      Author retried = retriedAuthor == null ? null : authors.get(retriedAuthor);
+      Author most = authors.values().stream()
+          .filter(one -> (one.isResting || one == retried || isSlow(one)) && one.waiting.size() > 1)
+          .max(Comparator.comparingInt(one -> one.waiting.size()))
+          .orElse(null);
+      if (most == null) {
+        if (!isPaused) {
+          isPaused = true;
+          stream.pause();
+          context
+              .owner()
+              .setTimer(
+                  SLOW_NANOS / 1_000_000 + 1, due -> context.runOnContext(turn -> lookForRoom()));
+        }
+        return;
+      }
+      drop(most);
+    }
+  }
+
+  private boolean isSlow(Author author) {
+    return author.isBusy && nanoTime.getAsLong() - author.busySince >= SLOW_NANOS;
+  }
+
+  private void lookForRoom() {
+    if (isPaused && !over) {
+      isPaused = false;
+      makeRoom();
+      if (!isPaused) {
+        stream.resume();
+      }
+    }
+  }
+
+  private void drop(Author author) {
+    Map<LogId, Position> missed = new LinkedHashMap<>();
+    Item head = author.waiting.remove();
+    for (Item item : author.waiting) {
+      missed.putIfAbsent(item.next.log(), first(item));
+      held -= item.size;
+    }
+    author.waiting.clear();
+    author.waiting.add(head);
+    author.missed = missed;
+  }
+
+  /** Authors whose failed message is done get what was dropped behind it. */
+  private void comeAgain() {
+    if (!isComingAgain) {
+      isComingAgain = true;
+      context
+          .owner()
+          .setTimer(
+              AGAIN_MILLIS,
+              due -> context.runOnContext(turn -> {
+                isComingAgain = false;
+                Map<LogId, Position> from = new LinkedHashMap<>();
+                authors.forEach((peer, author) -> {
+                  Map<LogId, Position> missed = author.missed;
+                  if (missed != null && author.waiting.isEmpty()) {
+                    from.putAll(missed);
+                    stream.waiting().forEach((log, place) -> {
+                      if (log.author().equals(peer)) {
+                        from.putIfAbsent(log, place);
+                      }
+                    });
+                    author.missed = null;
+                  }
+                });
+                if (!from.isEmpty() && !over) {
+                  stream.readAgain(from);
+                }
+              }));
+    }
+  }
+
+  /** Calls the handler no more. May be called on any thread. */
+  void stop() {
+    isStopped = true;
+    retrier.stop();
+  }
+
+  /** Ends the stream. Acknowledgements that are already queued on the context still count. */
+  Future<Void> cancel() {
+    stop();
+    context.runOnContext(turn -> {
+      over = true;
+      authors.clear();
+    });
+    return Future.join(stream.cancel(), late.cancel()).mapEmpty();
+  }
+}

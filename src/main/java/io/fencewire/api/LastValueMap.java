@@ -1,0 +1,389 @@
+package io.fencewire.api;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.RunNumbers;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest message of each key. Batches may come in any order, and more than once: nodes that have
+ * seen the same ones agree. Of each author only the last message for a key counts, by that author's
+ * order. Between authors the rule decides; without another one it is the later time, and then the
+ * identity. A message whose time is well ahead counts only once that has come. Removals are kept
+ * like values. What time it is, the own clock does not say alone: where it stands in the past, every
+ * message would be ahead.
+ *
+ * <p>When space runs out, tombstones go, oldest first. Then new keys are refused. A value pins its
+ * whole signed batch, so an update may free nothing: updates may use twice the space.
+ */
+final class LastValueMap {
+  /** Clocks differ; what is further ahead has to wait. */
+  static final long AHEAD_MILLIS = 600_000;
+
+  /** The year 2026: a clock that is before it is wrong for sure. */
+  private static final long FIRST_MILLIS = 1_767_225_600_000L;
+
+  /** So many authors are asked for the time. */
+  private static final int CLOCKS_MAX = 31;
+
+  /** What a tombstone takes on the heap besides its batch, roughly. */
+  private static final int TOMBSTONE_BYTES = 256;
+
+  private final Consumer<Version> onDrop;
+  // Removals that win their key.
+  private final TreeSet<Version> tombstones =
+      new TreeSet<>(LATER.thenComparingLong(Version::number).thenComparing(Version::key));
+  private final Comparator<Version> rule;
+  private final Map<String, Map<PeerId, Authored>> keys = new LinkedHashMap<>();
+  private final TreeMap<Place, Held> batches =
+      new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::number));
+  private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
+  private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
+  private long bytes;
+  private long valueBytes;
+  private long bytesMax;
+  private int size;
+  private long refusals;
+
+  /** One message for one key. */
+  record Version(String key, boolean isRemoved, Batch batch, int index) {
+    PeerId author() {
+      return batch.log().author();
+    }
+
+    long number() {
+      return batch.first() + index;
+    }
+
+    byte[] body() {
+      return batch.message(index);
+    }
+
+    /** Whether the author has said this after the other one. */
+    private boolean isAfter(@Nullable Version other) {
+      if (other == null) {
+        return true;
+      }
+      int byRun = batch.log().equals(other.batch.log())
+          ? 0
+          : RunNumbers.compare(batch.log(), batch.time(), other.batch.log(), other.batch.time());
+      return byRun != 0 ? byRun > 0 : number() > other.number();
+    }
+  }
+
+  /** What one author has said last of a key, and what is to count later. */
+  private static final class Authored {
+    private @Nullable Version now;
+    private @Nullable Version ahead;
+  }
+
+  private record Place(LogId log, long number) {}
+
+  /** A batch with something that counts. */
+  private static final class Held {
+    private final Batch batch;
+    private final BitSet messages = new BitSet();
+    private int uses;
+
+    private Held(Batch batch) {
+      this.batch = batch;
+    }
+  }
+
+  /** The later time, and then the identity. */
+  static final Comparator<Version> LATER =
+      Comparator.comparingLong((Version one) -> one.batch.time()).thenComparing(Version::author);
+
+  /**
+   * Creates an empty table.
+   *
+   * @param bytesMax how many bytes of batches it may hold
+   * @param onDrop gets each tombstone that it drops, and the values that go with it
+   */
+  LastValueMap(long bytesMax, Comparator<Version> rule, Consumer<Version> onDrop) {
+    this.bytesMax = bytesMax;
+    this.rule = rule;
+    this.onDrop = onDrop;
+  }
+
+  /** Sets the limit for what is applied from now on. */
+  void limit(long max) {
+    bytesMax = max;
+  }
+
+  /** What time it is: the later of the own clock and what half of the authors have at least. */
+  long now(long wall) {
+    long[] all = LongStream.concat(
+            clocks.values().stream().mapToLong(Long::longValue), LongStream.of(wall))
+        .filter(clock -> clock >= FIRST_MILLIS)
+        .sorted()
+        .toArray();
+    return all.length == 0 ? wall : Math.max(wall, all[(all.length - 1) / 2]);
+  }
+
+  /**
+   * A message is here.
+   *
+   * @param wall what the own clock says, in milliseconds since 1970
+   * @return whether the value of its key has changed
+   */
+  boolean apply(Version version, long wall) {
+    long time = version.batch.time();
+    clocks.put(version.author(), time);
+    boolean isAhead = time - wall > AHEAD_MILLIS && time - now(wall) > AHEAD_MILLIS;
+    Authored known = keys.getOrDefault(version.key, Map.of()).get(version.author());
+    if (known != null
+        && (!version.isAfter(known.now) || (isAhead && !version.isAfter(known.ahead)))) {
+      return false;
+    }
+    Version before = winner(version.key);
+    Version replaced = known == null ? null : isAhead ? known.ahead : known.now;
+    if ((isAhead || !version.isRemoved) && !makeSpace(version, replaced, isAhead ? null : before)) {
+      refusals++;
+      return false;
+    }
+    hold(version);
+    Map<PeerId, Authored> authors =
+        keys.computeIfAbsent(version.key, none -> new LinkedHashMap<>(2));
+    Authored authored = authors.computeIfAbsent(version.author(), none -> new Authored());
+    if (isAhead) {
+      release(takeAhead(authored));
+      authored.ahead = version;
+      due.computeIfAbsent(time - AHEAD_MILLIS, none -> new LinkedHashSet<>()).add(version);
+      return false;
+    }
+    release(authored.now);
+    authored.now = version;
+    if (authored.ahead != null && !authored.ahead.isAfter(version)) {
+      release(takeAhead(authored));
+    }
+    Version after = winner(version.key);
+    boolean hasChanged = changeWinner(before, after);
+    while (bytes + (long) TOMBSTONE_BYTES * tombstones.size() > bytesMax && !tombstones.isEmpty()) {
+      dropTombstone(tombstones.first());
+    }
+    if (version.isRemoved && isThere(after) && bytes > bytesMax) {
+      drop(version.key, List.of(authored)); // it beat only its own author's value
+    }
+    return hasChanged;
+  }
+
+  /** Drops tombstones of other keys until the version fits; false if it does not. */
+  private boolean makeSpace(Version version, @Nullable Version replaced, @Nullable Version winner) {
+    while (bytesWith(version, replaced) > bytesMax) {
+      Version oldest = tombstones.stream()
+          .filter(one -> !one.key.equals(version.key))
+          .findFirst()
+          .orElse(null);
+      if (oldest == null) {
+        int growth = length(version) - length(winner);
+        return isThere(winner)
+            && (growth <= 0 || valueBytes + growth <= bytesMax)
+            && bytesWith(version, replaced) <= Math.max(bytes, 2 * bytesMax);
+      }
+      dropTombstone(oldest);
+    }
+    return true;
+  }
+
+  private long bytesWith(Version version, @Nullable Version replaced) {
+    Held added = batches.get(place(version));
+    Held freed = replaced == null ? null : batches.get(place(replaced));
+    return bytes
+        + (added == null ? version.batch.size() : 0)
+        - (freed != null && freed != added && freed.uses == 1 ? freed.batch.size() : 0);
+  }
+
+  /** Drops a tombstone with every version that it beats. */
+  private void dropTombstone(Version tombstone) {
+    tombstones.remove(tombstone);
+    drop(tombstone.key, keys.getOrDefault(tombstone.key, Map.of()).values());
+  }
+
+  private void drop(String key, Collection<Authored> some) {
+    for (Authored one : some) {
+      if (one.now != null) {
+        onDrop.accept(one.now);
+      }
+      release(one.now);
+      one.now = null;
+    }
+    keys.computeIfPresent(key, (same, authors) -> {
+      authors.values().removeIf(one -> one.now == null && one.ahead == null);
+      return authors.isEmpty() ? null : authors;
+    });
+  }
+
+  private @Nullable Version takeAhead(Authored authored) {
+    Version ahead = authored.ahead;
+    authored.ahead = null;
+    if (ahead != null) {
+      due.computeIfPresent(
+          ahead.batch.time() - AHEAD_MILLIS,
+          (time, some) -> some.remove(ahead) && some.isEmpty() ? null : some);
+    }
+    return ahead;
+  }
+
+  /** Updates the totals; returns whether the key's value has changed. */
+  private boolean changeWinner(@Nullable Version before, @Nullable Version after) {
+    if (before != null && before.isRemoved) {
+      tombstones.remove(before);
+    }
+    if (after != null && after.isRemoved) {
+      tombstones.add(after);
+    }
+    valueBytes += length(after) - length(before);
+    size += (isThere(after) ? 1 : 0) - (isThere(before) ? 1 : 0);
+    return !Objects.equals(before, after) && (isThere(before) || isThere(after));
+  }
+
+  private static int length(@Nullable Version version) {
+    return version == null || version.isRemoved ? 0 : version.body().length;
+  }
+
+  private static Place place(Version version) {
+    return new Place(version.batch.log(), version.batch.number());
+  }
+
+  private static boolean isThere(@Nullable Version version) {
+    return version != null && !version.isRemoved;
+  }
+
+  private void hold(Version version) {
+    Held held = batches.computeIfAbsent(place(version), none -> new Held(version.batch));
+    held.messages.set(version.index);
+    if (held.uses++ == 0) {
+      bytes += held.batch.size();
+    }
+  }
+
+  private void release(@Nullable Version version) {
+    if (version != null) {
+      Place place = place(version);
+      Held held = batches.get(place);
+      if (held != null) {
+        held.messages.clear(version.index);
+      }
+      if (held != null && --held.uses == 0) {
+        batches.remove(place);
+        bytes -= held.batch.size();
+      }
+    }
+  }
+
+  private @Nullable Version winner(String key) {
+    Version best = null;
+    for (Authored one : keys.getOrDefault(key, Map.of()).values()) {
+      if (one.now != null && (best == null || rule.compare(one.now, best) > 0)) {
+        best = one.now;
+      }
+    }
+    return best;
+  }
+
+  /** What counts for a key now; null if there is nothing. */
+  @Nullable
+  Version get(String key) {
+    Version best = winner(key);
+    return isThere(best) ? best : null;
+  }
+
+  /** The keys that have a value. */
+  Collection<String> keys() {
+    return keys.keySet().stream().filter(key -> get(key) != null).toList();
+  }
+
+  /** How many keys have a value. */
+  int size() {
+    return size;
+  }
+
+  /** When the next message counts that was ahead of its time, in milliseconds since 1970. */
+  OptionalLong nextDue() {
+    return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.firstKey());
+  }
+
+  /** Some messages count from now on; answers whose keys have changed. */
+  Collection<String> wake(long wall) {
+    long now = now(wall);
+    Map<String, Boolean> changed = new LinkedHashMap<>();
+    while (!due.isEmpty() && due.firstKey() <= now) {
+      for (Version ahead : due.pollFirstEntry().getValue()) {
+        String key = ahead.key;
+        Version before = winner(key);
+        for (Authored one : keys.getOrDefault(key, Map.of()).values()) {
+          if (one.ahead != null && one.ahead.batch.time() - now <= AHEAD_MILLIS) {
+            release(one.now);
+            one.now = takeAhead(one);
+          }
+        }
+        if (changeWinner(before, winner(key))) {
+          changed.put(key, true);
+        }
+      }
+    }
+    return changed.keySet();
+  }
+
+  /** The keys of the messages in these batches that count, for the next start. */
+  Collection<Version> versions() {
+    return keys.values().stream()
+        .flatMap(some -> some.values().stream())
+        .flatMap(one -> Stream.of(one.now, one.ahead))
+        .filter(Objects::nonNull)
+        .map(Objects::requireNonNull)
+        .toList();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** How many keys it holds anything of, removed ones included. */
+  int entries() {
+    return keys.size();
+  }
+
+  /** How many messages it had no space for. */
+  long refusals() {
+    return refusals;
+  }
+
+  /** Removes a key as a dropped tombstone would have. */
+  void discard(String key) {
+    changeWinner(winner(key), null);
+    drop(key, keys.getOrDefault(key, Map.of()).values());
+  }
+
+  /** The first batch of a log, from this number on, of which it holds a message. */
+  @Nullable
+  Batch nextBatch(LogId log, long from) {
+    Map.Entry<Place, Held> next = batches.ceilingEntry(new Place(log, from));
+    return next == null || !next.getKey().log.equals(log) ? null : next.getValue().batch;
+  }
+
+  /** A bit for each message of this batch that it holds. */
+  Bytes mask(Batch batch) {
+    Held held = batches.get(new Place(batch.log(), batch.number()));
+    return held == null ? Bytes.EMPTY : Bytes.wrap(held.messages.toByteArray());
+  }
+}

@@ -1,0 +1,175 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.ReaderCommand.AddLate;
+import io.fencewire.bus.message.ReaderCommand.ListGaps;
+import io.fencewire.bus.message.ReaderMessage.Done;
+import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Future;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the messages that arrive after their gap into a reader's dead letters. It has a subscription
+ * of its own, from the reader's first gap on. If the node does not answer, the bookmark restarts the reader.
+ */
+final class LateMessageWatcher {
+  /** Gaps come in bursts, and one new subscription covers them. */
+  private static final long REFRESH_MILLIS = 1_000;
+
+  private final ContextInternal context;
+  private final NodeBus bus;
+  private final Bookmark bookmark;
+  private final long generation;
+  private final ReaderHandler<?> handler;
+  private final Runnable onAdded;
+  private final UndeployHook hook;
+  private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+  private List<LogRange> missing = List.of();
+  private @Nullable SubscriptionClient feed;
+  private @Nullable Batch adding;
+  private boolean isRefreshDue;
+  private boolean hasReportedFull;
+  private volatile boolean over;
+
+  LateMessageWatcher(
+      ContextInternal context,
+      NodeBus bus,
+      Bookmark bookmark,
+      long generation,
+      ReaderHandler<?> handler,
+      Runnable onAdded) {
+    this.context = context;
+    this.bus = bus;
+    this.bookmark = bookmark;
+    this.generation = generation;
+    this.handler = handler;
+    this.onAdded = onAdded;
+    this.hook = new UndeployHook(context, () -> {
+      SubscriptionClient open = end();
+      if (open != null) {
+        open.abandon();
+      }
+      return Future.succeededFuture();
+    });
+    hook.add();
+  }
+
+  /** The reader has passed a gap. */
+  void refreshSoon() {
+    if (!isRefreshDue) {
+      isRefreshDue = true;
+      later(REFRESH_MILLIS, this::refresh);
+    }
+  }
+
+  /** Subscribes to all batches that the reader has missed. */
+  void refresh() {
+    isRefreshDue = false;
+    if (!over) {
+      bookmark
+          .call(new ListGaps())
+          .onSuccess(gaps -> bus.run(context, () -> subscribe(((GapList) gaps).missing())));
+    }
+  }
+
+  private synchronized void subscribe(List<LogRange> batches) {
+    if (over || batches.isEmpty()) {
+      return;
+    }
+    missing = batches;
+    if (feed != null) {
+      feed.beginAgain();
+    } else {
+      RuntimeEnvironment environment = RuntimeEnvironment.of(context.owner());
+      long id = environment.random().nextLong();
+      feed = new SubscriptionClient(
+          bus, context, id, attempt -> wish(id, attempt), this::take, environment.nanoTime());
+      feed.begin();
+    }
+  }
+
+  /** What waits comes again. The node ignores a batch that it has already added. */
+  private Subscribe wish(long id, long attempt) {
+    waiting.clear();
+    CursorOptions late = new CursorOptions(-1, List.of(), null, missing);
+    return new Subscribe(
+        id, attempt, bus.jvm(), handler.topic(), true, 0, List.of(), 0, null, late, null);
+  }
+
+  /** The node logs and retries read errors itself. */
+  private void take(List<Delivery.Part> parts) {
+    for (Delivery.Part part : parts) {
+      if (part.batch() != null) {
+        waiting.add(part.batch());
+      }
+    }
+    addNext();
+  }
+
+  private void addNext() {
+    if (adding == null && feed != null && !waiting.isEmpty()) {
+      Batch batch = waiting.remove();
+      adding = batch;
+      feed.took(batch.size());
+      feed.tellWhatWasTaken();
+      add(batch, 0);
+    }
+  }
+
+  private void add(Batch batch, int from) {
+    if (!over) {
+      bookmark
+          .call(new AddLate(generation, batch, from, handler.policy().retriesLate()))
+          .onSuccess(reply -> bus.run(context, () -> added(batch, from, ((Done) reply).count())));
+    }
+  }
+
+  private void added(Batch batch, int from, int to) {
+    onAdded.run();
+    if (to == batch.count()) {
+      if (!handler.policy().retriesLate()) {
+        bookmark.logSkip("late messages of " + batch.log() + ", and keeps them as dead letters");
+      }
+      adding = null;
+      hasReportedFull = false;
+      addNext();
+      return;
+    }
+    if (to == from && !hasReportedFull) {
+      hasReportedFull = true;
+      handler.reportFailure(context, handler.full(new MessageId(batch.log(), batch.first() + to)));
+    }
+    later(ReaderHandler.FULL_RETRY_MILLIS, () -> add(batch, to));
+  }
+
+  private void later(long millis, Runnable task) {
+    context.owner().setTimer(millis, due -> bus.run(context, task));
+  }
+
+  private synchronized @Nullable SubscriptionClient end() {
+    over = true;
+    return feed;
+  }
+
+  /** Unsubscribes. May be called on any thread. */
+  Future<Void> cancel() {
+    hook.remove();
+    SubscriptionClient open = end();
+    if (open == null) {
+      return Future.succeededFuture();
+    }
+    open.end();
+    return open.stop();
+  }
+}

@@ -1,0 +1,104 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.KnownReaders;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The calls of {@link PeerNetwork} that concern named readers. */
+final class ReaderClient {
+  private static final int NAME_MAX = 255;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+
+  ReaderClient(Vertx vertx, NodeBus bus) {
+    this.vertx = vertx;
+    this.bus = bus;
+  }
+
+  <T> Future<Subscription> read(
+      String topic,
+      String name,
+      Codec<T> codec,
+      BiConsumer<PeerId, Throwable> unreadable,
+      Reading how,
+      Function<Message<T>, Future<Void>> handler) {
+    return bus.call(() -> {
+      check(topic, name);
+      PeerNetwork.given(how, "way to read");
+      PeerNetwork.given(handler, "handler");
+      boolean isFromNow = how.isFromNow();
+      Handler<SyncStatus> statusHandler = how.statusHandler();
+      ReaderHandler<T> application = new ReaderHandler<>(
+          topic, name, codec, handler, how.gaps(), unreadable, how.retryPolicy());
+      return new ReaderRegistration(
+              vertx,
+              timeoutMillis -> bus.call(
+                  () -> ReaderOffsets.of(vertx, bus).open(topic, name, isFromNow, timeoutMillis)),
+              (context, bookmark) -> new DurableReader<>(
+                  context,
+                  bus,
+                  new MessageStream<>(vertx, bus, topic, From.beginning(), PeerNetwork.BYTES)
+                      .statusHandler(statusHandler),
+                  bookmark,
+                  application))
+          .start();
+    });
+  }
+
+  Future<List<ReaderStatus>> list() {
+    return bus.call(() -> ReaderOffsets.of(vertx, bus)
+        .call(new ReaderCall("", "", new ReaderCommand.ListReaders()))
+        .map(reply -> ((KnownReaders) reply)
+            .readers().stream()
+                .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
+                .toList()));
+  }
+
+  Future<List<Gap>> skipped(String topic, String name) {
+    return call(topic, name, ReaderCommand.ListGaps::new).map(reply -> ((GapList) reply).gaps());
+  }
+
+  Future<Void> delete(String topic, String name) {
+    return call(topic, name, ReaderCommand.Delete::new).mapEmpty();
+  }
+
+  ReaderAdmin admin(String topic, String name) {
+    check(topic, name);
+    return new ReaderAdmin(topic, command -> call(topic, name, command));
+  }
+
+  private Future<ReaderMessage> call(String topic, String name, Supplier<ReaderCommand> command) {
+    return bus.call(() -> {
+      check(topic, name);
+      return ReaderOffsets.of(vertx, bus).call(new ReaderCall(topic, name, command.get()));
+    });
+  }
+
+  private static void check(String topic, String name) {
+    TopicMessage.check(topic);
+    int length =
+        PeerNetwork.given(name, "name of a reader").getBytes(StandardCharsets.UTF_8).length;
+    if (length < 1 || length > NAME_MAX) {
+      throw new IllegalArgumentException(
+          "the name of a reader has 1 to " + NAME_MAX + " bytes of UTF-8, not " + length);
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.server.exchange.ConnectionRequests;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks peers, and answers them. */
+record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nanoTime) {
+  private static final int TRIES_MAX = 3;
+  private static final long PAUSE_MILLIS = 100;
+  private static final Duration PATIENCE_MAX = Duration.ofHours(1);
+
+  /** One request, however often it is tried. */
+  private record Call(
+      PeerId peer, String topic, Bytes body, long id, long until, long reachUntil) {}
+
+  static void check(String topic, Duration patience) {
+    TopicMessage.check(topic);
+    if (patience.toMillis() < 1 || patience.compareTo(PATIENCE_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "an answer is waited for from 1ms to 1h, not for " + patience);
+    }
+  }
+
+  /** What is wrong with the size of a request; or null. */
+  static @Nullable PeerException tooLarge(Buffer body) {
+    return body.length() <= WireLimits.PRIVATE_BODY_MAX
+        ? null
+        : new PeerException(
+            Failure.TOO_LARGE,
+            "a request has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not " + body.length()
+                + "; a stream takes any number");
+  }
+
+  Future<Buffer> ask(PeerId peer, String topic, Buffer body, Duration patience) {
+    check(topic, patience);
+    PeerException tooLarge = tooLarge(body);
+    long until = nanoTime.getAsLong() + patience.toNanos();
+    long id = RuntimeEnvironment.of(vertx).random().nextLong();
+    return tooLarge != null
+        ? Future.failedFuture(tooLarge)
+        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, until, until);
+  }
+
+  /**
+   * Asks a peer.
+   *
+   * @param call what the handler knows the request by
+   * @param reachUntil until when it waits for a connection, if there is none
+   */
+  Future<Buffer> ask(
+      PeerId peer, String topic, Bytes body, long call, long until, long reachUntil) {
+    return attempt(new Call(peer, topic, body, call, until, reachUntil), 1);
+  }
+
+  /** Asks the handler of this node. */
+  Future<Buffer> askHere(Asked asked, long millis) {
+    return bus.handle(asked.topic(), () -> asked, Math.max(1, millis))
+        .map(body -> Buffer.buffer(body.toArray()))
+        .recover(problem -> Future.failedFuture(
+            NodeBus.isTimeout(problem)
+                ? new PeerException(Failure.TIMEOUT, "there was no answer in time")
+                : new PeerException(NodeBus.failure(problem), why(problem))));
+  }
+
+  /** What has surely not been processed is tried again: another connection may be there by then. */
+  private Future<Buffer> attempt(Call call, int tries) {
+    return peers
+        .ask(call.peer, call.topic, call.id, call.body, call.until, call.reachUntil)
+        .compose(replied -> {
+          Failure failure = replied.failure();
+          if (failure == null) {
+            return Future.succeededFuture(Buffer.buffer(replied.body().toArray()));
+          }
+          boolean again = failure == Failure.NOT_SENT
+              && tries < TRIES_MAX
+              && call.until - nanoTime.getAsLong() > PAUSE_MILLIS * 1_000_000;
+          return again
+              ? later(() -> attempt(call, tries + 1))
+              : Future.failedFuture(failure(call, failure, replied.body()));
+        });
+  }
+
+  private Future<Buffer> later(Supplier<Future<Buffer>> attempt) {
+    Promise<Buffer> promise = Promise.promise();
+    vertx.setTimer(PAUSE_MILLIS, fired -> attempt.get().onComplete(promise));
+    return promise.future();
+  }
+
+  private static PeerException failure(Call call, Failure failure, Bytes body) {
+    String why = new String(body.toArray(), StandardCharsets.UTF_8);
+    return new PeerException(
+        failure,
+        why.isEmpty()
+            ? switch (failure) {
+              case NOT_CONNECTED -> "there is no connection to " + call.peer.brief();
+              case NO_HANDLER -> call.peer.brief() + " has no handler for '" + call.topic + "'";
+              case BUSY -> "too much is open with " + call.peer.brief() + "; ask again later";
+              case UNSUPPORTED -> call.peer.brief() + " does not know requests";
+              case TIMEOUT -> "there was no answer in time";
+              default -> "";
+            }
+            : why);
+  }
+
+  /**
+   * Has a handler answer.
+   *
+   * @param atOnce how many requests it works on at a time; as many wait, and the others are refused
+   */
+  Future<Subscription> handle(
+      String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
+    TopicMessage.check(topic);
+    if (atOnce < 1) {
+      throw new IllegalArgumentException("a handler works on 1 or more at once, not " + atOnce);
+    }
+    HandlerLimiter places = new HandlerLimiter(atOnce, nanoTime);
+    if (!ConnectionRequests.isInternal(topic)) {
+      return new HandlerRegistration(
+              vertx, bus, topic, places, message -> answer(message, places, handler))
+          .start();
+    }
+    // The node's own handlers never drain: it needs them until its servers stop.
+    return listen(bus, topic, message -> {
+          Runnable refusal = () -> message.fail(NodeBus.BUSY, places.whyFull());
+          places.take(
+              () -> bus.afterTurn(() -> answer(message, places, handler)), refusal, refusal);
+        })
+        .map(consumer -> () -> bus.stop(consumer));
+  }
+
+  static Future<MessageConsumer<BusRecord>> listen(
+      NodeBus bus, String topic, Handler<Message<Asked>> handler) {
+    return bus.listenAlone(
+        bus.addresses().handler(topic), "a handler for '" + topic + "'", Asked.class, handler);
+  }
+
+  /** Completes when it has replied. */
+  private Future<?> answer(
+      Message<Asked> message,
+      HandlerLimiter places,
+      Function<PeerRequest, Future<Buffer>> handler) {
+    return answer(message.body(), handler).andThen(end -> {
+      places.free();
+      if (end.succeeded()) {
+        NodeBus.answer(message, end.result());
+      } else {
+        message.fail(code(message.body().topic(), end.cause()), why(end.cause()));
+      }
+    });
+  }
+
+  /** A job that has begun is never called unprocessed, whatever it fails with. */
+  private static int code(String topic, Throwable problem) {
+    if (problem instanceof NotDelivered undelivered) {
+      return undelivered.code;
+    }
+    return ConnectionRequests.isInternal(topic) && NodeBus.isAbsence(problem)
+        ? NodeBus.ABSENT
+        : 500;
+  }
+
+  /** The JSON gateway could not give a job to its consumer. */
+  static final class NotDelivered extends VertxException {
+    private static final long serialVersionUID = 1;
+
+    private final int code;
+
+    NotDelivered(int code, String message) {
+      super(message, true);
+      this.code = code;
+    }
+  }
+
+  private static String why(Throwable problem) {
+    return Objects.requireNonNullElseGet(problem.getMessage(), problem::toString);
+  }
+
+  private Future<Handled> answer(Asked asked, Function<PeerRequest, Future<Buffer>> handler) {
+    Buffer body = Buffer.buffer(asked.body().toArray());
+    PeerRequest request = new PeerRequest(asked.peer(), asked.topic(), asked.call(), body);
+    Handler<Throwable> reporter = bus.reporter(); // the peer is told, but it is for us to mend
+    Future<Buffer> answer;
+    try {
+      answer = PeerNetwork.given(handler.apply(request), "future of the handler");
+    } catch (Throwable problem) { // an error, too: else the peer would wait for nothing
+      reporter.handle(problem);
+      return Future.failedFuture(problem);
+    }
+    return answer.compose(bytes -> Future.succeededFuture(bytes)
+        .map(given -> Handled.of(
+            PeerNetwork.given(given, "answer; Buffer.buffer() is an empty one").getBytes()))
+        .onFailure(reporter));
+  }
+}

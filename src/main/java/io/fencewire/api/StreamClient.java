@@ -1,0 +1,62 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage.Accepted;
+import io.fencewire.bus.message.DirectMessage.Offered;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.StreamWindow;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** Opens streams to peers, and takes those that they open. What their windows grow by is shared. */
+record StreamClient(
+    Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nanoTime, AtomicLong spare) {
+  Future<PeerStream> open(PeerId peer, String topic) {
+    TopicMessage.check(topic);
+    PeerStream stream = new PeerStream(vertx, bus, peer, topic, nanoTime, spare);
+    return stream
+        .listen()
+        .compose(listening -> peers.open(peer, topic, stream.number()))
+        .compose(stream::opened)
+        .onFailure(problem -> stream.giveUp());
+  }
+
+  Future<Subscription> take(String topic, Handler<PeerStream> taker) {
+    TopicMessage.check(topic);
+    return bus.listenAlone(
+            bus.addresses().streams(topic),
+            "somebody who takes streams on '" + topic + "'",
+            Offered.class,
+            message -> bus.afterTurn(
+                () -> offered(message, taker))) // the application may wait for its end
+        .map(consumer -> () -> bus.stop(consumer));
+  }
+
+  void offered(Message<Offered> message, Handler<PeerStream> taker) {
+    Offered offered = message.body();
+    PeerStream stream =
+        new PeerStream(vertx, bus, offered.peer(), offered.topic(), nanoTime, spare);
+    stream
+        .listen()
+        .onFailure(problem -> {
+          stream.giveUp();
+          message.fail(500, String.valueOf(problem.getMessage()));
+        })
+        .onSuccess(listening -> {
+          NodeBus.answer(message, new Accepted(stream.number(), StreamWindow.SIZE));
+          stream.accept(offered.token(), offered.stream());
+          try {
+            taker.handle(stream);
+          } catch (Throwable problem) {
+            stream.reset(0); // else the peer would wait for a reader
+            throw problem;
+          }
+        });
+  }
+}

@@ -1,0 +1,94 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** One table cursor. It hands on the parts one at a time, also if the taker waits on a virtual thread. */
+final class TableSubscription {
+  private final SubscriptionClient feed;
+  private final ContextInternal context;
+  private final Consumer<Delivery.Part> taker;
+  private final ArrayDeque<Delivery.Part> waiting = new ArrayDeque<>();
+  private boolean isDraining;
+  private volatile boolean over;
+
+  /** Subscribes. To be called on the context. */
+  TableSubscription(
+      NodeBus bus,
+      ContextInternal context,
+      String topic,
+      Supplier<TableState> state,
+      Consumer<Delivery.Part> taker,
+      Runnable onDetach) {
+    RuntimeEnvironment environment = RuntimeEnvironment.of(context.owner());
+    long id = environment.random().nextLong();
+    this.context = context;
+    this.taker = taker;
+    this.feed = new SubscriptionClient(
+        bus,
+        context,
+        id,
+        attempt -> new Subscribe(
+            id,
+            attempt,
+            bus.jvm(),
+            topic,
+            true,
+            0,
+            List.of(),
+            0,
+            null,
+            new CursorOptions(-1, List.of(), state.get()),
+            null),
+        this::take,
+        environment.nanoTime());
+    feed.onDetach(onDetach);
+    feed.begin();
+  }
+
+  private void take(List<Delivery.Part> parts) {
+    waiting.addAll(parts);
+    if (isDraining) {
+      return;
+    }
+    isDraining = true;
+    try {
+      while (!over && !waiting.isEmpty()) {
+        Delivery.Part part = waiting.remove();
+        feed.took(part.batch() == null ? 0 : part.batch().size());
+        taker.accept(part);
+      }
+    } finally {
+      isDraining = false;
+    }
+    feed.tellWhatWasTaken();
+  }
+
+  /** Subscribes again, with the present state. */
+  void refresh() {
+    waiting.clear();
+    feed.beginAgain();
+  }
+
+  /** Unsubscribes. May be called on any thread. */
+  void stop() {
+    over = true;
+    feed.end();
+    feed.stop().onFailure(context::reportException);
+  }
+
+  /** Its verticle is undeployed. */
+  void abandon() {
+    over = true;
+    feed.abandon();
+  }
+}

@@ -1,0 +1,108 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.options.AdminOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+
+/** All that is behind the admin port, put together. To be used from one context. */
+final class AdminRouter {
+  private static final long SECOND_MILLIS = 1_000;
+  private static final long KEEP_ALIVE_MILLIS = 15_000;
+  private static final int ERRORS_FROM = 400;
+  private static final int ERRORS_TO = 600;
+
+  private final Vertx vertx;
+  private final CsrfGuard doorkeeper;
+  private final AdminConnectionLimiter connections;
+  private final SseClientRegistry clients = new SseClientRegistry();
+  private final SseRoutes streams;
+  private final RestRoutes rest;
+  private final AdminMetrics own;
+  private final HealthEndpoints health;
+  private final MetricsEndpoint metrics;
+  private final WebSocketBridge bus;
+
+  /** The site of these nodes; the configuration is shown as it is. */
+  AdminRouter(
+      Vertx vertx,
+      AdminOptions options,
+      List<String> nodes,
+      JsonObject configuration,
+      Duration patience) {
+    this.vertx = vertx;
+    this.connections = new AdminConnectionLimiter(patience.toNanos());
+    this.doorkeeper = new CsrfGuard(Set.copyOf(options.names()));
+    List<NodeClient> views =
+        nodes.stream().map(node -> new NodeClient(vertx, node)).toList();
+    EventHistory history = new EventHistory(System.currentTimeMillis());
+    this.streams = new SseRoutes(views, history, clients);
+    this.rest =
+        new RestRoutes(views, new ConnectionReport(history), configuration, VersionInfo.json());
+    this.own = new AdminMetrics(connections, clients, rest, history);
+    this.health = new HealthEndpoints(vertx, views);
+    this.metrics = new MetricsEndpoint(views, own);
+    this.bus = new WebSocketBridge(vertx, nodes, connections);
+  }
+
+  /** All its routes. */
+  Router router() {
+    Router router = Router.router(vertx);
+    router.route().failureHandler(HttpProblem::answerFailure);
+    streams.route(router, rest);
+    rest.route(router);
+    rest.routeFigures(router, own);
+    rest.routeLog(router, new LogLevels(LoggerFactory.getILoggerFactory()));
+    Buffer description =
+        Buffer.buffer(ClasspathResource.bytes("openapi.json")); // a test holds it to the routes
+    router
+        .get("/openapi.json")
+        .handler(turn -> HttpResponder.send(turn, HttpResponder.JSON, description));
+    new DashboardAssets().route(router);
+    health.route(router);
+    metrics.route(router);
+    bus.route(router);
+    for (int status = ERRORS_FROM; status < ERRORS_TO; status++) {
+      router.errorHandler(status, HttpProblem::answerFailure);
+    }
+    HttpMethodGuard methods = new HttpMethodGuard(router);
+    router
+        .route()
+        .order(-1) // before all others
+        .handler(turn -> {
+          connections.asked(turn.request(), System.nanoTime());
+          doorkeeper.check(turn);
+        })
+        .handler(methods::check)
+        .handler(CsrfGuard::checkType);
+    return router;
+  }
+
+  /** Somebody has connected. */
+  void opened(HttpConnection connection) {
+    connections.opened(connection, System.nanoTime());
+  }
+
+  /** Begins to hear what the nodes announce. */
+  void begin() {
+    streams.listen();
+    vertx.setPeriodic(SECOND_MILLIS, second -> {
+      connections.look(System.nanoTime());
+      streams.everySecond();
+    });
+    vertx.setPeriodic(KEEP_ALIVE_MILLIS, due -> clients.keepAlive());
+  }
+
+  /** Ends all streams. */
+  Future<?> close() {
+    metrics.close();
+    return streams.close();
+  }
+}

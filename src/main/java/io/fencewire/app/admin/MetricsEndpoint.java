@@ -1,0 +1,147 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.ServerAnswer.ServerStats;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ServerId;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.config.MeterFilterReply;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.micrometer.backends.BackendRegistries;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The metrics of all nodes, asked for when they are read; behind them those of the JVM, and
+ * Vert.x's own where it was started with them. Of a node in several JVMs each tells what it counts
+ * itself, so that sums over all of them are right.
+ */
+final class MetricsEndpoint {
+  private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
+  private static final int SERVER_DIGITS = 8;
+
+  /**
+   * What Prometheus's own check finds wrong with names of Micrometer: a count that counts nothing,
+   * and a unit.
+   */
+  private static final MeterFilter RIGHT_NAMES = new MeterFilter() {
+    @Override
+    public MeterFilterReply accept(Meter.Id id) {
+      return id.getName().equals("process.cpu.time")
+          ? MeterFilterReply.DENY
+          : MeterFilterReply.NEUTRAL;
+    }
+
+    @Override
+    public Meter.Id map(Meter.Id id) {
+      return id.getName().equals("system.cpu.count") ? id.withName("system.cpus") : id;
+    }
+  };
+
+  private final List<NodeClient> nodes;
+  private final AdminMetrics own;
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final Collected collected = new Collected();
+
+  MetricsEndpoint(List<NodeClient> nodes, AdminMetrics own) {
+    this.nodes = nodes;
+    this.own = own;
+    registry.getPrometheusRegistry().register(collected);
+    registry.config().meterFilter(RIGHT_NAMES);
+    new ClassLoaderMetrics().bindTo(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+  }
+
+  /** What was asked for last. */
+  private static final class Collected implements MultiCollector {
+    private MetricSnapshots last = MetricSnapshots.builder().build();
+
+    @Override
+    public MetricSnapshots collect() {
+      return last;
+    }
+  }
+
+  void route(Router router) {
+    router.get("/metrics").handler(this::scrape);
+  }
+
+  void close() {
+    registry.close();
+  }
+
+  private void scrape(RoutingContext turn) {
+    Future.all(nodes.stream().map(NodeClient::figuresHere).toList())
+        .onFailure(turn::fail)
+        .onSuccess(all -> {
+          collected.last = families(all.list());
+          HttpResponder.send(turn, TYPE, Buffer.buffer(registry.scrape() + platform()));
+        });
+  }
+
+  private MetricSnapshots families(List<NodeMetrics> all) {
+    MetricFamilies families = new MetricFamilies();
+    for (int i = 0; i < nodes.size(); i++) {
+      Labels node = Labels.of("node", nodes.get(i).name());
+      NodeMetrics figures = all.get(i);
+      figures
+          .servers()
+          .forEach((id, stats) ->
+              families.add("server", server(node, id), stats.gauges(), withZeros(stats)));
+      figures
+          .parts()
+          .forEach(part -> families.add(
+              part.name(),
+              part.instance().isEmpty() ? node : node.add("member", part.instance()),
+              part.stats().gauges(),
+              part.stats().counters()));
+    }
+    RoleStats ours = own.read();
+    families.add("admin", Labels.EMPTY, ours.gauges(), ours.counters());
+    return families.snapshots();
+  }
+
+  /** A reason that has not been seen yet is a zero, so that its first time is an increase. */
+  private static Map<String, Long> withZeros(ServerStats stats) {
+    Map<String, Long> counters = new HashMap<>();
+    for (CloseReason reason : CloseReason.values()) {
+      counters.put("closes." + EnumNames.of(reason), 0L);
+    }
+    for (CloseOrigin origin : CloseOrigin.values()) {
+      counters.put("origins." + EnumNames.of(origin), 0L);
+    }
+    counters.putAll(stats.counters());
+    return counters;
+  }
+
+  private static Labels server(Labels node, ServerId id) {
+    return node.add("server", id.toString().substring(0, SERVER_DIGITS));
+  }
+
+  private static String platform() {
+    return BackendRegistries.getDefaultNow() instanceof PrometheusMeterRegistry platform
+        ? platform.scrape()
+        : "";
+  }
+}

@@ -1,0 +1,293 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.api.JsonCommands;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.app.admin.NodeMetrics.Part;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer.BookAnswer;
+import io.fencewire.bus.message.RoleAnswer.Here;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
+import io.fencewire.bus.message.RoleAnswer.TopicsAnswer;
+import io.fencewire.bus.message.RoleMessage.Snapshot;
+import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.bus.message.RoleQuestion.AskServers;
+import io.fencewire.bus.message.ServerAnswer.FlightAnswer;
+import io.fencewire.bus.message.ServerAnswer.Load;
+import io.fencewire.bus.message.ServerAnswer.LoadsAnswer;
+import io.fencewire.bus.message.ServerAnswer.Refusal;
+import io.fencewire.bus.message.ServerAnswer.RefusalsAnswer;
+import io.fencewire.bus.message.ServerAnswer.ServerStats;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.ServerId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One node, as the admin port sees it: asked and told things over the bus, and nothing else. */
+final class NodeClient {
+  /** How long a part of the node may take for its answer. */
+  static final long ANSWER_MILLIS = 2_000;
+
+  /** The roles that are no servers. */
+  static final List<Role> ROLES = List.of(Role.HEARTBEAT, Role.GOSSIP, Role.REFRESH);
+
+  private final NodeBus bus;
+  private final boolean clustered;
+  private final PeerNetwork network;
+  private final JsonCommands commands;
+  private final CoalescingQuery<JsonObject> peers;
+  private final CoalescingQuery<NodeMetrics> figures;
+  private final CoalescingQuery<NodeMetrics> figuresHere;
+
+  /** The node with this name. */
+  NodeClient(Vertx vertx, String node) {
+    this.bus = new NodeBus(vertx, node);
+    this.clustered = vertx.isClustered();
+    this.network = PeerNetwork.of(vertx, node);
+    this.commands = new JsonCommands(network);
+    this.peers = new CoalescingQuery<>(this::askPeers);
+    this.figures = new CoalescingQuery<>(this::askAll);
+    this.figuresHere = new CoalescingQuery<>(this::askHere);
+  }
+
+  /** Its name. */
+  String name() {
+    return bus.addresses().node();
+  }
+
+  /** The node as an application has it. */
+  PeerNetwork network() {
+    return network;
+  }
+
+  /** Carries out a command of the bus's JSON form, whose arguments are the body. */
+  Future<JsonObject> command(String what, JsonObject arguments) {
+    if (arguments.containsKey("do")) {
+      return Future.failedFuture(
+          HttpProblem.of(400, "there is no key 'do' in this command").with("key", "do"));
+    }
+    return commands.execute(arguments.copy().put("do", what));
+  }
+
+  /** Its connections, in the JSON form of the bus. */
+  Future<JsonObject> peers() {
+    return peers.ask();
+  }
+
+  /** What its parts count, in all its JVMs. */
+  Future<NodeMetrics> figures() {
+    return figures.ask();
+  }
+
+  /** What its parts in this JVM count; no other JVM is asked, as one may hang. */
+  Future<NodeMetrics> figuresHere() {
+    return figuresHere.ask();
+  }
+
+  /** Its topics, with how many items of each were delivered. */
+  Future<JsonObject> topics() {
+    return ask(Role.GOSSIP, new RoleQuestion.AskTopics(), TopicsAnswer.class).map(answer -> {
+      JsonArray topics = new JsonArray();
+      new TreeMap<>(answer.delivered())
+          .forEach((topic, count) ->
+              topics.add(new JsonObject().put("topic", topic).put("delivered", count)));
+      return new JsonObject().put("topics", topics).put("others", answer.others());
+    });
+  }
+
+  /** Its address book. */
+  Future<JsonObject> book() {
+    return ask(Role.REFRESH, new RoleQuestion.AskBook(), BookAnswer.class).map(answer -> {
+      JsonArray addresses = new JsonArray();
+      answer
+          .addresses()
+          .forEach(known -> addresses.add(new JsonObject()
+              .put("address", known.address().toString())
+              .put("source", known.source())
+              .put("seenSeconds", known.seenSeconds())
+              .put("failures", known.failures())
+              .put("reachedSeconds", known.reachedSeconds())
+              .put("anchor", known.anchor())));
+      return new JsonObject().put("addresses", addresses);
+    });
+  }
+
+  /**
+   * What the flight recorders of its servers hold, line by line, one server after the other. A server
+   * that is gone is left out. Fails if none answers.
+   */
+  Future<List<String>> flight() {
+    return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
+        .compose(known -> each(known.servers(), new ServerCommand.AskFlight(), FlightAnswer.class)
+            .map(answers -> {
+              if (answers.isEmpty()) {
+                throw new IllegalStateException("no server of node '" + name() + "' did answer");
+              }
+              return known.servers().stream()
+                  .map(answers::get)
+                  .filter(Objects::nonNull)
+                  .flatMap(answer -> answer.lines().stream())
+                  .toList();
+            }));
+  }
+
+  private <T extends BusRecord> Future<T> ask(Role role, BusRecord question, Class<T> answer) {
+    return bus.ask(bus.addresses().role(role), question, ANSWER_MILLIS, answer)
+        .recover(problem -> Future.failedFuture(new IllegalStateException(
+            "the " + role.word() + " of node '" + name() + "' did not answer", problem)));
+  }
+
+  /** The figures of its servers. A server that is gone is left out. */
+  Future<Map<ServerId, ServerStats>> servers() {
+    return servers(new ServerCommand.AskStats(), ServerStats.class);
+  }
+
+  /** The commands that its servers have refused lately, as far as they remember them. */
+  Future<List<Refusal>> refusals() {
+    return servers(new ServerCommand.AskRefusals(), RefusalsAnswer.class)
+        .map(answers -> answers.values().stream()
+            .flatMap(answer -> answer.refusals().stream())
+            .toList());
+  }
+
+  /** The list of the bus, with what each connection carries where its server says that. */
+  private Future<JsonObject> askPeers() {
+    return commands
+        .execute(new JsonObject().put("do", "peers"))
+        .compose(list -> loads().map(loads -> {
+          for (Object each : list.getJsonArray("peers")) {
+            JsonObject connection = (JsonObject) each;
+            Load load = loads.get(connection.getString("token"));
+            if (load != null) {
+              connection
+                  .put("ageMillis", load.ageNanos() / 1_000_000)
+                  .put("bytesIn", load.bytesIn())
+                  .put("bytesOut", load.bytesOut())
+                  .put("queuedBytes", load.queuedBytes());
+            }
+          }
+          return list;
+        }));
+  }
+
+  private Future<Map<String, Load>> loads() {
+    return servers(new ServerCommand.AskLoads(), LoadsAnswer.class).map(answers -> {
+      Map<String, Load> loads = new HashMap<>();
+      answers
+          .values()
+          .forEach(
+              answer -> answer.loads().forEach(load -> loads.put(load.token().text(), load)));
+      return loads;
+    });
+  }
+
+  /** Asks each server that gossip has heard of. Where gossip is silent, there is no answer. */
+  private <T extends BusRecord> Future<Map<ServerId, T>> servers(
+      BusRecord question, Class<T> answer) {
+    return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
+        .compose(known -> each(known.servers(), question, answer))
+        .otherwise(Map.of());
+  }
+
+  /** Asks each of these servers. A server that does not answer is left out. */
+  private <T extends BusRecord> Future<Map<ServerId, T>> each(
+      List<ServerId> servers, BusRecord question, Class<T> answer) {
+    Map<ServerId, T> answers = new HashMap<>();
+    return Future.join(servers.stream()
+            .map(server -> bus.ask(bus.addresses().server(server), question, ANSWER_MILLIS, answer)
+                .onSuccess(given -> answers.put(server, given)))
+            .toList())
+        .transform(all -> Future.succeededFuture(answers));
+  }
+
+  private Future<NodeMetrics> askAll() {
+    List<Part> parts = new ArrayList<>();
+    Future<?> roles = clustered
+        ? instances()
+            .compose(known -> Future.join(known.stream()
+                .map(instance -> ask(instance).onSuccess(parts::add))
+                .toList()))
+        : Future.join(
+            ROLES.stream().map(role -> role(role).onSuccess(parts::add)).toList());
+    Future<?> reach =
+        Future.join(bus.members().stream().map(jvm -> ways(jvm, parts)).toList());
+    Future<Map<ServerId, ServerStats>> servers = servers();
+    return Future.join(roles, reach, servers)
+        .transform(all -> Future.succeededFuture(new NodeMetrics(servers.result(), parts)));
+  }
+
+  private Future<NodeMetrics> askHere() {
+    List<Part> parts = new ArrayList<>();
+    Map<ServerId, ServerStats> servers = new HashMap<>();
+    Future<?> roles = Future.join(
+        ROLES.stream().map(role -> roleHere(role).onSuccess(parts::add)).toList());
+    String reach = bus.addresses().reach(bus.jvm());
+    Future<?> counted = Future.join(Stream.of(bus.addresses().role(Role.SERVER), reach)
+        .map(knowing -> bus.askHere(knowing, new AskServers(), ANSWER_MILLIS, ServersAnswer.class)
+            .compose(known -> Future.join(known.servers().stream()
+                .map(server -> bus.askHere(
+                        bus.addresses().server(server),
+                        new ServerCommand.AskStats(),
+                        ANSWER_MILLIS,
+                        ServerStats.class)
+                    .onSuccess(stats -> servers.put(server, stats)))
+                .toList())))
+        .toList());
+    return Future.join(roles, ways(bus.jvm(), parts), counted)
+        .transform(all -> Future.succeededFuture(new NodeMetrics(servers, parts)));
+  }
+
+  /** What a JVM has counted in the parts that are no roles. */
+  private Future<?> ways(String jvm, List<Part> parts) {
+    return Future.join(
+        counted("reach", jvm, bus.addresses().reach(jvm)).onSuccess(parts::add),
+        counted("work", jvm, bus.addresses().work(jvm)).onSuccess(parts::add),
+        counted("history", jvm, bus.addresses().history(jvm)).onSuccess(parts::add));
+  }
+
+  private Future<Part> counted(String what, String jvm, String address) {
+    var there = new NodeBus.RemoteListener(jvm, address);
+    return bus.ask(there, new RoleQuestion.AskStats(), ANSWER_MILLIS, RoleStats.class)
+        .map(stats -> new Part(what, jvm, stats));
+  }
+
+  private Future<Part> roleHere(Role role) {
+    return bus.askHere(
+            bus.addresses().role(role), new RoleQuestion.AskInstance(), ANSWER_MILLIS, Here.class)
+        .compose(here -> ask(here.instance()));
+  }
+
+  /** Asks this role for its figures; fails if no JVM plays it. */
+  Future<Part> role(Role role) {
+    return ask(role, new RoleQuestion.AskStats(), RoleStats.class)
+        .map(stats -> new Part(role.word(), "", stats));
+  }
+
+  private Future<Part> ask(RoleInstance instance) {
+    return bus.ask(instance, new RoleQuestion.AskStats(), ANSWER_MILLIS, RoleStats.class)
+        .map(
+            stats -> new Part(instance.role().word(), clustered ? instance.toString() : "", stats));
+  }
+
+  /** The instances of roles in all JVMs, as its servers know them. */
+  private Future<Set<RoleInstance>> instances() {
+    return servers(new ServerCommand.Inspect(), Snapshot.class)
+        .map(answers -> answers.values().stream()
+            .flatMap(snapshot -> snapshot.instances().stream())
+            .collect(Collectors.toSet()));
+  }
+}

@@ -1,0 +1,183 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.api.From;
+import io.fencewire.api.JsonCommands;
+import io.fencewire.api.Message;
+import io.fencewire.api.MessageStream;
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerEvent;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event streams: what happens to the connections of all nodes, with what happened before for
+ * those who come back; a picture of all figures every second for those who ask for it; the messages
+ * of one topic.
+ */
+final class SseRoutes {
+  private static final String FIGURES = "figures";
+  private static final String AFTER = "after";
+  private static final Set<String> KINDS = Set.of("connected", "disconnected", "abandoned");
+
+  private final List<NodeClient> nodes;
+  private final EventHistory history;
+  private final SseClientRegistry streams;
+  private final List<Subscription> subscriptions = new ArrayList<>();
+  private boolean drawing;
+
+  SseRoutes(List<NodeClient> nodes, EventHistory history, SseClientRegistry streams) {
+    this.nodes = nodes;
+    this.history = history;
+    this.streams = streams;
+  }
+
+  /** Adds the routes. */
+  void route(Router router, RestRoutes rest) {
+    router.get("/api/v1/events").handler(this::events);
+    router.get("/api/v1/topics/:topic/messages").handler(turn -> messages(turn, rest.node(turn)));
+  }
+
+  /** Hears what the nodes announce, from now on. */
+  void listen() {
+    for (NodeClient node : nodes) {
+      subscriptions.add(node.network().onEvent(event -> heard(node, event)));
+    }
+  }
+
+  /** To be called every second. */
+  void everySecond() {
+    if (streams.isWanted(FIGURES) && !drawing) {
+      drawing = true;
+      picture().onComplete(drawn -> {
+        drawing = false;
+        if (drawn.succeeded()) {
+          streams.send(FIGURES, SseClientRegistry.event(FIGURES, drawn.result()));
+        }
+      });
+    }
+  }
+
+  /** Ends all streams, and hears no more. */
+  Future<?> close() {
+    streams.close();
+    return Future.join(subscriptions.stream().map(Subscription::cancel).toList());
+  }
+
+  private void heard(NodeClient node, PeerEvent event) {
+    EventHistory.Entry entry =
+        history.add(node.name(), ConnectionReport.of(event), System.currentTimeMillis());
+    String kind = entry.json().getString("event");
+    streams.send(kind, SseClientRegistry.event(kind, entry.sequence(), entry.json()));
+  }
+
+  private void events(RoutingContext turn) {
+    String figures = turn.request().getParam(FIGURES, "false");
+    if (!figures.equals("true") && !figures.equals("false")) {
+      throw HttpProblem.of(400, "figures must be true or false, not '" + figures + "'")
+          .with("key", FIGURES);
+    }
+    boolean wanted = figures.equals("true");
+    long known = lastSeen(turn);
+    SseClientRegistry.Client client = streams.open(
+        turn, kind -> KINDS.contains(kind) || (wanted && kind.equals(FIGURES)), () -> {});
+    for (EventHistory.Entry entry :
+        known < 0 ? List.<EventHistory.Entry>of() : history.since(known)) {
+      client.send(
+          SseClientRegistry.event(entry.json().getString("event"), entry.sequence(), entry.json()));
+    }
+  }
+
+  /**
+   * The number of the last event that the client has seen; negative if it has seen none. A page that
+   * connects anew can't set the header.
+   */
+  private static long lastSeen(RoutingContext turn) {
+    @Nullable String header = turn.request().getHeader("Last-Event-ID");
+    @Nullable String said = header == null ? turn.request().getParam(AFTER) : header;
+    if (said == null) {
+      return -1;
+    }
+    try {
+      return Long.parseLong(said);
+    } catch (NumberFormatException e) {
+      throw HttpProblem.of(
+          400,
+          (header == null ? AFTER : "Last-Event-ID") + " must be the id of an event, not '" + said
+              + "'");
+    }
+  }
+
+  private void messages(RoutingContext turn, NodeClient node) {
+    String topic = turn.pathParam("topic");
+    From from = from(turn.request());
+    MessageStream<Buffer> messages =
+        from == null ? node.network().subscribe(topic) : node.network().replay(topic, from);
+    SseClientRegistry.Client client = streams.open(turn, kind -> false, messages::cancel);
+    messages.exceptionHandler(client::fail);
+    messages.caughtUpHandler(all -> client.send(
+        SseClientRegistry.event("complete", new JsonObject().put("topic", topic)), messages));
+    messages.handler(message -> client.send(message(message), messages));
+    messages.gapHandler(
+        gap -> client.send(SseClientRegistry.event("gap", JsonCommands.gap(topic, gap)), messages));
+  }
+
+  /** Where the client wants to begin; null for now. */
+  private static @Nullable From from(HttpServerRequest request) {
+    @Nullable String start = request.getParam("from");
+    @Nullable String last = request.getParam("last");
+    @Nullable String after = request.getParam(AFTER);
+    if (Stream.of(start, last, after).filter(Objects::nonNull).count() > 1) {
+      throw HttpProblem.of(400, "from, last and after say where to begin; one of them is enough");
+    }
+    try {
+      if (after != null) {
+        return From.after(MessageId.parse(after));
+      }
+      if (last != null) {
+        return From.last(Integer.parseInt(last));
+      }
+    } catch (NumberFormatException noNumber) {
+      throw HttpProblem.of(400, "last must be a whole number, not '" + last + "'")
+          .with("key", "last");
+    }
+    if (start != null && !start.equals("start")) {
+      throw HttpProblem.of(400, "from must be start, not '" + start + "'").with("key", "from");
+    }
+    return start == null ? null : From.beginning();
+  }
+
+  private static Buffer message(Message<Buffer> message) {
+    return SseClientRegistry.event("message", JsonCommands.message(message));
+  }
+
+  /**
+   * All connections and figures of all nodes; a node that does not answer is there without them.
+   */
+  private Future<JsonObject> picture() {
+    long at = System.currentTimeMillis();
+    return Future.join(nodes.stream().map(SseRoutes::picture).toList())
+        .map(all -> new JsonObject().put("at", at).put("nodes", new JsonArray(all.list())));
+  }
+
+  private static Future<JsonObject> picture(NodeClient node) {
+    JsonObject drawn = new JsonObject().put("node", node.name());
+    Future<JsonObject> peers = node.peers().otherwise(absent -> new JsonObject());
+    Future<JsonObject> figures = node.figures().map(NodeMetrics::toJson);
+    return Future.join(peers, figures)
+        .transform(all -> Future.succeededFuture(drawn
+            .put("peers", peers.result().getJsonArray("peers"))
+            .put("figures", figures.result())));
+  }
+}

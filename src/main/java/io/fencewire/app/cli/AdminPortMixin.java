@@ -1,0 +1,120 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.options.NodeSettings;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.ListenAddress;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/** The options of all commands for a running node: where it is, and how its answer is shown. */
+final class AdminPortMixin {
+  private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
+  private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+
+  private final Map<String, String> environment;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--admin",
+      paramLabel = "HOST:PORT",
+      description = "The node's admin port; if not given, FENCEWIRE_ADMIN_HOST and"
+          + " FENCEWIRE_ADMIN_PORT say where it is, else it is 127.0.0.1:4180.")
+  private @Nullable DialTarget target;
+
+  @Option(
+      names = "--node",
+      paramLabel = "NAME",
+      description = "Which node is meant, if the port is for several; the first if not given.")
+  private @Nullable String node;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      defaultValue = "30s",
+      description = "How long an answer may take; ${DEFAULT-VALUE} if not given.")
+  private Duration timeout = Duration.ZERO;
+
+  @Option(names = "--json", description = "Print the answer as JSON, as the admin port gave it.")
+  private boolean json;
+
+  /** Without an option, this environment says where the node is. */
+  AdminPortMixin(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
+  /**
+   * Asks the node that the options name.
+   *
+   * @throws IllegalArgumentException if the options can't be meant
+   */
+  AdminClient client() {
+    return client(Duration.ZERO);
+  }
+
+  /** The same for a question that the node itself gives up in time, and this long to hear of it. */
+  AdminClient client(Duration grace) {
+    if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException("--timeout must be 100ms to 1h");
+    }
+    return new AdminClient(target(), node, timeout.plus(grace));
+  }
+
+  /** How long an answer may take. */
+  Duration timeout() {
+    return timeout;
+  }
+
+  /** Prints an answer as it was asked for. */
+  void print(JsonObject answer, Function<JsonObject, String> forPeople) {
+    line().getOut().println(json ? answer.encodePrettily() : forPeople.apply(answer));
+  }
+
+  /** Whether the answer is to be JSON. */
+  boolean json() {
+    return json;
+  }
+
+  /** Which of the options that lead to a running node were given. */
+  List<String> given() {
+    return given("--admin", "--node", "--timeout");
+  }
+
+  /** Which of these options were given. */
+  List<String> given(String... options) {
+    ParseResult parsed = line().getParseResult();
+    return Stream.of(options).filter(parsed::hasMatchedOption).toList();
+  }
+
+  /** The command line that these options are part of. */
+  CommandLine line() {
+    return Objects.requireNonNull(spec).commandLine();
+  }
+
+  private DialTarget target() {
+    return target == null ? reachable(NodeSettings.admin(environment)) : target;
+  }
+
+  /** A node that listens everywhere is asked on loopback. */
+  private static ListenAddress reachable(ListenAddress listening) {
+    if (listening.port() == 0) {
+      throw new IllegalArgumentException(
+          "FENCEWIRE_ADMIN_PORT = 0 is any free port; --admin HOST:PORT would say which");
+    }
+    boolean everywhere = listening.inetAddress().isAnyLocalAddress();
+    String loopback = listening.ip().contains(":") ? "::1" : "127.0.0.1";
+    return everywhere ? new ListenAddress(loopback, listening.port()) : listening;
+  }
+}

@@ -1,0 +1,92 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.common.EnumNames;
+import io.fencewire.common.QuantityParser;
+import io.fencewire.options.NetworkProfile;
+import io.fencewire.options.PathParser;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Transport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** How the words of a command line are read. The type of the option's field chooses the reader. */
+final class ArgumentConverters {
+  private static final Pattern PERCENTAGE = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?%");
+
+  private ArgumentConverters() {}
+
+  /** Makes this command line and its subcommands read words so. */
+  static void register(CommandLine line) {
+    NetworkProfile[] networks = NetworkProfile.values();
+    // The launcher's own options are Integer and Long, and keep its readers.
+    line.registerConverter(int.class, or("is not a whole number such as 5", Integer::valueOf))
+        .registerConverter(long.class, or("is not a whole number of 64 bits", Long::valueOf))
+        .registerConverter(
+            double.class, or("is not a percentage such as 1% or 0.5%", ArgumentConverters::share))
+        .registerConverter(
+            Duration.class, or("is not a duration such as 500ms, 30s or 2m", text -> {
+              Duration duration = QuantityParser.duration(text);
+              QuantityParser.durationWarning(text).ifPresent(why -> warn(line, text, why));
+              return duration;
+            }))
+        .registerConverter(Path.class, text -> {
+          PathParser.local().warning(text).ifPresent(why -> warn(line, text, why));
+          return PathParser.local().parse(text);
+        })
+        .registerConverter(
+            Transport.class,
+            or("is neither tls nor plain", text -> constant(Transport.values(), text)))
+        .registerConverter(
+            NetworkProfile.class,
+            or(
+                "is no network; one of " + Arrays.toString(networks) + " would be right",
+                text -> constant(networks, text)))
+        .registerConverter(DialTarget.class, ArgumentConverters::target);
+  }
+
+  private static void warn(CommandLine line, String text, String why) {
+    line.getErr().println("warning: '" + text + "': " + why);
+  }
+
+  /** Reads a word, or says what is wrong with it. */
+  private static <T> ITypeConverter<T> or(String otherwise, ITypeConverter<T> reader) {
+    return text -> {
+      try {
+        return reader.convert(text);
+      } catch (QuantityParser.FormatException wrong) {
+        throw new TypeConversionException(
+            "'" + text + "' " + otherwise + "; " + wrong.getMessage());
+      } catch (IllegalArgumentException | ArithmeticException wrong) {
+        throw new TypeConversionException("'" + text + "' " + otherwise);
+      }
+    };
+  }
+
+  private static double share(String text) {
+    if (!PERCENTAGE.matcher(text).matches()) {
+      throw new IllegalArgumentException(text);
+    }
+    return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;
+  }
+
+  /** The constant with this name, in lower case and with hyphens. */
+  private static <E extends Enum<E>> E constant(E[] all, String text) {
+    return Arrays.stream(all)
+        .filter(one -> EnumNames.of(one).replace('_', '-').equals(text))
+        .findAny()
+        .orElseThrow(() -> new IllegalArgumentException(text));
+  }
+
+  private static DialTarget target(String text) {
+    try {
+      return DialTarget.parse(text);
+    } catch (IllegalArgumentException wrong) {
+      throw new TypeConversionException(String.valueOf(wrong.getMessage()));
+    }
+  }
+}

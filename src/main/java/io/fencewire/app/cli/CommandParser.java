@@ -1,0 +1,277 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.app.launcher.LaunchCheck;
+import io.fencewire.app.launcher.LaunchCheck.Launch;
+import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.common.InvisibleCharacters;
+import io.vertx.core.internal.logging.LoggerFactory;
+import io.vertx.launcher.application.VertxApplication;
+import io.vertx.launcher.application.VertxApplicationHooks;
+import io.vertx.launcher.application.impl.VertxApplicationCommand;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * The command line: the subcommands of {@code fencewire}, and without one a start by the Vert.x
+ * launcher, whose own options these are. Exit codes: 0 for success, 1 for a run that failed, 2 for
+ * a command line or a configuration that can't be meant.
+ */
+@Command(
+    name = "fencewire",
+    description = {
+      "A peer node for the JVM: no stale task can harm a live connection.",
+      "Without a COMMAND it starts a node with the options of the Vert.x launcher."
+    },
+    footer = {
+      "",
+      "Every key of the configuration is an environment variable too: peers.inbound is",
+      "FENCEWIRE_PEERS_INBOUND, and wins over -conf. 'fencewire config' shows all of them.",
+      "",
+      "Exit codes: 0 done, 1 it failed, 2 it was asked for wrongly, 130 or 143 ended by a signal."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    versionProvider = CommandParser.Version.class,
+    subcommands = {
+      DevnetCommand.class,
+      KeygenCommand.class,
+      ConfigCommand.class,
+      PeersCommand.class,
+      PublishCommand.class,
+      SubscribeCommand.class,
+      ConnectCommand.class,
+      DisconnectCommand.class,
+      BanCommand.class,
+      RequestCommand.class,
+      SendFileCommand.class,
+      ReceiveCommand.class,
+      LogCommand.class,
+      RecordCommand.class,
+      ReplayCommand.class,
+      AutoComplete.GenerateCompletion.class,
+      CommandLine.HelpCommand.class
+    })
+public final class CommandParser implements Callable<Integer> {
+  /** Looks like an option, and is none that is known. */
+  private static final Pattern MISTYPED =
+      Pattern.compile("--[A-Za-z][A-Za-z-]*(=.*)?", Pattern.DOTALL);
+
+  @Option(
+      names = {"-V", "--version"},
+      versionHelp = true,
+      description = "Print the version.")
+  @SuppressWarnings("UnusedVariable") // the parser itself acts on it
+  private boolean version;
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "VERTICLE",
+      description = "The main verticle's class, if it is not the node itself.")
+  @SuppressWarnings("UnusedVariable") // LaunchCheck reads it from what was parsed
+  private @Nullable String verticle;
+
+  @Spec
+  private @Nullable CommandSpec spec;
+
+  private final Surroundings around;
+  private final ToIntFunction<Launch> launcher;
+
+  private CommandParser(Surroundings around, ToIntFunction<Launch> launcher) {
+    this.around = around;
+    this.launcher = launcher;
+  }
+
+  /** Runs a command line, or gives a start that was found right to the launcher. */
+  public static int run(String[] args, Surroundings around, ToIntFunction<Launch> launcher) {
+    return commandLine(around, launcher)
+        .setOut(TerminalInfo.writer(System.out, around.properties()))
+        .setErr(TerminalInfo.writer(System.err, around.properties()))
+        .execute(args);
+  }
+
+  @Override
+  public Integer call() {
+    ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
+    return launcher.applyAsInt(LaunchCheck.check(parsed, around));
+  }
+
+  /** The parser, with one line for a person who mistyped something. */
+  static CommandLine commandLine(Surroundings around, ToIntFunction<Launch> launcher) {
+    CommandLine line = new CommandLine(
+        new CommandParser(around, launcher), new Ground(around, CommandLine.defaultFactory()));
+    ArgumentConverters.register(line);
+    launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
+    for (String speaking : List.of("publish", "request")) {
+      Objects.requireNonNull(line.getSubcommands().get(speaking))
+          .setPosixClusteredShortOptionsAllowed(false)
+          .setUnmatchedOptionsArePositionalParams(true); // "-5 degrees" is a text
+    }
+    return line.setOptionsCaseInsensitive(true)
+        .setExpandAtFiles(false) // "@alice" is one, too
+        .setAllowSubcommandsAsOptionParameters(true)
+        .setExecutionStrategy(parsed -> execute(parsed, around))
+        .setParameterExceptionHandler(CommandParser::misused)
+        .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
+  }
+
+  /** Runs what was typed, if it is what was meant. */
+  private static int execute(ParseResult parsed, Surroundings around) {
+    ParseResult last = parsed;
+    while (last.hasSubcommand()) {
+      last = last.subcommand();
+    }
+    CommandLine command = last.commandSpec().commandLine();
+    List<String> args = parsed.originalArgs();
+    if (args.stream().anyMatch(InvisibleCharacters::areLost)) {
+      throw new ParameterException(command, "lost"); // said by the handler
+    }
+    String folder = around.properties().getOrDefault("user.dir", "");
+    if (InvisibleCharacters.areLost(folder)) { // the JDK itself fails there
+      throw new ParameterException(
+          command, "the current directory, " + folder + ", " + InvisibleCharacters.LOST);
+    }
+    int end = args.contains("--") ? args.indexOf("--") : args.size();
+    for (String text : args.subList(0, end)) {
+      if (MISTYPED.matcher(text).matches()
+          && last.commandSpec().positionalParameters().stream()
+              .anyMatch(said -> text.equals(said.getValue()))) {
+        throw new ParameterException(
+            command, "Unknown option: '" + text + "'; a text that begins so stands behind --");
+      }
+    }
+    return new CommandLine.RunLast().execute(parsed);
+  }
+
+  /** The launcher's own description of its options, so that none means two things. */
+  private static List<OptionSpec> launcherOptions() {
+    CommandSpec launcher = CommandSpec.forAnnotatedObject(new VertxApplicationCommand(
+        new VertxApplication(new String[0]),
+        VertxApplicationHooks.DEFAULT,
+        LoggerFactory.getLogger(CommandParser.class)));
+    return launcher.options().stream().map(CommandParser::labelled).toList();
+  }
+
+  private static OptionSpec labelled(OptionSpec option) {
+    String name = option.longestName();
+    String label = "JSON";
+    if (name.endsWith("port")) {
+      label = "PORT";
+    } else if (name.endsWith("host")) {
+      label = "HOST";
+    } else if (name.endsWith("instances")) {
+      label = "N";
+    } else if (name.endsWith("seconds")) {
+      label = "SECONDS";
+    }
+    return OptionSpec.builder(option).paramLabel(label).build();
+  }
+
+  private static int misused(ParameterException problem, String[] args) {
+    String message = Arrays.stream(args)
+        .filter(InvisibleCharacters::areLost)
+        .findFirst()
+        .map(lost -> "'" + lost + "' " + InvisibleCharacters.LOST)
+        .orElseGet(() -> message(problem));
+    return misused(problem.getCommandLine(), message);
+  }
+
+  private static int misused(CommandLine command, String why) {
+    command.getErr().println("fencewire: " + why.replaceAll("\\R", " "));
+    command.getErr().flush();
+    return CommandLine.ExitCode.USAGE;
+  }
+
+  private static String message(ParameterException problem) {
+    for (var number : LaunchCheck.numbers().entrySet()) {
+      if (problem.getArgSpec() instanceof OptionSpec option
+          && problem.getValue() != null
+          && List.of(option.names()).contains(number.getKey())) {
+        return number.getKey() + " = " + problem.getValue() + " is wrong: " + number.getValue();
+      }
+    }
+    String message = String.valueOf(problem.getMessage()).replaceFirst("^Error: ", "");
+    if (problem instanceof UnmatchedArgumentException unmatched) {
+      if (!unmatched.isUnknownOption()
+          && problem.getCommandLine().getCommand() instanceof CommandParser start
+          && start.verticle != null
+          && !start.verticle.contains(".")) { // a class would have a package
+        message = "there is no command '" + start.verticle + "'"
+            + InvisibleCharacters.hint(start.verticle);
+      }
+      String command = problem.getCommandLine().getCommandSpec().qualifiedName();
+      message += "; see '" + command + " --help'";
+    }
+    return message;
+  }
+
+  /** A command that finds an argument wrong throws an {@link IllegalArgumentException}. */
+  private static int failed(Exception problem, CommandLine command) {
+    if (problem instanceof IllegalArgumentException) {
+      return misused(command, String.valueOf(problem.getMessage()));
+    }
+    String why =
+        problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;
+    command.getErr().println("fencewire " + command.getCommandName() + " failed: " + why);
+    command.getErr().flush();
+    return CommandLine.ExitCode.SOFTWARE;
+  }
+
+  /** Makes the commands, and gives the environment to those that need it. */
+  private record Ground(Surroundings around, CommandLine.IFactory others)
+      implements CommandLine.IFactory {
+    /** The commands that talk to a running node. */
+    private static final Map<Class<?>, Function<AdminPortMixin, ?>> TALKING = Map.of(
+        PeersCommand.class, PeersCommand::new,
+        PublishCommand.class, PublishCommand::new,
+        SubscribeCommand.class, SubscribeCommand::new,
+        RequestCommand.class, RequestCommand::new,
+        ConnectCommand.class, ConnectCommand::new,
+        DisconnectCommand.class, DisconnectCommand::new,
+        BanCommand.class, BanCommand::new,
+        LogCommand.class, LogCommand::new,
+        RecordCommand.class, RecordCommand::new);
+
+    @Override
+    public <K> K create(Class<K> type) throws Exception {
+      if (type == ConfigCommand.class) {
+        return type.cast(new ConfigCommand(around.environment()));
+      }
+      Function<AdminPortMixin, ?> talking = TALKING.get(type);
+      return talking == null
+          ? others.create(type)
+          : type.cast(talking.apply(new AdminPortMixin(around.environment())));
+    }
+  }
+
+  /** Which Fencewire this is. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      String version = CommandParser.class.getPackage().getImplementationVersion();
+      return new String[] {
+        "fencewire " + Objects.requireNonNullElse(version, "(from class files)"),
+        "Java " + Runtime.version()
+      };
+    }
+  }
+}

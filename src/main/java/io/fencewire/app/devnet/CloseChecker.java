@@ -1,0 +1,207 @@
+package io.fencewire.app.devnet;
+
+import io.fencewire.app.devnet.AuditedConnection.Close;
+import io.fencewire.app.devnet.AuditedConnection.End;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.server.ServerOptions;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Says whether the end of a connection is explained: both ends must tell it, agree on it, and name
+ * a reason for which a healthy network closes connections. Where they don't, it says whether the
+ * machine was so late that a sound node could do no better.
+ *
+ * @param shutdownAt when the devnet began to shut down
+ * @param rival whether the same two nodes had another connection at the same time
+ * @param relayLost whether it ran through another node that lost one of the two at that time
+ * @param machine how late the machine was, and when
+ */
+record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLag machine) {
+  /** How far apart two closes may be that count as made at the same moment, in nanoseconds. */
+  static final long SAME_MOMENT_NANOS = 2_000_000_000L;
+
+  /** What a machine that is late can do to a connection of two sound nodes. */
+  enum Excuse {
+    /** One end said why it closes, and the other found the socket closed before it read that. */
+    LOST_GOODBYE,
+    /** The handshake took longer than an end waits. */
+    SLOW_HANDSHAKE
+  }
+
+  private static final ServerOptions.Times TIMES =
+      ServerOptions.at(new ListenAddress("127.0.0.1", 0)).times();
+
+  /** How long an end that closes gives the other to read why. */
+  private static final long FLUSH_NANOS = TIMES.flush().toNanos();
+
+  private static final long HANDSHAKE_NANOS = TIMES.handshake().toNanos();
+
+  private static final Set<CloseReason> DUPLICATE = EnumSet.of(
+      CloseReason.TIE_BREAK,
+      CloseReason.SUPERSEDED,
+      CloseReason.ALREADY_CONNECTED,
+      CloseReason.ALREADY_CONNECTING);
+
+  private static final Set<CloseReason> ROOM_MADE =
+      EnumSet.of(CloseReason.ROTATION, CloseReason.SURPLUS, CloseReason.EVICTED);
+
+  /** Why it is not explained; empty if it is. */
+  Optional<String> objection(AuditedConnection session) {
+    if (isAttemptCutShort(session) || isCutOnItsWay(session)) {
+      return Optional.empty();
+    }
+    if (session.ends().size() < 2) {
+      return isAttemptGivenUp(session) ? Optional.empty() : Optional.of("only one end tells it");
+    }
+    End one = session.ends().get(0);
+    End other = session.ends().get(1);
+    if (one.close() == null || other.close() == null) {
+      return Optional.of("the other end never noticed");
+    }
+    return one.close().isOwn() && other.close().isOwn()
+        ? objectionToBoth(one.close(), other.close())
+        : objectionToOne(one.close(), other.close());
+  }
+
+  /**
+   * Whether a dialer gave up, for a good reason, after it knew who answers and before the other end
+   * knew who dials: then only the dialer can name this connection, which was LIVE nowhere.
+   */
+  private boolean isAttemptGivenUp(AuditedConnection session) {
+    Close close = session.ends().get(0).close();
+    return !session.wasLive()
+        && close != null
+        && close.isOwn()
+        && (close.reason() == CloseReason.LOOKED || objectionTo(close).isEmpty());
+  }
+
+  /** Whether its relay lost an end, and each end says so or had a good reason of its own. */
+  private boolean isCutOnItsWay(AuditedConnection session) {
+    return relayLost
+        && session.ends().stream()
+            .map(End::close)
+            .allMatch(close -> close != null
+                && (close.origin() == CloseOrigin.SOCKET || objectionTo(close).isEmpty()));
+  }
+
+  /** Whether one end shut down while the other was still shaking hands: it was LIVE nowhere. */
+  private boolean isAttemptCutShort(AuditedConnection session) {
+    return !session.wasLive()
+        && session.ends().stream()
+            .map(End::close)
+            .anyMatch(close -> close != null && isShutdown(close));
+  }
+
+  private Optional<String> objectionToBoth(Close one, Close other) {
+    long first = Math.min(one.at(), other.at());
+    long last = Math.max(one.at(), other.at());
+    if (last - first - machine.loops().within(first, last) > SAME_MOMENT_NANOS) {
+      return Optional.of("each end closed it for itself, at different times");
+    }
+    return objectionTo(one).or(() -> objectionTo(other));
+  }
+
+  private Optional<String> objectionToOne(Close one, Close other) {
+    Close own = one.isOwn() ? one : other;
+    Close told = one.isOwn() ? other : one;
+    if (!own.isOwn()) {
+      return Optional.of("neither end closed it");
+    }
+    if (told.origin() != CloseOrigin.PEER) {
+      return Optional.of("the other end was not told why");
+    }
+    if (own.reason() != told.reason() && !areBothDuplicate(own, told)) {
+      return Optional.of("the ends give different reasons");
+    }
+    return objectionTo(own);
+  }
+
+  private static boolean areBothDuplicate(Close one, Close other) {
+    return DUPLICATE.contains(one.reason()) && DUPLICATE.contains(other.reason());
+  }
+
+  private boolean isShutdown(Close close) {
+    return close.reason() == CloseReason.SHUTDOWN && close.at() >= shutdownAt;
+  }
+
+  private Optional<String> objectionTo(Close close) {
+    CloseReason reason = close.reason();
+    if (ROOM_MADE.contains(reason)) {
+      return Optional.empty();
+    }
+    if (reason == CloseReason.SHUTDOWN) {
+      return isShutdown(close) ? Optional.empty() : Optional.of("nobody was shutting down");
+    }
+    if (DUPLICATE.contains(reason)) {
+      return rival ? Optional.empty() : Optional.of("there was no other connection of this pair");
+    }
+    return Optional.of(reason + " is no reason of a healthy network");
+  }
+
+  /**
+   * What a late machine made of a connection whose end is not explained; empty if it was not late
+   * then, or if that explains nothing.
+   */
+  Optional<Excuse> excuse(AuditedConnection session) {
+    List<Close> closes = new ArrayList<>();
+    for (End end : session.ends()) {
+      Close close = end.close();
+      if (close == null) {
+        return Optional.empty();
+      }
+      closes.add(close);
+    }
+    long first = closes.stream().mapToLong(Close::at).min().orElseThrow();
+    long last = closes.stream().mapToLong(Close::at).max().orElseThrow();
+    if (isGoodbyeLost(closes) && machine.loops().within(first - FLUSH_NANOS, last) > 0) {
+      return Optional.of(Excuse.LOST_GOODBYE);
+    }
+    long late = machine.loops().within(first - HANDSHAKE_NANOS, last)
+        + machine.handshakes().within(first - HANDSHAKE_NANOS, last);
+    return isHandshakeSlow(session, closes) && late > 0
+        ? Optional.of(Excuse.SLOW_HANDSHAKE)
+        : Optional.empty();
+  }
+
+  /**
+   * One end closed it as it may, and the other has seen nothing but the end of the socket, at least
+   * as much later as the first one waits for its goodbye to be read.
+   */
+  private boolean isGoodbyeLost(List<Close> closes) {
+    if (closes.size() < 2) {
+      return false;
+    }
+    Close said = closes.get(isInOrder(closes.get(0)) ? 0 : 1);
+    Close unheard = closes.get(said.equals(closes.get(0)) ? 1 : 0);
+    long heardLate = machine.hearing().within(said.at() - FLUSH_NANOS, said.at());
+    return isInOrder(said)
+        && unheard.origin() == CloseOrigin.SOCKET
+        && unheard.at() - said.at() + heardLate >= FLUSH_NANOS;
+  }
+
+  /**
+   * One end gave the handshake up because it took too long. The other says what it was told, or
+   * that the socket ended, or had a good reason of its own. If only one end knew who the other is,
+   * the other may have given up, and only it can tell.
+   */
+  private boolean isHandshakeSlow(AuditedConnection session, List<Close> closes) {
+    boolean gaveUp = (closes.size() == 1 && !session.wasLive())
+        || closes.stream().anyMatch(close -> close.reason() == CloseReason.HANDSHAKE_TIMEOUT);
+    return gaveUp
+        && closes.stream()
+            .allMatch(close -> close.reason() == CloseReason.HANDSHAKE_TIMEOUT
+                || close.reason() == CloseReason.NO_REASON_GIVEN
+                || close.origin() == CloseOrigin.SOCKET
+                || isInOrder(close));
+  }
+
+  private boolean isInOrder(Close close) {
+    return close.isOwn() && objectionTo(close).isEmpty();
+  }
+}

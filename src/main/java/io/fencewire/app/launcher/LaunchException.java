@@ -1,0 +1,18 @@
+package io.fencewire.app.launcher;
+
+import io.fencewire.common.InvisibleCharacters;
+
+/** A start that was asked for wrongly: names the key, the value and what would be right. */
+public final class LaunchException extends IllegalArgumentException {
+  private static final long serialVersionUID = 1;
+  private static final int SHOWN_MAX = 120;
+
+  LaunchException(String name, Object value, String right) {
+    super(name + " = " + shortened(InvisibleCharacters.shown(String.valueOf(value))) + " is wrong: "
+        + right);
+  }
+
+  private static String shortened(String value) {
+    return value.length() <= SHOWN_MAX ? value : value.substring(0, SHOWN_MAX) + "…";
+  }
+}

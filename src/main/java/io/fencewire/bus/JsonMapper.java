@@ -1,0 +1,152 @@
+package io.fencewire.bus;
+
+import io.fencewire.bus.message.Announcement;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.Judgement;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How what an application sees looks in JSON: tokens, identities and sessions are texts, for JSON
+ * has no 64-bit numbers; bytes are base64, and text too if they are UTF-8; words of our enums are
+ * in lower case.
+ */
+public final class JsonMapper {
+  private JsonMapper() {}
+
+  /** A question to a validator or a handler, or an event. */
+  static JsonObject of(BusRecord record) {
+    if (record instanceof Judge question) {
+      JsonArray messages = new JsonArray();
+      question.messages().forEach(body -> messages.add(base64(body.toArray())));
+      return new JsonObject()
+          .put("topic", question.topic())
+          .put("messages", messages)
+          .put("author", question.log().author().toString())
+          .put("from", question.from() == null ? null : question.from().toString());
+    }
+    if (record instanceof Asked asked) {
+      JsonObject request = new JsonObject()
+          .put("peer", asked.peer().toString())
+          .put("topic", asked.topic())
+          .put("call", HexFormat.of().toHexDigits(asked.call()));
+      return withBody(request, asked.body().toArray());
+    }
+    if (record instanceof Announcement announcement) {
+      return of(announcement.event());
+    }
+    throw new IllegalArgumentException("no JSON form of a " + record.getClass().getSimpleName());
+  }
+
+  /** One connection. Where it runs through another peer, there is no address. */
+  public static JsonObject of(PeerConnection connection) {
+    PeerId relay = connection.address().relay();
+    ListenAddress address = relay == null ? connection.address() : ListenAddress.NOWHERE;
+    return new JsonObject()
+        .put("token", connection.token().text())
+        .put("peer", connection.peer().toString())
+        .put("address", address.toString())
+        .put("through", relay == null ? null : relay.toString())
+        .put("direction", EnumNames.of(connection.direction()))
+        .put("nodeType", EnumNames.of(connection.traits().nodeType()))
+        .put("version", connection.traits().version())
+        .put("extensions", connection.traits().extensions())
+        .put("session", HexFormat.of().toHexDigits(connection.session()));
+  }
+
+  /** What a validator's answer in JSON means; fails if it means nothing. */
+  static Judgement judgement(Object answer) {
+    Object said = answer instanceof JsonObject json ? json.getValue("judgement") : answer;
+    for (Judgement judgement : Judgement.values()) {
+      if (EnumNames.of(judgement).equals(said)) {
+        return judgement;
+      }
+    }
+    throw new IllegalArgumentException(
+        "a validator answers {\"judgement\": \"accept\"}, \"ignore\" or \"reject\", not " + answer);
+  }
+
+  /**
+   * What a handler's answer in JSON means. Fails if it means nothing, and with a {@link
+   * ReplyException} if it says that the handler has failed; the peer is told the message.
+   */
+  static Handled handled(Object answer) {
+    if (answer instanceof JsonObject json && json.size() == 1) {
+      if (json.getValue("text") instanceof String text) {
+        return Handled.of(text.getBytes(StandardCharsets.UTF_8));
+      }
+      if (json.getValue("body") instanceof String base64) {
+        return Handled.of(bytes(base64));
+      }
+      if (json.getValue("error") instanceof String error) {
+        throw new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 500, error);
+      }
+    }
+    throw new IllegalArgumentException(
+        "a handler answers {\"body\": \"<base64>\"}, {\"text\": \"...\"}"
+            + " or {\"error\": \"...\"}, and nothing else");
+  }
+
+  /** Adds the bytes of a message: {@code body} in base64, and {@code text} if it is UTF-8. */
+  public static JsonObject withBody(JsonObject json, byte[] bytes) {
+    return json.put("body", base64(bytes)).put("text", text(bytes));
+  }
+
+  /** The bytes of a text in base64, of either alphabet. */
+  public static byte[] bytes(String base64) {
+    try {
+      return Base64.getDecoder().decode(base64.replace('-', '+').replace('_', '/'));
+    } catch (IllegalArgumentException problem) {
+      throw new IllegalArgumentException("body is not base64: " + problem.getMessage(), problem);
+    }
+  }
+
+  /** What became of a connection. */
+  public static JsonObject of(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected connected) {
+      return of(connected.connection()).put("event", "connected");
+    }
+    if (event instanceof PeerEvent.Disconnected over) {
+      return of(over.connection())
+          .put("event", "disconnected")
+          .put("reason", EnumNames.of(over.reason()))
+          .put("origin", EnumNames.of(over.origin()));
+    }
+    PeerEvent.Abandoned abandoned = (PeerEvent.Abandoned) event;
+    return new JsonObject()
+        .put("event", "abandoned")
+        .put("session", HexFormat.of().toHexDigits(abandoned.session()))
+        .put("peer", abandoned.peer().toString())
+        .put("reason", EnumNames.of(abandoned.reason()))
+        .put("origin", EnumNames.of(abandoned.origin()));
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** Null if it is none: then the bytes mean something else. */
+  private static @Nullable String text(byte[] bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException noText) {
+      return null;
+    }
+  }
+}

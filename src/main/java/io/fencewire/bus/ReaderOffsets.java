@@ -1,0 +1,90 @@
+package io.fencewire.bus;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
+import io.fencewire.peer.Gap;
+import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.shareddata.Shareable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets and dead letters of named readers. The node stores them. Applications in its JVM call
+ * it from any thread, because a round trip on the bus for each message would cost more than the message.
+ */
+public interface ReaderOffsets extends Shareable {
+  /** A running reader's hold on its name, for one generation. Its calls take effect in their order. */
+  interface Bookmark {
+    /** Where the reader continues, as of now. */
+    ReaderPosition position();
+
+    /** What is before this offset is older than the reader. */
+    void moveStart(Position start);
+
+    /**
+     * Remembers a gap. No later offset of its log is saved before the gap is.
+     *
+     * @param batches those that may arrive late; null if none can
+     */
+    void skip(Gap gap, @Nullable LogRange batches);
+
+    /** Saves an offset. It waits for the fsync of earlier gaps and dead letters of its log. */
+    void put(Position offset);
+
+    /** Logs and counts messages that were skipped. */
+    void logSkip(String messages);
+
+    /** Executes a command for this reader. */
+    Future<ReaderMessage> call(ReaderCommand command);
+
+    /** Whether the reader must open its name again: it was moved, or its node does not answer. */
+    boolean isStale();
+
+    /** Is called on any thread when this may have become stale, or a retry may be due. */
+    void onChange(Runnable listener);
+
+    /** Releases the name. */
+    Future<Void> close();
+  }
+
+  /**
+   * Takes a name. Gives null if another reader of the node still has it after the timeout.
+   *
+   * @param isFromNow whether a new one begins behind all that there is
+   */
+  Future<@Nullable Bookmark> open(String topic, String name, boolean isFromNow, long timeoutMillis);
+
+  /** Executes a command. */
+  Future<ReaderMessage> call(ReaderCall call);
+
+  /** Those of all nodes that run in this Vert.x, by the nodes' names. */
+  static LocalMap<String, ReaderOffsets> all(Vertx vertx) {
+    return vertx.sharedData().getLocalMap("fencewire.bookmarks");
+  }
+
+  /** Those of a node: in this JVM if it runs here, else in another one. */
+  static ReaderOffsets of(Vertx vertx, NodeBus bus) {
+    ReaderOffsets here = all(vertx).get(bus.addresses().node());
+    if (here == null && !bus.isClustered()) {
+      throw new IllegalStateException("node '" + bus.addresses().node()
+          + "' does not run in this JVM; it stores the readers' offsets");
+    }
+    return here != null ? here : new RemoteReaderOffsets(vertx, bus);
+  }
+
+  /** Takes the cluster's lock on a reader's name. */
+  static Future<Lock> lock(
+      Vertx vertx, NodeBus bus, String topic, String name, long timeoutMillis) {
+    return vertx
+        .sharedData()
+        .getLockWithTimeout(
+            "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name,
+            timeoutMillis);
+  }
+}

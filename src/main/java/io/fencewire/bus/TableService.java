@@ -1,0 +1,124 @@
+package io.fencewire.bus;
+
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the node does for the tables of its applications: it keeps them for the next start, and gives
+ * them to other nodes.
+ */
+public interface TableService extends Shareable {
+  /** A table as long as an application has it. */
+  interface Holder extends Shareable {
+    /** Whether it has all there is. */
+    boolean isComplete();
+
+    /** Whether it has taken in its file. Saving it before that would lose the file's values. */
+    boolean isLoaded();
+
+    /** Whether it has taken in anything since the last call. */
+    boolean takeChanged();
+
+    /** What it has now. */
+    Saved save();
+
+    /** Its topic is deleted: it is empty when this returns. Called on any thread. */
+    void forget();
+
+    /** Answers another node's pull. */
+    SyncReply read(PullRequest request);
+
+    /** The batches that a released node may merge; null if none may be served. */
+    @Nullable
+    List<Batch> snapshot();
+
+    /** Its node now runs in this JVM. Called on any thread. */
+    void nodeHasStarted();
+
+    /** Nothing more comes. */
+    void nodeHasEnded();
+  }
+
+  /** A message that counts for a key. */
+  record Mark(int index, String key, boolean isRemoved) {}
+
+  /** A batch, and which of its messages count. */
+  record Kept(Batch batch, List<Mark> marks) {}
+
+  /**
+   * Which batches a table's values stand for.
+   *
+   * @param covered ranges for which it has another table's result
+   * @param refused batches that it had no space for
+   * @param forgotten batches that {@code forget} deleted
+   * @param dropped ranges in which a dropped tombstone may be
+   * @param dropTimes for each of their logs, the latest time of such a tombstone
+   * @param horizon the latest author's time of what was dropped
+   * @param coveredAt the time when a range was last covered
+   * @param staleKeys keys that a dropped tombstone may have removed
+   */
+  record Coverage(
+      List<LogRange> applied,
+      List<LogRange> covered,
+      List<LogRange> refused,
+      List<LogRange> forgotten,
+      List<LogRange> dropped,
+      Map<LogId, Long> dropTimes,
+      long horizon,
+      long coveredAt,
+      List<String> staleKeys) {
+    /** The same for another key function, which has to see each batch that a log still has. */
+    public Coverage inherited(long wallMillis) {
+      return new Coverage(
+          List.of(),
+          Stream.concat(applied.stream(), covered.stream()).toList(),
+          refused,
+          forgotten,
+          dropped,
+          dropTimes,
+          horizon,
+          wallMillis,
+          staleKeys);
+    }
+  }
+
+  /** A table as it was. The file of a released node has no coverage. */
+  record Saved(List<Kept> batches, @Nullable Coverage coverage) {}
+
+  /**
+   * An application has a table from now on.
+   *
+   * @return what its file or an open table of that name has; null if there is nothing
+   */
+  Future<@Nullable Saved> open(String topic, String name, Holder holder);
+
+  /** Keeps a table for the next start, if it is the oldest open one of its name. */
+  Future<Void> save(String topic, String name, Holder holder);
+
+  /** The application has it no more. */
+  Future<Void> close(String topic, String name, Holder holder);
+
+  /** How many bytes a table may have. */
+  long bytesMax();
+
+  /** The open tables of a node as keys, also while the node does not run. */
+  static LocalMap<Holder, Boolean> holders(Vertx vertx, String node) {
+    return vertx.sharedData().getLocalMap("fencewire.tables." + node);
+  }
+
+  /** Those of all nodes that run in this Vert.x, by the nodes' names. */
+  static LocalMap<String, TableService> all(Vertx vertx) {
+    return vertx.sharedData().getLocalMap("fencewire.tables");
+  }
+}

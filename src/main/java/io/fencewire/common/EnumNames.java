@@ -1,0 +1,13 @@
+package io.fencewire.common;
+
+import java.util.Locale;
+
+/** The word for a constant in logs, JSON, figures and configurations. */
+public final class EnumNames {
+  private EnumNames() {}
+
+  /** Its name in lower case, such as {@code tie_break}. */
+  public static String of(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,325 @@
+package io.fencewire.gossip;
+
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.JournalRecord;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.replica.LocalStore;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The accepted batches of all logs, in the order in which they were accepted, as far as there is
+ * room: the oldest go first, and topics in use have the most of it. Each link and each subscriber
+ * reads it at its own pace. Here the topics of retention rules count as topics in use.
+ */
+final class BatchCache {
+  private final long bytesMax;
+  private final ItemFormat form;
+  private final LogRegistry logs;
+  private final JoinTracker joining;
+  private final TopicUsageTracker interest;
+  private final GossipPort port;
+  private final LocalStore store;
+  private final Predicate<String> isSubscribed;
+  private final GossipCounters tally;
+  private final Set<LogState> advanced = new LinkedHashSet<>();
+
+  // The newest are in a ring, all of them. Older ones that were spared, because others had to make
+  // room, stand beside it, by row and position.
+  private @Nullable CachedBatch[] ring = new CachedBatch[1_024];
+  private long begin;
+  private long end;
+  private final Map<RetentionClass, TreeMap<Long, CachedBatch>> spared = new LinkedHashMap<>();
+  private final long[] bytes = new long[2];
+  private int size;
+
+  // For each age limit in milliseconds, the position before which all is older.
+  private final Map<Long, Long> expiredUpTo = new HashMap<>();
+
+  /** An empty journal. */
+  BatchCache(
+      long bytesMax,
+      ItemFormat form,
+      LogRegistry logs,
+      JoinTracker joining,
+      TopicUsageTracker interest,
+      GossipPort port,
+      LocalStore store,
+      Predicate<String> isSubscribed,
+      GossipCounters tally) {
+    this.store = store;
+    this.isSubscribed = isSubscribed;
+    this.bytesMax = bytesMax;
+    this.form = form;
+    this.logs = logs;
+    this.joining = joining;
+    this.interest = interest;
+    this.port = port;
+    this.tally = tally;
+    for (RetentionClass row : List.of(RetentionClass.WANTED, RetentionClass.OTHERS)) {
+      spared.put(row, new TreeMap<>());
+    }
+  }
+
+  /**
+   * Accepts a batch: from now on links and subscribers find it here.
+   *
+   * @param holders the links that have sent it
+   */
+  void accept(LogState log, Batch batch, List<GossipLink> holders, CachedBatch.Use use, long now) {
+    CachedBatch entry = hold(log, batch, holders, use, now, now);
+    joining.accepted(entry);
+    advanced(log);
+    tally.accepted(batch, use);
+    port.accepted(batch);
+    entry.setOrder(store.addLive(
+        batch,
+        interest.row(log.topic(), now),
+        log.introducer() == null || isSubscribed.test(log.topic())));
+  }
+
+  /** The validator has refused a correctly signed batch. */
+  void refuse(LogState log, Batch batch, boolean isRejected) {
+    log.refuse(batch, isRejected);
+    store.refuse(batch);
+  }
+
+  /** Takes a batch that this node has had before it started. */
+  void restore(LogState log, JournalRecord stored, CachedBatch.Use use, long acceptedAt, long now) {
+    CachedBatch entry = hold(log, stored.batch(), List.of(), use, acceptedAt, now);
+    entry.handOver();
+    entry.setOrder(stored.order());
+  }
+
+  private CachedBatch hold(
+      LogState log,
+      Batch batch,
+      List<GossipLink> holders,
+      CachedBatch.Use use,
+      long acceptedAt,
+      long now) {
+    RetentionClass row = interest.row(log.topic(), now) == RetentionClass.OTHERS
+        ? RetentionClass.OTHERS
+        : RetentionClass.WANTED;
+    CachedBatch entry =
+        new CachedBatch(log, batch, end, acceptedAt, holders, use, form.items(batch), row);
+    add(entry);
+    log.accept(entry, acceptedAt);
+    logs.accepted(log);
+    return entry;
+  }
+
+  private void add(CachedBatch entry) {
+    if (end - begin == ring.length) {
+      grow();
+    }
+    ring[index(end++)] = entry;
+    size++;
+    bytes[slot(entry.row())] += entry.cost();
+    while (bytes() > bytesMax && size > 1) {
+      RetentionClass row = RetentionClass.tooLarge(bytes[slot(RetentionClass.OTHERS)], bytesMax);
+      if (row == entry.row() && bytes[slot(row)] == entry.cost()) {
+        break; // its log does not know it yet, so it can't be evicted
+      }
+      drop(oldest(row));
+      tally.add(GossipCounter.EXPIRED);
+    }
+  }
+
+  private static int slot(RetentionClass row) {
+    return row == RetentionClass.WANTED ? 0 : 1;
+  }
+
+  /** Drops the batches that are too old for their row. */
+  void expire(JournalOptions options, long now) {
+    for (long keepMillis :
+        options.rows().stream().mapToLong(options::keepMillis).distinct().toArray()) {
+      long keepNanos = TimeUnit.MILLISECONDS.toNanos(keepMillis);
+      CachedBatch next = from(expiredUpTo.getOrDefault(keepMillis, 0L));
+      while (next != null && now - next.acceptedAt() > keepNanos) {
+        if (options.keepMillis(interest.row(next.log().topic(), now)) == keepMillis) {
+          remove(next);
+        }
+        expiredUpTo.put(keepMillis, next.position() + 1);
+        next = from(next.position() + 1);
+      }
+    }
+  }
+
+  /** Drops the batches of a topic. */
+  void forget(String topic) {
+    logs.of(topic).stream().flatMap(LogState::all).toList().forEach(this::remove);
+  }
+
+  /** The ring has no holes, so the batches before this one leave it. */
+  private void remove(CachedBatch entry) {
+    while (begin <= entry.position()) {
+      CachedBatch next = Objects.requireNonNull(ring[index(begin)]);
+      ring[index(begin++)] = null;
+      rowOf(next.row()).put(next.position(), next);
+    }
+    rowOf(entry.row()).remove(entry.position());
+    drop(entry);
+  }
+
+  /** A topic is in use now: what there is of it has the room of such topics. */
+  void wants(Iterable<LogState> topic) {
+    for (LogState log : topic) {
+      CachedBatch entry = log.heldFrom(0);
+      while (entry != null) {
+        if (entry.row() == RetentionClass.OTHERS) {
+          bytes[slot(RetentionClass.OTHERS)] -= entry.cost();
+          bytes[slot(RetentionClass.WANTED)] += entry.cost();
+          if (rowOf(RetentionClass.OTHERS).remove(entry.position()) != null) {
+            rowOf(RetentionClass.WANTED).put(entry.position(), entry);
+          }
+          entry.isWanted();
+        }
+        entry = log.heldFrom(entry.number() + 1);
+      }
+    }
+  }
+
+  private NavigableMap<Long, CachedBatch> rowOf(RetentionClass row) {
+    return spared.computeIfAbsent(row, none -> new TreeMap<>());
+  }
+
+  /** Subscribers may read on in this log: a batch was accepted, refused or given up. */
+  void advanced(LogState log) {
+    advanced.add(log);
+  }
+
+  /** The logs in which subscribers may read on, since this was asked last. */
+  List<LogState> takeAdvanced() {
+    if (advanced.isEmpty()) {
+      return List.of();
+    }
+    List<LogState> taken = List.copyOf(advanced);
+    advanced.clear();
+    return taken;
+  }
+
+  /** The position that the next one gets. */
+  long end() {
+    return end;
+  }
+
+  /** The batch at a position; null if it has made room for others. */
+  @Nullable
+  CachedBatch at(long position) {
+    if (position >= begin) {
+      return position < end ? ring[index(position)] : null;
+    }
+    CachedBatch wanted = rowOf(RetentionClass.WANTED).get(position);
+    return wanted != null ? wanted : rowOf(RetentionClass.OTHERS).get(position);
+  }
+
+  /** The first batch from a position on; null if there is none. */
+  @Nullable
+  CachedBatch from(long position) {
+    if (position < begin) {
+      Map.Entry<Long, CachedBatch> wanted = rowOf(RetentionClass.WANTED).ceilingEntry(position);
+      Map.Entry<Long, CachedBatch> other = rowOf(RetentionClass.OTHERS).ceilingEntry(position);
+      Map.Entry<Long, CachedBatch> first =
+          wanted == null || (other != null && other.getKey() < wanted.getKey()) ? other : wanted;
+      if (first != null) {
+        return first.getValue();
+      }
+    }
+    return at(Math.max(position, begin));
+  }
+
+  /** The first position whose batch was accepted at this time or later. */
+  long since(long time) {
+    long position = end;
+    while (position > begin && accepted(position - 1) - time >= 0) {
+      position--;
+    }
+    if (position == begin) {
+      for (Map.Entry<RetentionClass, TreeMap<Long, CachedBatch>> row : spared.entrySet()) {
+        for (CachedBatch entry : row.getValue().descendingMap().values()) {
+          if (entry.acceptedAt() - time < 0) {
+            break;
+          }
+          position = Math.min(position, entry.position());
+        }
+      }
+    }
+    return position;
+  }
+
+  private long accepted(long position) {
+    CachedBatch entry = ring[index(position)];
+    assert entry != null : "nothing at " + position;
+    return entry.acceptedAt();
+  }
+
+  /** The place up to which a reader has to be so that it loses nothing soon. */
+  long halfway() {
+    return bytes() < bytesMax / 2 ? 0 : begin + (end - begin) / 2;
+  }
+
+  /** How many batches there are. */
+  int size() {
+    return size;
+  }
+
+  long bytes() {
+    return bytes[0] + bytes[1];
+  }
+
+  /** How much of that are topics in use. */
+  long wantedBytes() {
+    return bytes[slot(RetentionClass.WANTED)];
+  }
+
+  /** The oldest of a row; those before it in the ring are spared. */
+  private CachedBatch oldest(RetentionClass row) {
+    Map.Entry<Long, CachedBatch> first = rowOf(row).pollFirstEntry();
+    CachedBatch entry = first == null ? null : first.getValue();
+    while (entry == null) {
+      CachedBatch next = ring[index(begin)];
+      assert next != null : "nothing at " + begin;
+      ring[index(begin++)] = null;
+      if (next.row() == row) {
+        entry = next;
+      } else {
+        rowOf(next.row()).put(next.position(), next);
+      }
+    }
+    return entry;
+  }
+
+  private void drop(CachedBatch oldest) {
+    size--;
+    bytes[slot(oldest.row())] -= oldest.cost();
+    oldest.log().drop(oldest);
+    store.evict(oldest.log().id(), oldest.number());
+    if (!oldest.log().isHeld()) {
+      logs.emptied(oldest.log());
+    }
+  }
+
+  private void grow() {
+    @Nullable CachedBatch[] larger = new CachedBatch[2 * ring.length];
+    for (long position = begin; position < end; position++) {
+      larger[(int) (position & (larger.length - 1))] = ring[index(position)];
+    }
+    ring = larger;
+  }
+
+  private int index(long position) {
+    return (int) (position & (ring.length - 1));
+  }
+}

@@ -1,0 +1,242 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.RunNumbers;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes our own logs, one for each topic. What is to be published waits here, in its order, until
+ * it is judged and there is room.
+ */
+final class BatchWriter {
+  /** Bytes that may wait. */
+  static final long WAITING_MAX = 32L * 1024 * 1024;
+
+  private static final int OVERHEAD = 64;
+
+  private final Bytes network;
+  private final PeerId self;
+  private final Batch.Signer signer;
+  private final boolean signs;
+  private long start;
+  private final long firstTopic;
+  private final Map<String, Pen> pens = new HashMap<>();
+  private long waitingBytes;
+  private int waiting;
+  private boolean hasSibling;
+
+  /**
+   * Without a signer nothing is signed: such batches never leave the node. Peers get what is in
+   * them one by one, and may have room for some alone. So each message has a batch of its own, and
+   * comes again by itself.
+   *
+   * @param start grows with each start of this identity; 0 is its first one
+   */
+  BatchWriter(
+      Bytes network,
+      PeerId self,
+      Batch.@Nullable Signer signer,
+      long start,
+      RandomGenerator random) {
+    this.network = network;
+    this.self = self;
+    this.signs = signer != null;
+    this.signer = signer != null ? signer : any -> Bytes.wrap(new byte[64]);
+    this.start = start;
+    this.firstTopic = random.nextLong();
+  }
+
+  /** Where one log has got to, and what waits for it. */
+  private static final class Pen {
+    private LogId log;
+    private final ArrayDeque<Draft> drafts = new ArrayDeque<>();
+    private long batches;
+    private long messages;
+    private long time = Long.MIN_VALUE;
+
+    private Pen(LogId log) {
+      this.log = log;
+    }
+  }
+
+  /** What an application wants published. */
+  static final class Draft {
+    private final Publish command;
+    private final long time;
+    private final Consumer<Published> answer;
+    private final ValidationResult[] rulings;
+    private int open;
+
+    private Draft(Publish command, long time, Consumer<Published> answer) {
+      this.command = command;
+      this.time = time;
+      this.answer = answer;
+      this.rulings = new ValidationResult[command.messages().size()];
+      this.open = rulings.length;
+    }
+
+    /** The validator has said this of one message. */
+    void judged(int index, ValidationResult ruling) {
+      rulings[index] = ruling;
+      open--;
+    }
+
+    private boolean isGood(int index) {
+      return rulings[index] == ValidationResult.ACCEPT
+          || rulings[index] == ValidationResult.UNJUDGED;
+    }
+
+    private long size() {
+      return command.messages().stream()
+          .mapToLong(body -> OVERHEAD + body.size())
+          .sum();
+    }
+  }
+
+  PeerId self() {
+    return self;
+  }
+
+  /** Whether what it writes is for peers, who hold us to a budget. */
+  boolean signs() {
+    return signs;
+  }
+
+  /** The start number of the logs that it writes now. */
+  long start() {
+    return start;
+  }
+
+  /**
+   * A verified batch of this log exists. If another JVM or an earlier run of this node wrote it with
+   * a higher start number, all topics continue in new logs with that number. Otherwise every later
+   * write would be ordered before that batch.
+   */
+  void observe(LogId log) {
+    if (signs && RunNumbers.start(log) > start && log.author().equals(self)) {
+      raiseStart(RunNumbers.start(log));
+    }
+  }
+
+  /**
+   * Another JVM of this node writes, too. Logs with one start number are ordered by time, so a clock
+   * that goes back needs a new number. Otherwise the order has a cycle, and tables differ.
+   */
+  void sawSibling() {
+    hasSibling = true;
+  }
+
+  private void raiseStart(long number) {
+    start = number;
+    for (Pen pen : pens.values()) {
+      pen.log = new LogId(self, RunNumbers.of(start, pen.log.run())); // keeps the bits of the topic
+      pen.batches = 0;
+      pen.messages = 0;
+      pen.time = Long.MIN_VALUE;
+    }
+  }
+
+  private Pen pen(String topic) {
+    Pen known = pens.get(topic);
+    if (known == null) {
+      known = new Pen(new LogId(self, RunNumbers.of(start, firstTopic + pens.size())));
+      pens.put(topic, known);
+    }
+    return known;
+  }
+
+  /** Our log of a topic. */
+  LogId log(String topic) {
+    return pen(topic).log;
+  }
+
+  /** Takes something that is to be published; null if there is no room for it. */
+  @Nullable
+  Draft draft(Publish command, long time, Consumer<Published> answer) {
+    Draft draft = new Draft(command, time, answer);
+    if (waitingBytes + draft.size() > WAITING_MAX) {
+      return null;
+    }
+    waitingBytes += draft.size();
+    waiting++;
+    pen(command.topic()).drafts.add(draft);
+    return draft;
+  }
+
+  /** How many drafts wait. */
+  int waiting() {
+    return waiting;
+  }
+
+  /** Writes the next draft of this topic; empty if there is none that is judged. */
+  List<Batch> next(String topic, long now) {
+    Pen pen = pen(topic);
+    List<Batch> batches = List.of();
+    while (batches.isEmpty() && !pen.drafts.isEmpty() && pen.drafts.peek().open == 0) {
+      Draft draft = pen.drafts.remove();
+      waitingBytes -= draft.size();
+      waiting--;
+      if (now - draft.command.deadline() <= 0) { // else the caller was told that it failed
+        batches = write(topic, pen, draft);
+      }
+    }
+    return batches;
+  }
+
+  private List<Batch> write(String topic, Pen pen, Draft draft) {
+    if (signs && hasSibling && draft.time < pen.time && start < RunNumbers.START_MAX) {
+      raiseStart(start + 1);
+    }
+    pen.time = draft.time;
+    List<Bytes> good = new ArrayList<>();
+    List<Long> numbers = new ArrayList<>();
+    String problem = "";
+    for (int i = 0; i < draft.rulings.length; i++) {
+      if (draft.isGood(i)) {
+        good.add(draft.command.messages().get(i));
+        numbers.add(pen.messages + good.size());
+      } else {
+        numbers.add(0L);
+        problem = "the validator of topic '" + topic + "' says " + draft.rulings[i];
+      }
+    }
+    List<Batch> batches = write(topic, good, draft.time);
+    draft.answer.accept(new Published(pen.log, numbers, problem, null));
+    return batches;
+  }
+
+  /** Writes messages, in as few batches as it takes: each has one signature. */
+  List<Batch> write(String topic, List<Bytes> messages, long time) {
+    Pen pen = pen(topic);
+    List<Batch> batches = new ArrayList<>();
+    int togetherMax = signs ? Batch.MESSAGES_MAX : 1;
+    int from = 0;
+    while (from < messages.size()) {
+      int to = from + 1;
+      int size = messages.get(from).size();
+      while (to < messages.size()
+          && to - from < togetherMax
+          && size + messages.get(to).size() <= Batch.SIZE_MAX) {
+        size += messages.get(to++).size();
+      }
+      List<Bytes> part = messages.subList(from, to);
+      batches.add(Batch.signed(
+          network, pen.log, ++pen.batches, pen.messages + 1, time, topic, part, signer));
+      pen.messages += part.size();
+      from = to;
+    }
+    return batches;
+  }
+}

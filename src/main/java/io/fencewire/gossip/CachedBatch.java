@@ -1,0 +1,172 @@
+package io.fencewire.gossip;
+
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.RetentionClass;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An accepted batch at its place in the journal. */
+final class CachedBatch {
+  /** How exactly its age is told. */
+  private static final long AGE_STEP_MILLIS = 50;
+
+  /** What a batch costs beside its bytes; and the first one of a log, with the log. */
+  private static final int OVERHEAD = 256;
+
+  private static final int LOG_OVERHEAD = 1_024;
+
+  private final LogState log;
+  private final Batch batch;
+  private final long position;
+  private final long acceptedAt;
+  private final List<GossipLink> holders;
+  private final Use use;
+  private final List<WireMessage> items;
+  private final int cost;
+  private RetentionClass row;
+  private long order;
+  private Batch passed;
+  private boolean handedOver;
+
+  /** What an accepted batch is good for. */
+  enum Use {
+    /** Subscribers get it, and peers. */
+    ALL,
+    /** Peers with extensions get it: all others have had the same content from another log. */
+    PEERS,
+    /** Peers get it: subscribers have had the same content before anybody had vouched for it. */
+    VOUCHED,
+    /** Subscribers get it: no validator has judged it, and peers may drop us for it. */
+    SUBSCRIBERS;
+
+    boolean isForSubscribers() {
+      return this == ALL || this == SUBSCRIBERS;
+    }
+
+    /** Whether peers without extensions get it, if it is anything that they know. */
+    boolean isForPlainPeers() {
+      return this == ALL || this == VOUCHED;
+    }
+  }
+
+  /**
+   * One that is held from now on.
+   *
+   * @param items what peers without extensions are sent for it; of most topics nothing
+   * @param row with which others it shares the room
+   */
+  CachedBatch(
+      LogState log,
+      Batch batch,
+      long position,
+      long acceptedAt,
+      List<GossipLink> holders,
+      Use use,
+      List<WireMessage> items,
+      RetentionClass row) {
+    this.row = row;
+    this.log = log;
+    this.batch = batch;
+    this.position = position;
+    this.acceptedAt = acceptedAt;
+    this.holders = new ArrayList<>(holders);
+    this.use = use;
+    this.items = items;
+    this.cost = batch.size() + (log.isHeld() ? OVERHEAD : LOG_OVERHEAD);
+    this.passed = batch;
+  }
+
+  LogState log() {
+    return log;
+  }
+
+  Batch batch() {
+    return batch;
+  }
+
+  /** The batch as it is passed on now, with its age. All links get the same object in a turn. */
+  Batch passedOn(long now) {
+    long age = batch.age() + (now - acceptedAt) / 1_000_000;
+    if (age - passed.age() > AGE_STEP_MILLIS) {
+      passed = batch.aged(age);
+    }
+    return passed;
+  }
+
+  /** When it was published, as far as those know who have passed it on. */
+  long publishedAt() {
+    return acceptedAt - batch.age() * 1_000_000;
+  }
+
+  /** Sets its key in the topic's arrival order. */
+  void setOrder(long key) {
+    order = key;
+  }
+
+  /** The batch as the local store gives it out. */
+  StoredBatch stored(long now) {
+    return new StoredBatch(batch, (now - publishedAt()) / 1_000_000, order);
+  }
+
+  RetentionClass row() {
+    return row;
+  }
+
+  /** Its topic has come into use. */
+  void isWanted() {
+    row = RetentionClass.WANTED;
+  }
+
+  /** What it takes of the journal's bytes. */
+  int cost() {
+    return cost;
+  }
+
+  long number() {
+    return batch.number();
+  }
+
+  long position() {
+    return position;
+  }
+
+  long acceptedAt() {
+    return acceptedAt;
+  }
+
+  Use use() {
+    return use;
+  }
+
+  List<WireMessage> items() {
+    return items;
+  }
+
+  /** Whether a peer has sent it, or a server has it for one. */
+  boolean isHandedOver() {
+    return handedOver || !holders.isEmpty();
+  }
+
+  void handOver() {
+    handedOver = true;
+  }
+
+  /** The server had no room for it. */
+  void takeBack() {
+    handedOver = false;
+  }
+
+  /** Whether this link has sent it, so that it need not get it. */
+  boolean cameFrom(GossipLink link) {
+    return holders.contains(link);
+  }
+
+  /** This link has sent it, too. */
+  void alsoFrom(GossipLink link) {
+    if (!holders.contains(link)) {
+      holders.add(link);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.fencewire.gossip;
+
+/** What gossip counts; the name in lower case is the counter's name in the role's statistics. */
+enum GossipCounter {
+  /** Messages that applications of this node have published. */
+  PUBLISHED,
+  /** Messages that were refused: they can't be published, or there was no room for them. */
+  UNPUBLISHED,
+  /** Batches and items that came from others, copies included. */
+  RECEIVED,
+  /** Copies of what was known already. */
+  DUPLICATES,
+  /** Batches that were accepted, our own included. */
+  ACCEPTED,
+  /** Messages in them that were not here before in another log. */
+  DELIVERED,
+  /** Bytes in the bodies of these messages. */
+  DELIVERED_BYTES,
+  /** Batches so old that they may have been here before. */
+  STALE,
+  /** Batches and items whose signature or id was wrong. */
+  FORGED,
+  /** Batches and items that a validator has rejected. */
+  REJECTED,
+  /** Batches and items that a validator wanted forgotten. */
+  IGNORED,
+  /** Batches whose validator did not answer in time. */
+  UNJUDGED,
+  /** Batches of logs that are not listened to, because their last batches were all rejected. */
+  MUTED,
+  /** Messages with nothing in them that gossip can use. */
+  UNFIT,
+  /** Batches handed to a server for one peer, or to another instance. */
+  PUSHED,
+  /** Batches that a server had no room for; they are sent later. */
+  REFUSED,
+  /** Batches that we have asked others for. */
+  ASKED,
+  /** Batches that no peer had any more. */
+  LOST,
+  /** Batches that the journal had no more room for. */
+  EXPIRED,
+  /** Messages of a connection that no server has told us of. */
+  STRANGERS
+}

@@ -1,0 +1,42 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.EnumNames;
+import io.fencewire.protocol.wire.Batch;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The counters of one gossip role. */
+final class GossipCounters {
+  private final long[] counts = new long[GossipCounter.values().length];
+  private final TopicCounters topics = new TopicCounters();
+
+  void add(GossipCounter count) {
+    add(count, 1);
+  }
+
+  void add(GossipCounter count, long more) {
+    counts[count.ordinal()] += more;
+  }
+
+  /** A batch is accepted. */
+  void accepted(Batch batch, CachedBatch.Use use) {
+    add(GossipCounter.ACCEPTED);
+    if (use.isForSubscribers()) {
+      add(GossipCounter.DELIVERED, batch.count());
+      add(GossipCounter.DELIVERED_BYTES, batch.bodyBytes());
+      topics.add(batch.topic(), batch.count());
+    }
+  }
+
+  Map<String, Long> byWord() {
+    Map<String, Long> byWord = new LinkedHashMap<>();
+    for (GossipCounter count : GossipCounter.values()) {
+      byWord.put(EnumNames.of(count), counts[count.ordinal()]);
+    }
+    return byWord;
+  }
+
+  TopicCounters topics() {
+    return topics;
+  }
+}

@@ -1,0 +1,746 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.bus.message.RoleMessage.Refused;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Gone;
+import io.fencewire.protocol.wire.Have;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Stop;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.Want;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.JournalRecord;
+import io.fencewire.storage.journal.LogInventory;
+import io.fencewire.storage.journal.RecoveredBatches;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.replica.CopyTracker;
+import io.fencewire.storage.replica.GossipView;
+import io.fencewire.storage.replica.ReplicationEngine;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages for everybody. What happens comes in here, with the time, and goes to the part that it
+ * concerns:
+ *
+ * <ol>
+ *   <li>{@link PublishPipeline} writes what an application says into a log of ours, signed.
+ *   <li>Every accepted batch is in the {@link BatchCache}, and each {@link GossipLink} reads it there: it
+ *       sends the batch to the other end, or says that it has it.
+ *   <li>The other node recognises copies, and has the batch checked and judged, in {@link ValidationPipeline}.
+ *   <li>{@link SourceSelector} sees to it that each log comes by one link, and {@link RepairScheduler} fetches what
+ *       has not come.
+ *   <li>{@link SubscriptionRegistry} give what is in the journal to applications.
+ *   <li>{@link ReplicationEngine} stores it, fetches what gossip has missed, and serves replays.
+ * </ol>
+ *
+ * <p>Every call that tells of something that has happened is one {@link #turn}.
+ */
+final class GossipEngine {
+  /** Peers without extensions are sent what is younger than this: they can't ask for it. */
+  static final long RECENT_NANOS = 10_000_000_000L;
+
+  /** When a log has rested for so long, for twice that, four times and so on, it is told again. */
+  private static final long TOLD_AGAIN_NANOS = 4_000_000_000L;
+
+  /** Servers of which it is remembered when they have listed their connections. */
+  private static final int SERVERS_MAX = 64;
+
+  private final GossipPort port;
+  private final BatchWriter author;
+  private final GossipCounters tally = new GossipCounters();
+  private final LogRegistry logs = new LogRegistry();
+  private final JoinTracker joining = new JoinTracker();
+  private final TopicUsageTracker interest;
+  private final BatchCache journal;
+  private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
+  private final Map<RoleInstance, GossipLink> instances = new LinkedHashMap<>();
+  private final Set<GossipLink> links = new LinkedHashSet<>();
+  private final Map<ServerId, Long> listedAt = new BoundedMap<>(SERVERS_MAX, true);
+  private final ItemDeduplicator items;
+  private final ValidationPipeline judging;
+  private final SourceSelector sources;
+  private final RepairScheduler repair;
+  private final PublishPipeline publishing;
+  private final PlainItemRelay plain;
+  private final SubscriptionRegistry subscriptions;
+  private final BatchValidator validator;
+  private final ReplicationEngine replication;
+  private long turnAt;
+  private boolean parting;
+
+  /**
+   * A gossip without peers.
+   *
+   * @param engine creates the replication that runs in its turns
+   * @param wall the wall clock, in milliseconds since 1970
+   */
+  GossipEngine(
+      GossipOptions options,
+      BatchWriter author,
+      GossipPort port,
+      Function<GossipView, ReplicationEngine> engine,
+      long wall,
+      long now) {
+    ItemFormat form = options.form();
+    this.port = port;
+    this.author = author;
+    this.interest = new TopicUsageTracker(this::comesIntoUse);
+    this.turnAt = now;
+    this.validator = new BatchValidator(port, tally);
+    this.replication = engine.apply(new View());
+    this.journal = new BatchCache(
+        options.journalBytes(),
+        form,
+        logs,
+        joining,
+        interest,
+        port,
+        replication.store(),
+        this::isSubscribed,
+        tally);
+    this.items = new ItemDeduplicator(form);
+    this.judging = new ValidationPipeline(form, validator, logs, journal, items, tally);
+    this.sources = new SourceSelector(links);
+    this.repair = new RepairScheduler(new Lacking(), links, tally);
+    this.publishing =
+        new PublishPipeline(form, author, port, logs, journal, items, links, interest, tally);
+    this.plain = new PlainItemRelay(form, author.self(), port, items, publishing, tally, wall, now);
+    this.subscriptions =
+        new SubscriptionRegistry(logs, journal, repair, joining, interest, port, replication);
+  }
+
+  private boolean isSubscribed(String topic) {
+    return subscriptions.has(topic);
+  }
+
+  ReplicationEngine replication() {
+    return replication;
+  }
+
+  /** Sets what the node is told to store. To be called before any batch is added. */
+  void configure(StorageRules rules) {
+    interest.configure(rules);
+  }
+
+  private void comesIntoUse(String topic) {
+    journal.wants(logs.of(topic));
+    port.use(topic);
+    replication.retained();
+  }
+
+  /**
+   * Takes what this node has had before it started. It passes that on as any other message.
+   *
+   * @param used when topics were last in use, in milliseconds since 1970
+   */
+  void restore(RecoveredBatches before, Map<String, Long> used, long wall, long now) {
+    used.forEach((topic, at) -> interest.wasUsed(topic, past(at, wall, now)));
+    List<Map.Entry<LogId, LogInventory.Part>> known =
+        new ArrayList<>(before.known().logs().entrySet());
+    Collections.reverse(known); // so that the newest are forgotten last
+    known.forEach(log -> logs.restore(log.getKey(), log.getValue(), now));
+    known.forEach(log -> author.observe(log.getKey()));
+    long last = Long.MIN_VALUE;
+    for (JournalRecord stored : before.newest()) {
+      LogState log = logs.get(stored.batch().log());
+      if (log != null && log.held(stored.batch().number()) == null) {
+        long at = past(stored.time(), wall, now);
+        last = last == Long.MIN_VALUE || at - last > 0 ? at : last; // clocks may have been set back
+        journal.restore(log, stored, items.use(stored.batch()), last, now);
+      }
+    }
+  }
+
+  /** A time of the wall clock before this start, on the monotonic one. */
+  private static long past(long millis, long wall, long now) {
+    return now - Math.max(1, wall - millis) * 1_000_000;
+  }
+
+  /** Everything that happens is a turn: what follows from it is done at its end, once. */
+  void turn(Runnable event, long now) {
+    turnAt = now;
+    replication.setTime(now);
+    event.run();
+    judging.turn();
+    publishing.turn(instances.size(), now);
+    sources.turn(now);
+    links.forEach(link -> link.turn(now));
+    subscriptions.turn(journal.takeAdvanced(), now);
+    replication.run();
+  }
+
+  // Links.
+
+  /** A connection is being prepared, or another lease is given on one that is known. */
+  void prepared(PeerConnection connection, Lease lease) {
+    parting = false;
+    peers
+        .computeIfAbsent(
+            connection.token(), token -> new GossipLink(connection, port, journal, tally))
+        .renew(lease);
+  }
+
+  /** A connection is LIVE. */
+  void promoted(ConnectionToken token, long now) {
+    GossipLink link = peers.get(token);
+    if (link != null && !link.isLive()) {
+      begin(link, now);
+    }
+  }
+
+  private void begin(GossipLink link, long now) {
+    if (link.isOurs()) {
+      author.sawSibling();
+    }
+    links.add(link);
+    publishing.met(now);
+    joining.met(now);
+    link.begin(link.isPlain() ? journal.since(now - RECENT_NANOS) : journal.end(), now);
+    if (link.isPlain()) {
+      link.wantsUnheard(); // it can't ask
+    } else {
+      link.tell(logs.held(), now);
+    }
+    replication.connected(link.replica(author.self()), author.signs() && !link.isPlain());
+  }
+
+  /** A connection is over. */
+  void ended(ConnectionToken token, long now) {
+    GossipLink link = peers.remove(token);
+    if (link != null) {
+      end(link, now);
+    }
+  }
+
+  private void end(GossipLink link, long now) {
+    link.end();
+    if (links.remove(link)) {
+      replication.disconnected(link.replica(author.self()));
+    }
+    repair.left(link, now);
+    sources.left(link, logs.all(), now);
+  }
+
+  /** A server lists all connections that it has entrusted to us. */
+  void reconciled(ServerId server, List<Holding> holdings, long now) {
+    Set<ConnectionToken> listed = new LinkedHashSet<>();
+    long before = Objects.requireNonNullElse(listedAt.put(server, now), now);
+    List<LogState> toldAgain = logs.held()
+        .filter(log -> isToldAgain(before - log.activeAt(), now - log.activeAt()))
+        .toList();
+    for (Holding holding : holdings) {
+      if (!holding.lease().equals(Lease.NONE)) {
+        listed.add(holding.connection().token());
+        prepared(holding.connection(), holding.lease());
+        GossipLink link = Objects.requireNonNull(peers.get(holding.connection().token()));
+        link.align(holding.traffic(), now);
+        toldAgain.forEach(log -> link.tellAgain(log, now));
+        if (holding.isLive()) {
+          promoted(holding.connection().token(), now);
+        }
+      }
+    }
+    List.copyOf(peers.keySet()).stream()
+        .filter(token -> token.serverId().equals(server) && !listed.contains(token))
+        .forEach(token -> ended(token, now));
+  }
+
+  /** The last batch of a log, or a word about it, may have got lost: nothing behind it says so. */
+  private static boolean isToldAgain(long restBefore, long rest) {
+    return Long.numberOfLeadingZeros(Math.max(0, restBefore) / TOLD_AGAIN_NANOS)
+        != Long.numberOfLeadingZeros(rest / TOLD_AGAIN_NANOS);
+  }
+
+  /** Another gossip instance of this node is there. */
+  void met(RoleInstance instance, long now) {
+    if (!instances.containsKey(instance)) {
+      GossipLink link = new GossipLink(instance, port, journal, tally);
+      instances.put(instance, link);
+      begin(link, now);
+    }
+  }
+
+  /** Another gossip instance of this node is gone. */
+  void lost(RoleInstance instance, long now) {
+    GossipLink link = instances.remove(instance);
+    if (link != null) {
+      end(link, now);
+    }
+  }
+
+  /** How many bytes of ours, in all, have left for this peer. */
+  void arrived(ConnectionToken token, long bytes) {
+    GossipLink link = peers.get(token);
+    if (link != null) {
+      link.arrived(bytes);
+    }
+  }
+
+  /** How many bytes of ours, in all, another instance has taken in. */
+  void arrived(RoleInstance instance, long bytes) {
+    GossipLink link = instances.get(instance);
+    if (link != null) {
+      link.arrived(bytes);
+    }
+  }
+
+  /** The server could not write something to a peer. */
+  void refused(Refused what, long now) {
+    GossipLink link = peers.get(what.token());
+    if (link != null) {
+      tally.add(GossipCounter.REFUSED);
+      long position = what.position();
+      if (position < 0) {
+        link.refusedWord(position, what.isForGood(), now);
+      } else {
+        link.refused(what.size(), journal.at(position), what.isForGood(), now);
+      }
+    }
+  }
+
+  // What the other ends of links say.
+
+  /**
+   * A peer's message came in.
+   *
+   * @param total how many bytes the peer has brought, in all
+   */
+  void received(ConnectionToken token, WireMessage message, long total, long now) {
+    GossipLink link = peers.get(token);
+    if (link == null) {
+      tally.add(
+          GossipCounter.STRANGERS); // the next snapshot names it, and Have tells what was missed
+    } else {
+      link.brought(total);
+      received(link, message, now);
+    }
+  }
+
+  /** Another instance of this node says something. */
+  void received(RoleInstance instance, WireMessage message, long now) {
+    met(instance, now);
+    GossipLink link = instances.get(instance);
+    if (link != null) {
+      link.broughtMore(message instanceof Batch ? Frame.length(message) : 0);
+      received(link, message, now);
+    }
+  }
+
+  private void received(GossipLink link, WireMessage message, long now) {
+    link.heard(now);
+    if (message instanceof Batch batch) {
+      came(link, batch, now);
+    } else if (message instanceof Have have) {
+      have.ranges().forEach(range -> announced(link, range, now));
+    } else if (message instanceof Want want) {
+      want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
+    } else if (message instanceof Stop stop) {
+      stop.logs().forEach(link::stop);
+    } else if (message instanceof Gone gone) {
+      gone.ranges().forEach(range -> repair.gone(link, range, now));
+    } else {
+      plain.came(link, message);
+    }
+  }
+
+  private void came(GossipLink link, Batch batch, long now) {
+    tally.add(GossipCounter.RECEIVED);
+    boolean isCopy = judging.came(link, batch, new Arrived(), now);
+    if (isCopy) {
+      link.brought(batch.log(), batch.number());
+      sources.second(logs.get(batch.log()), link, batch);
+    }
+  }
+
+  /** What follows when a batch that is new here was checked. */
+  private final class Arrived implements ValidationPipeline.Arrivals {
+    @Override
+    public void isNew(GossipLink link, Batch batch, LogState log, long now) {
+      link.brought(batch.log(), batch.number());
+      author.observe(batch.log());
+      boolean begins = log.seen() == 0;
+      if (batch.number() > log.settled() + 1) { // it may be ahead of a backlog
+        long offset = Math.max(repair.resumedAt(log.id()), offset(log.id()));
+        log.resumeAt(batch.number() >= offset ? offset : 1);
+      }
+      boolean asked = repair.came(link, batch.log(), batch.number(), now);
+      if (!asked || begins) { // an answer does not show which link is first
+        log.source().brought(link, now);
+      }
+      if (batch.number() > log.seen() + 1) {
+        repair.suspect(link, batch.log(), begins ? 0 : RepairScheduler.PATIENCE_NANOS, now);
+      }
+    }
+
+    @Override
+    public void isForged(GossipLink link, Batch batch, long now) {
+      repair.gone(link, new LogRange(batch.log(), batch.number(), batch.number()), now);
+      repair.suspect(link, batch.log(), 0, now); // the true one may still be missing
+    }
+  }
+
+  private void announced(GossipLink link, LogRange range, long now) {
+    LogState log = logs.get(range.log());
+    link.has(range);
+    joining.named(link, range, now);
+    if (log != null && log.isMuted()) {
+      return;
+    }
+    boolean lacks = !isThere(log, range.log(), range.to());
+    if (log != null && lacks && log.source().link() == link) {
+      log.source().set(null, now); // it tells and does not send: it has to be asked to
+    }
+    if (log != null) {
+      sources.told(log, link, range.to(), now);
+    }
+    if (lacks || log == null || log.settled() < log.seen()) {
+      boolean comes = log != null && log.source().link() != null;
+      repair.suspect(link, range.log(), comes ? RepairScheduler.PATIENCE_NANOS : 0, now);
+    }
+  }
+
+  private void wanted(GossipLink link, LogRange range, boolean follow, long now) {
+    LogState log = logs.get(range.log());
+    link.wants(range, log, follow, now);
+    CachedBatch first = log == null ? null : log.heldFrom(range.from());
+    long seen = log == null || log.seen() == 0 ? Long.MAX_VALUE : log.seen();
+    long last = Math.min(range.to(), first == null ? seen : first.number() - 1);
+    Long judged = judging.firstJudged(range.log(), range.from());
+    if (judged != null) { // this one may still come
+      last = Math.min(last, judged - 1);
+    }
+    if (last >= range.from()) {
+      link.hand(new Gone(List.of(new LogRange(range.log(), range.from(), last))));
+    }
+  }
+
+  private boolean isThere(@Nullable LogState log, LogId id, long number) {
+    return (log != null && log.isSettled(number)) || judging.isJudged(id, number);
+  }
+
+  /** See {@link RepairScheduler.Missing#offset}. */
+  private long offset(LogId id) {
+    LogState log = logs.get(id);
+    long needed = subscriptions.neededFrom(id);
+    return log == null || needed > Math.max(log.settled() + 1, log.backlogEnd()) ? needed : 1;
+  }
+
+  /** What {@link RepairScheduler} asks. */
+  private final class Lacking implements RepairScheduler.Missing {
+    @Override
+    public @Nullable LogRange of(LogId id, long first, long last) {
+      LogState log = logs.get(id);
+      long from = Math.max(first, log == null ? 1 : log.settled() + 1);
+      while (from <= last && isThere(log, id, from)) {
+        from = Math.max(from, log == null ? 0 : log.settledFrom(from)) + 1;
+      }
+      if (from > last) {
+        return null;
+      }
+      long to = from;
+      while (to < last && to - from + 1 < RepairScheduler.ASKED_MAX && !isThere(log, id, to + 1)) {
+        to++;
+      }
+      return new LogRange(id, from, to);
+    }
+
+    @Override
+    public boolean isJudged(LogId id, long from) {
+      return judging.firstJudged(id, from) != null;
+    }
+
+    @Override
+    public long offset(LogId id) {
+      return GossipEngine.this.offset(id);
+    }
+
+    @Override
+    public long seen(LogId id) {
+      LogState log = logs.get(id);
+      return log == null ? 0 : log.seen();
+    }
+
+    @Override
+    public boolean follow(LogId id, GossipLink link, long now) {
+      LogState log = logs.get(id);
+      boolean follows = log == null || log.source().isSilent(now);
+      if (log != null && follows) {
+        log.source().set(link, now);
+      }
+      return follows;
+    }
+
+    /** When nodes look for each other, each message means something by itself. */
+    @Override
+    public long patience(LogId id) {
+      LogState log = logs.get(id);
+      boolean isOfNodes = log != null && log.topic().startsWith(TopicMessage.OF_NODES);
+      return isOfNodes ? RepairScheduler.PATIENCE_NANOS : RepairScheduler.LOST_NANOS;
+    }
+
+    @Override
+    public long giveUp(LogId id) {
+      LogState log = logs.get(id);
+      if (log == null) {
+        return 0;
+      }
+      log.trimBacklog();
+      journal.advanced(log);
+      long lostCount = 0;
+      LogRange lost = of(id, 1, log.seen()); // what is still being judged is none of it
+      while (lost != null) {
+        for (long number = lost.from(); number <= lost.to(); number++) {
+          log.giveUp(number);
+          lostCount++;
+        }
+        lost = of(id, lost.to() + 1, log.seen());
+      }
+      return lostCount;
+    }
+  }
+
+  /** What replication asks. */
+  private final class View implements GossipView {
+    @Override
+    public @Nullable StoredBatch heldFrom(LogId id, long number) {
+      LogState log = logs.get(id);
+      CachedBatch entry = log == null ? null : log.heldFrom(number);
+      return entry == null ? null : entry.stored(turnAt);
+    }
+
+    @Override
+    public long fetchingFrom(LogId id, long number) {
+      return Math.min(
+          Objects.requireNonNullElse(judging.firstJudged(id, number), RangeSet.NONE),
+          repair.firstOffered(id, number));
+    }
+
+    @Override
+    public boolean isPending(LogId id, long number) {
+      LogState log = logs.get(id);
+      return (log == null || !log.isSettled(number))
+          && (repair.isSearching(id) || judging.isJudged(id, number));
+    }
+
+    @Override
+    public boolean awaitsEarlierRun(LogId id) {
+      LogState log = logs.get(id);
+      LogState before = log == null ? null : logs.before(log);
+      return joining.isGathering(turnAt)
+          || (log != null && before != null && repair.isAwaited(before, log, turnAt));
+    }
+
+    @Override
+    public boolean isCatchingUp(long ageMillis) {
+      return joining.isGathering(turnAt) || repair.hasBegunBy(turnAt - (ageMillis - 1) * 1_000_000);
+    }
+
+    @Override
+    public boolean isMuted(LogId id) {
+      LogState log = logs.get(id);
+      return log != null && log.isMuted();
+    }
+
+    @Override
+    public boolean isRepeat(Batch batch) {
+      LogState log = logs.get(batch.log());
+      CachedBatch entry = log == null ? null : log.held(batch.number());
+      return entry != null && !entry.use().isForSubscribers();
+    }
+
+    @Override
+    public RetentionClass row(String topic) {
+      return interest.row(topic, turnAt);
+    }
+
+    @Override
+    public void use(String topic) {
+      interest.use(topic, turnAt);
+    }
+
+    @Override
+    public void validate(Batch batch, PeerId from, Consumer<Validity> result) {
+      validator.validateFetched(batch, from, from.equals(author.self()), validity -> {
+        if (validity != Validity.FORGED) {
+          author.observe(batch.log());
+        }
+        result.accept(validity);
+      });
+    }
+
+    @Override
+    public void stored(LogId id) {
+      subscriptions.stored(id);
+    }
+  }
+
+  // Applications.
+
+  /**
+   * Publishes messages, once they are judged and there is room.
+   *
+   * @param time the wall clock, in milliseconds since 1970
+   */
+  void publish(Publish command, long time, Consumer<Published> answer) {
+    String obstacle =
+        parting && instances.isEmpty() ? "the node is closing: no peer would get it" : "";
+    publishing.publish(command, obstacle, time, answer);
+  }
+
+  /** All connections are about to end: no peer would hear what is published from now on. */
+  void part() {
+    parting = true;
+  }
+
+  /** An application subscribes, or says again that it does. */
+  void subscribe(Subscribe asked, long now) {
+    if (asked.all()) {
+      replication.subscribe(asked);
+    } else {
+      subscriptions.subscribe(asked, now);
+    }
+  }
+
+  /** A subscriber has taken some; false if there is no such subscriber. */
+  boolean taken(Took took, long now) {
+    return subscriptions.taken(took, now) || replication.taken(took);
+  }
+
+  void unsubscribe(long subscriber) {
+    subscriptions.unsubscribe(subscriber);
+    replication.unsubscribe(subscriber);
+  }
+
+  /** Subscribers of other JVMs than these are gone. */
+  void unsubscribeAllBut(Collection<String> jvms) {
+    subscriptions.unsubscribeAllBut(jvms);
+    replication.unsubscribeAllBut(jvms);
+  }
+
+  /** Drops the messages of a topic from memory. */
+  void forget(String topic) {
+    journal.forget(topic);
+    subscriptions.forget(topic);
+    replication.forget(topic);
+  }
+
+  /** Drops the messages that are too old from memory. */
+  void expire(JournalOptions retention, long now) {
+    journal.expire(retention, now);
+  }
+
+  // Time.
+
+  /** The time asked for with {@link #deadline()} has come; earlier does no harm. */
+  void wake(long now) {
+    repair.wake(now);
+  }
+
+  /** When {@link #wake} is to be called next. */
+  OptionalLong deadline() {
+    OptionalLong next = repair.deadline();
+    next = earlier(next, publishing.deadline());
+    next = earlier(next, sources.deadline());
+    next = earlier(next, subscriptions.deadline());
+    next = earlier(next, replication.deadline());
+    for (GossipLink link : links) {
+      next = earlier(next, link.deadline());
+    }
+    return next;
+  }
+
+  private static OptionalLong earlier(OptionalLong one, @Nullable Long other) {
+    return other == null || (one.isPresent() && one.getAsLong() - other <= 0)
+        ? one
+        : OptionalLong.of(other);
+  }
+
+  // What there is.
+
+  /** The start number of the logs that this instance writes. */
+  long startNumber() {
+    return author.start();
+  }
+
+  /** How much of ours was given to no peer yet. */
+  long unheard() {
+    return publishing.unheard();
+  }
+
+  /**
+   * Whether a closing node should wait for its peers. Those of the releases confirm nothing, so for
+   * them it is enough that a server has the messages.
+   */
+  boolean hasUndelivered() {
+    CopyTracker copies = replication.copies();
+    return hasPeer()
+        && (copies.hasAcknowledgingPeer()
+            ? publishing.waiting() > 0 || copies.isAwaitingReceipts()
+            : unheard() > 0);
+  }
+
+  /** Whether there is a peer that could get something now. */
+  boolean hasPeer() {
+    return peers.values().stream().anyMatch(GossipLink::isLive);
+  }
+
+  /** What is held now, by name. */
+  Map<String, Long> gauges() {
+    Map<String, Long> gauges = new LinkedHashMap<>();
+    gauges.put("connections", (long) peers.size());
+    gauges.put("instances", (long) instances.size());
+    gauges.put("journal", (long) journal.size());
+    gauges.put("journal_bytes", journal.bytes());
+    gauges.put("journal_wanted_bytes", journal.wantedBytes());
+    gauges.put("logs", (long) logs.size());
+    gauges.put("missing", (long) repair.size());
+    gauges.put("pending", (long) judging.size() + items.pending());
+    gauges.put("subscriptions", (long) subscriptions.size() + replication.cursors());
+    gauges.put("cursors", (long) replication.cursors());
+    gauges.put("cursors_waiting", replication.waitingCursors());
+    gauges.put("waiting", publishing.waiting());
+    gauges.put("unreplicated", replication.copies().uncopiedCount());
+    return gauges;
+  }
+
+  TopicCounters topics() {
+    return tally.topics();
+  }
+
+  /** What has happened since the start, by name. */
+  Map<String, Long> counters() {
+    Map<String, Long> counters = tally.byWord();
+    counters.put("unreplicated_evicted", replication.copies().lostCount());
+    return counters;
+  }
+}

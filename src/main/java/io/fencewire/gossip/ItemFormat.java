@@ -1,0 +1,172 @@
+package io.fencewire.gossip;
+
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.UnconfirmedSolution;
+import io.fencewire.protocol.wire.UnconfirmedTransaction;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What applications may publish in a kind of network, and how transactions and solutions travel
+ * there.
+ */
+public enum ItemFormat {
+  /** Anyone's own network: topics are free, and the id of an item is the digest of its body. */
+  PRIVATE {
+    @Override
+    String problem(String topic, List<Bytes> messages) {
+      try {
+        TopicMessage.check(topic);
+      } catch (IllegalArgumentException e) {
+        return String.valueOf(e.getMessage());
+      }
+      return longest(messages) <= WireLimits.PRIVATE_BODY_MAX
+          ? ""
+          : "a message has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not "
+              + longest(messages);
+    }
+
+    @Override
+    boolean needsJudgement(String topic) {
+      return false;
+    }
+
+    @Override
+    PlainItem published(String topic, Bytes body) {
+      WireMessage message = TopicMessage.of(topic, body);
+      return new PlainItem(topic, ItemKey.of(topic, body), body, message, true);
+    }
+
+    @Override
+    @Nullable
+    PlainItem received(WireMessage message) {
+      if (message instanceof UnconfirmedTransaction one) {
+        Bytes body = one.transaction();
+        boolean genuine = one.id().equals(TopicMessage.transactionId(body));
+        ItemKey key = ItemKey.of(TopicMessage.TRANSACTIONS, body);
+        return new PlainItem(TopicMessage.TRANSACTIONS, key, body, message, genuine);
+      }
+      if (message instanceof UnconfirmedSolution one) {
+        Bytes body = one.solution();
+        boolean genuine = one.id() == TopicMessage.solutionId(body);
+        ItemKey key = ItemKey.of(TopicMessage.SOLUTIONS, body);
+        return new PlainItem(TopicMessage.SOLUTIONS, key, body, message, genuine);
+      }
+      return null;
+    }
+  },
+  /**
+   * An Aleo network: there are transactions and solutions, whose ids follow from what is in them,
+   * which no node of ours can read. So for applications the declared id is part of the body and stands
+   * in front, 32 bytes of a transaction's and 8 of a solution's. A snarkOS node drops whoever
+   * passes on an item with a wrong id: nothing from a peer is passed on that no validator has
+   * judged.
+   */
+  ALEO {
+    @Override
+    String problem(String topic, List<Bytes> messages) {
+      if (!isItem(topic)) {
+        return "in an Aleo network there are the topics '" + TopicMessage.TRANSACTIONS + "' and '"
+            + TopicMessage.SOLUTIONS + "'";
+      }
+      try {
+        messages.forEach(body -> published(topic, body));
+        return "";
+      } catch (IllegalArgumentException e) {
+        return String.valueOf(e.getMessage());
+      }
+    }
+
+    @Override
+    boolean needsJudgement(String topic) {
+      return isItem(topic);
+    }
+
+    @Override
+    PlainItem published(String topic, Bytes body) {
+      return new PlainItem(topic, ItemKey.of(topic, body), body, message(topic, body), true);
+    }
+
+    @Override
+    @Nullable
+    PlainItem received(WireMessage message) {
+      if (message instanceof UnconfirmedTransaction transaction) {
+        Bytes bytes = transaction.transaction();
+        ByteWriter whole = new ByteWriter(TRANSACTION_ID + bytes.size());
+        return item(TopicMessage.TRANSACTIONS, whole.bytes(transaction.id()).bytes(bytes), message);
+      }
+      if (message instanceof UnconfirmedSolution solution) {
+        Bytes bytes = solution.solution();
+        ByteWriter whole = new ByteWriter(Long.BYTES + bytes.size());
+        return item(TopicMessage.SOLUTIONS, whole.u64(solution.id()).bytes(bytes), message);
+      }
+      return null;
+    }
+  };
+
+  private static final int TRANSACTION_ID = 32;
+
+  /** Why these can't be published; empty if they can. */
+  abstract String problem(String topic, List<Bytes> messages);
+
+  /** Whether messages of this topic may be passed on only if a validator has judged them. */
+  abstract boolean needsJudgement(String topic);
+
+  /** An item that an application of this node publishes. */
+  abstract PlainItem published(String topic, Bytes body);
+
+  /** The item that a peer's message carries; null if it carries none. */
+  abstract @Nullable PlainItem received(WireMessage message);
+
+  /** What peers without extensions are sent for a batch: nothing, for most topics. */
+  List<WireMessage> items(Batch batch) {
+    return isItem(batch.topic())
+        ? batch.messages().stream()
+            .map(body -> published(batch.topic(), body).message())
+            .toList()
+        : List.of();
+  }
+
+  /** Whether peers without extensions know this topic. */
+  boolean isItem(String topic) {
+    return TopicMessage.isItem(topic);
+  }
+
+  private static int longest(List<Bytes> messages) {
+    return messages.stream().mapToInt(Bytes::size).max().orElse(0);
+  }
+
+  private static PlainItem item(String topic, ByteWriter whole, WireMessage message) {
+    Bytes body = Bytes.wrap(whole.toArray());
+    return new PlainItem(topic, ItemKey.of(topic, body), body, message, true);
+  }
+
+  /** The message for what an application gave: the id, and behind it the rest. */
+  private static WireMessage message(String topic, Bytes body) {
+    ByteReader in = new ByteReader(body.toArray(), 0, body.size());
+    try {
+      return topic.equals(TopicMessage.TRANSACTIONS)
+          ? new UnconfirmedTransaction(
+              in.bytes(TRANSACTION_ID, "transaction id"), rest(in, WireLimits.ALEO_TRANSACTION_MAX))
+          : new UnconfirmedSolution(in.u64("solution id"), rest(in, WireLimits.ALEO_SOLUTION_MAX));
+    } catch (WireException e) {
+      throw new IllegalArgumentException(
+          "in an Aleo network an item begins with its id: " + e.getMessage(), e);
+    }
+  }
+
+  private static Bytes rest(ByteReader in, int max) throws WireException {
+    if (in.remaining() > max) {
+      throw new IllegalArgumentException("behind its id an item of this topic has at most " + max
+          + " bytes, not " + in.remaining());
+    }
+    return in.bytes(in.remaining(), "item");
+  }
+}

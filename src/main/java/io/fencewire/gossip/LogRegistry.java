@@ -1,0 +1,165 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.storage.journal.LogInventory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logs that are known here. The journal bounds those of which it holds something. The others
+ * are idle, and of them there can only be so many: one is forgotten of the peer that has brought
+ * the most, the one that has rested longest.
+ */
+final class LogRegistry {
+  /** How many idle logs there may be. */
+  static final int IDLE_MAX = 65_536;
+
+  /** By author, and then in the order in which the author wrote them. */
+  private static final Comparator<LogState> ORDER = Comparator.<LogState, PeerId>comparing(
+          log -> log.id().author())
+      .thenComparing((one, other) ->
+          RunNumbers.compare(one.id(), one.firstTime(), other.id(), other.firstTime()));
+
+  private final Map<LogId, LogState> all = new HashMap<>();
+  private final Map<String, NavigableSet<LogState>> byTopic = new HashMap<>();
+  private final Map<PeerId, Set<LogId>> idle = new LinkedHashMap<>();
+  private int idleCount;
+  private final List<LogState> emptied = new ArrayList<>();
+
+  // When the last of each author's forgotten logs was active.
+  private final Map<PeerId, Long> forgotten = new BoundedMap<>(IDLE_MAX);
+
+  @Nullable
+  LogState get(LogId id) {
+    return all.get(id);
+  }
+
+  Collection<LogState> all() {
+    return all.values();
+  }
+
+  /** Those of which the journal holds something. */
+  Stream<LogState> held() {
+    return all.values().stream().filter(LogState::isHeld);
+  }
+
+  /** Those of one topic, in the order in which each author has written them. */
+  NavigableSet<LogState> of(String topic) {
+    return byTopic.getOrDefault(topic, Collections.emptyNavigableSet());
+  }
+
+  /** What the author of a log said on its topic before that; null if nothing is known. */
+  @Nullable
+  LogState before(LogState log) {
+    return sameAuthor(log, of(log.topic()).lower(log));
+  }
+
+  /** What the author of a log said on its topic after that; null if nothing is known. */
+  @Nullable
+  LogState after(LogState log) {
+    return sameAuthor(log, of(log.topic()).higher(log));
+  }
+
+  private static @Nullable LogState sameAuthor(LogState log, @Nullable LogState other) {
+    return other != null && other.id().author().equals(log.id().author()) ? other : null;
+  }
+
+  int size() {
+    return all.size();
+  }
+
+  /**
+   * Whether the log of this batch may have been here before, and would be heard again. Its age says
+   * so: the clocks of authors may be wrong.
+   */
+  boolean mayHaveForgotten(Batch batch, long now) {
+    Long last = forgotten.get(batch.log().author());
+    return last != null && now - batch.age() * 1_000_000 - last <= 0;
+  }
+
+  /** A peer has brought a batch of a log that is new here. It is idle until one is accepted. */
+  LogState add(Batch batch, PeerId introducer, long now) {
+    LogState log = add(new LogState(batch, introducer, now));
+    becomesIdle(log);
+    return log;
+  }
+
+  /** A log that this node has known before it started. */
+  void restore(LogId id, LogInventory.Part known, long now) {
+    becomesIdle(add(new LogState(id, known, now)));
+  }
+
+  /** The log of a batch that we have written. */
+  LogState ours(Batch batch, long now) {
+    LogState known = all.get(batch.log());
+    return known != null ? known : add(new LogState(batch, null, now));
+  }
+
+  private LogState add(LogState log) {
+    all.put(log.id(), log);
+    byTopic.computeIfAbsent(log.topic(), none -> new TreeSet<>(ORDER)).add(log);
+    return log;
+  }
+
+  /** The journal holds nothing of it any more. */
+  void emptied(LogState log) {
+    emptied.add(log);
+  }
+
+  /** The journal has got a batch of this log, and has dropped old ones of others for it. */
+  void accepted(LogState log) {
+    becomesActive(log);
+    emptied.stream().filter(other -> !other.isHeld()).forEach(this::becomesIdle);
+    emptied.clear();
+  }
+
+  private void becomesIdle(LogState log) {
+    PeerId introducer = log.introducer();
+    if (introducer == null) {
+      return;
+    }
+    idleCount +=
+        idle.computeIfAbsent(introducer, none -> new LinkedHashSet<>()).add(log.id()) ? 1 : 0;
+    if (idleCount > IDLE_MAX) {
+      Set<LogId> most = Collections.max(idle.values(), (one, other) -> one.size() - other.size());
+      forget(Objects.requireNonNull(all.get(most.iterator().next())));
+    }
+  }
+
+  private void forget(LogState log) {
+    all.remove(log.id());
+    byTopic.computeIfPresent(
+        log.topic(), (topic, logs) -> logs.remove(log) && logs.isEmpty() ? null : logs);
+    becomesActive(log);
+    forgotten.merge(
+        log.id().author(), log.activeAt(), (one, other) -> one - other > 0 ? one : other);
+  }
+
+  private void becomesActive(LogState log) {
+    PeerId introducer = log.introducer();
+    Set<LogId> some = introducer == null ? null : idle.get(introducer);
+    if (some != null && some.remove(log.id())) {
+      idleCount--;
+      if (some.isEmpty()) {
+        idle.remove(introducer);
+      }
+    }
+  }
+}

@@ -1,0 +1,373 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.LogInventory;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known of a log, from its first genuine batch on. Each batch is settled once: accepted,
+ * refused, or given up. The numbers of all settled ones are remembered, so that no replay is taken
+ * for new.
+ */
+final class LogState {
+  /** How far a batch may be ahead of the first one that is missing. */
+  static final int WINDOW = 1_024;
+
+  /** After this many rejected batches in a row the log is not listened to any more. */
+  static final int REJECTED_MAX = 16;
+
+  /** A log of an earlier run of the node began at least so long ago. */
+  private static final long OLD_NANOS = 1_000_000_000L;
+
+  private static final BitSet NONE = new BitSet();
+
+  private final LogId id;
+  private final String topic;
+  private final @Nullable PeerId introducer;
+  private final long firstTime;
+  private final long firstAt;
+  private final long begunAt;
+  private final LogSource source = new LogSource();
+
+  // All up to this one are settled; of those behind it, the ones whose bit is set.
+  private long settled;
+  private BitSet beyond = NONE;
+  private long seen;
+  private long dropped;
+  private long behindDropped;
+
+  // The exceptions below `settled`: batches that resumeAt() has left to be fetched later.
+  private final RangeSet backlog = new RangeSet();
+
+  private final TreeMap<Long, CachedBatch> held = new TreeMap<>();
+  private long heldSince;
+
+  private final RangeSet numbers = new RangeSet(); // of what is held
+
+  private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
+  private int rejectedInRow;
+  private long activeAt;
+
+  /**
+   * A log that is new here.
+   *
+   * @param first the first batch of it that came
+   * @param introducer the peer that has brought it; null if the log is ours
+   */
+  LogState(Batch first, @Nullable PeerId introducer, long now) {
+    this.id = first.log();
+    this.topic = first.topic();
+    this.firstTime = first.time();
+    this.introducer = introducer;
+    this.firstAt = now;
+    this.begunAt = now - first.age() * 1_000_000;
+    this.activeAt = now;
+  }
+
+  /** A log that was here before this start of the node. What is missing in it may still come. */
+  LogState(LogId id, LogInventory.Part known, long now) {
+    this.id = id;
+    this.topic = known.topic();
+    this.firstTime = known.time();
+    this.introducer = id.author();
+    this.firstAt = now;
+    this.begunAt = now - OLD_NANOS;
+    this.activeAt = now;
+    long first = known.batches().next(0);
+    this.seen = known.batches().last();
+    this.settled = Math.max(0, seen - WINDOW);
+    for (long number = settled + 1; number <= seen; number++) {
+      if (known.batches().has(number) || number < first) {
+        settle(number);
+      }
+    }
+    this.dropped = seen;
+    this.behindDropped = known.behind();
+  }
+
+  LogId id() {
+    return id;
+  }
+
+  String topic() {
+    return topic;
+  }
+
+  @Nullable
+  PeerId introducer() {
+    return introducer;
+  }
+
+  /** Who sends it to us. */
+  LogSource source() {
+    return source;
+  }
+
+  /** When its first batch here was written, on its author's clock. */
+  long firstTime() {
+    return firstTime;
+  }
+
+  /** When its first batch came here. */
+  long firstAt() {
+    return firstAt;
+  }
+
+  /** When that batch was published, as far as the nodes know that have passed it on. */
+  long begunAt() {
+    return begunAt;
+  }
+
+  /** All batches up to this one are settled: subscribers may read so far. */
+  long settled() {
+    return settledFrom(1);
+  }
+
+  /** How far a subscriber may read whose next batch is this one. */
+  long settledFrom(long next) {
+    return next > backlogEnd() ? settled : backlog.next(0) - 1;
+  }
+
+  /** The last batch of the backlog; 0 if there is none. */
+  long backlogEnd() {
+    return backlog.last();
+  }
+
+  /** Moves the window to this batch. Those that are missing before it become the backlog. */
+  void resumeAt(long next) {
+    if (next <= settled + 1) {
+      return;
+    }
+    backlog.add(settled + 1, next - 1);
+    for (long number = settled + 1; number < next && !beyond.isEmpty(); number++) {
+      if (beyond.get(bit(number))) {
+        beyond.clear(bit(number));
+        backlog.remove(number, number);
+      }
+    }
+    settled = next - 1;
+    while (beyond.get(bit(settled + 1))) {
+      beyond.clear(bit(++settled));
+    }
+  }
+
+  /** Gives up all but the last window of the backlog, which may be of any length. */
+  void trimBacklog() {
+    backlog.remove(0, backlogEnd() - WINDOW);
+  }
+
+  /** Whether this batch has overtaken the backlog. A peer that got it now would skip the backlog. */
+  boolean isAhead(long number) {
+    return !backlog.isEmpty() && number > backlogEnd();
+  }
+
+  /** The number of the message that its author says next; 0 if that is not known. */
+  long nextMessage() {
+    CachedBatch last = held.get(seen);
+    if (last != null) {
+      return last.batch().first() + last.batch().count();
+    }
+    return dropped == seen ? behindDropped : 0;
+  }
+
+  /** The highest number whose batch was here. Only its author can have made that up. */
+  long seen() {
+    return seen;
+  }
+
+  boolean isSettled(long number) {
+    if (backlog.has(number)) {
+      return false;
+    }
+    return number <= settled || (number <= settled + WINDOW && beyond.get(bit(number)));
+  }
+
+  /** A batch is accepted. */
+  void accept(CachedBatch entry, long now) {
+    hold(entry);
+    rejectedInRow = 0;
+    activeAt = now;
+    seen = Math.max(seen, entry.number());
+    settle(entry.number());
+  }
+
+  /** A batch is not wanted. One that the validator has rejected counts against the log. */
+  void refuse(Batch batch, boolean rejected) {
+    rejectedInRow += rejected ? 1 : 0;
+    stepOver(batch, batch.first());
+  }
+
+  /** No validator has judged this batch in time: it is lost, and subscribers are told so. */
+  void lose(Batch batch) {
+    stepOver(batch, batch.first() + batch.count());
+  }
+
+  private void stepOver(Batch batch, long untold) {
+    if (refused.isEmpty()) {
+      refused = new TreeMap<>();
+    }
+    refused.put(batch.number(), new Refused(untold, batch.first() + batch.count()));
+    refused.headMap(settled() - WINDOW).clear();
+    if (refused.size() > 4 * WINDOW) { // a backlog holds settled() back
+      refused.pollFirstEntry();
+    }
+    giveUp(batch.number());
+  }
+
+  /** A batch is lost to subscribers. */
+  void giveUp(long number) {
+    seen = Math.max(seen, number);
+    settle(number);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // is it still the one that all share?
+  private void settle(long number) {
+    if (backlog.has(number)) {
+      backlog.remove(number, number);
+      backlog.remove(0, number - WINDOW);
+      return;
+    }
+    if (number == settled + 1 && beyond.isEmpty()) { // the usual case
+      settled = number;
+      return;
+    }
+    if (beyond == NONE) {
+      beyond = new BitSet(WINDOW);
+    }
+    if (number > settled + 2 * WINDOW) { // an author that leaps ahead leaves a gap behind it
+      settled = number - WINDOW;
+      beyond.clear();
+    }
+    while (number > settled + WINDOW) {
+      beyond.clear(bit(++settled));
+    }
+    if (number > settled) {
+      beyond.set(bit(number));
+    }
+    while (beyond.get(bit(settled + 1))) {
+      beyond.clear(bit(++settled));
+    }
+  }
+
+  /** Whether so many batches in a row were rejected that no more is looked at. */
+  boolean isMuted() {
+    return rejectedInRow >= REJECTED_MAX;
+  }
+
+  /** When a batch was last accepted. */
+  long activeAt() {
+    return activeAt;
+  }
+
+  /** Whether the journal has any batch of it. */
+  boolean isHeld() {
+    return !held.isEmpty();
+  }
+
+  /** The place in the journal since which there has always been a batch of it. */
+  long heldSince() {
+    return heldSince;
+  }
+
+  /** The batch with this number, or null. */
+  @Nullable
+  CachedBatch held(long number) {
+    return held.get(number);
+  }
+
+  /** The first batch from this number on that is held, or null. */
+  @Nullable
+  CachedBatch heldFrom(long number) {
+    Map.Entry<Long, CachedBatch> next = held.ceilingEntry(number);
+    return next == null ? null : next.getValue();
+  }
+
+  /** All that are held. */
+  Stream<CachedBatch> all() {
+    return held.values().stream();
+  }
+
+  /** Whether the journal once had this batch and has it no more. */
+  boolean wasDropped(long number) {
+    return number <= dropped;
+  }
+
+  /** The last batch that the journal once had and has no more; 0 if there is none. */
+  long dropped() {
+    return dropped;
+  }
+
+  /** The number behind the last message that the journal once had and has no more. */
+  long behindDropped() {
+    return behindDropped;
+  }
+
+  /**
+   * What a refused batch had: subscribers step over it.
+   *
+   * @param first the number of the first message that they are not told of
+   * @param behind the number behind its last one
+   */
+  record Refused(long first, long behind) {}
+
+  /** What was refused from one number on and before another, in its order. */
+  Collection<Refused> refused(long from, long before) {
+    return refused.subMap(from, before).values();
+  }
+
+  /**
+   * What is held, in so many ranges at most: the oldest one, so that nothing behind it is thought
+   * to be gone, and then the newest.
+   */
+  List<LogRange> ranges(int most) {
+    if (backlog.isEmpty() && numbers.rangeCount() == 1) {
+      return List.of(new LogRange(id, numbers.next(0), numbers.last()));
+    }
+    NavigableMap<Long, Long> runs =
+        backlog.isEmpty() ? numbers.all() : numbers.all().headMap(backlogEnd(), true);
+    int others = Math.max(0, Math.min(most, runs.size()) - 1);
+    return Stream.concat(
+            runs.entrySet().stream().limit(1),
+            runs.descendingMap().entrySet().stream().limit(others))
+        .map(run -> new LogRange(id, run.getKey(), run.getValue()))
+        .toList();
+  }
+
+  private void hold(CachedBatch entry) {
+    long number = entry.number();
+    heldSince = held.isEmpty() ? entry.position() : heldSince;
+    held.put(number, entry);
+    numbers.add(number);
+  }
+
+  /** The journal has no more room for this one. */
+  void drop(CachedBatch entry) {
+    long number = entry.number();
+    held.remove(number);
+    dropped = Math.max(dropped, number);
+    behindDropped =
+        Math.max(behindDropped, entry.batch().first() + entry.batch().count());
+    numbers.remove(number, number);
+  }
+
+  private static int bit(long number) {
+    return (int) (number & (WINDOW - 1));
+  }
+
+  @Override
+  public String toString() {
+    return id + " on " + topic;
+  }
+}

@@ -1,0 +1,159 @@
+package io.fencewire.gossip;
+
+import io.fencewire.peer.Budget;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import org.jspecify.annotations.Nullable;
+
+/** What the other end of a link has of one log, wants of it and gets. */
+final class PeerLogState {
+  private final LogId log;
+  private @Nullable Way way;
+  private boolean stopped; // we have asked it not to send this log
+
+  // It has said that it has these. A range from 1 to 0 is empty.
+  private long hasFrom = 1;
+  private long hasTo;
+
+  // It may have these: it has said so, or has brought one that follows them.
+  private long mayHaveFrom = 1;
+  private long mayHaveTo;
+
+  // But of those it has not these.
+  private long goneFrom = 1;
+  private long goneTo;
+
+  // It has asked for these.
+  private long askedFrom = 1;
+  private long askedTo;
+
+  // What it was sent lately.
+  private @Nullable Budget sent;
+
+  /** How the batches of one log travel to the other end. */
+  enum Way {
+    /** Pushed, as long as the other end does not object. */
+    TRIAL,
+    /** Pushed: the other end has asked for it. */
+    PUSH,
+    /** Announced: the other end gets them from another node. */
+    ANNOUNCE
+  }
+
+  PeerLogState(LogId log) {
+    this.log = log;
+  }
+
+  /**
+   * How batches travel.
+   *
+   * @param found whether the log was there when the link began. Then it has found its way already
+   */
+  Way way(boolean found) {
+    if (way == null) {
+      way = found ? Way.ANNOUNCE : Way.TRIAL;
+    }
+    return way;
+  }
+
+  // What the other end has.
+
+  /** It has these, and announces them from now on. */
+  void has(long from, long to) {
+    boolean connected = from <= hasTo + 1 && to >= hasFrom - 1;
+    hasFrom = connected ? Math.min(hasFrom, from) : from;
+    hasTo = connected ? Math.max(hasTo, to) : to;
+    mayHaveFrom = mayHaveTo == 0 ? from : Math.min(mayHaveFrom, from);
+    mayHaveTo = Math.max(mayHaveTo, to);
+    if (from <= goneTo && to >= goneFrom) {
+      goneFrom = 1;
+      goneTo = 0;
+    }
+  }
+
+  /** It has brought this batch. So it may well have those before it, too. */
+  void brought(long number) {
+    long before = Math.max(1, number - RepairScheduler.ASKED_MAX);
+    mayHaveFrom = mayHaveTo == 0 ? before : Math.min(mayHaveFrom, number);
+    mayHaveTo = Math.max(mayHaveTo, number);
+  }
+
+  /**
+   * It does not have these, whatever it said. Holes that it has are one if all between them is
+   * here.
+   */
+  void lacks(long from, long to, RepairScheduler.Missing missing) {
+    boolean connected = missing.of(log, goneTo + 1, from - 1) == null
+        && missing.of(log, to + 1, goneFrom - 1) == null;
+    goneFrom = connected ? Math.min(goneFrom, from) : from;
+    goneTo = connected ? Math.max(goneTo, to) : to;
+    if (has(from)) {
+      hasFrom = Math.min(to, hasTo) + 1;
+    }
+  }
+
+  boolean has(long number) {
+    return number >= hasFrom && number <= hasTo;
+  }
+
+  /** The last batch that it may have; 0 if there is none. */
+  long mayHaveTo() {
+    return mayHaveTo;
+  }
+
+  /** The first batches from this one on that are missing here and that it may have; or null. */
+  @Nullable
+  LogRange offers(long from, RepairScheduler.Missing missing) {
+    long first = Math.max(from, mayHaveFrom);
+    LogRange before = missing.of(log, first, Math.min(mayHaveTo, goneFrom - 1));
+    return before != null ? before : missing.of(log, Math.max(first, goneTo + 1), mayHaveTo);
+  }
+
+  // What it wants.
+
+  /** It gets this log from another node. */
+  void stop() {
+    way = Way.ANNOUNCE;
+  }
+
+  /** It asks for batches, and perhaps for all that follow. What is not here yet is sent later. */
+  void asks(long from, long to, boolean follow) {
+    way = follow ? Way.PUSH : way;
+    askedFrom = from;
+    askedTo = to;
+  }
+
+  boolean hasAskedFor(long number) {
+    return number >= askedFrom && number <= askedTo;
+  }
+
+  // What it is asked and sent.
+
+  /** It is to be asked to stop; answers whether it was not asked yet. */
+  boolean asksToStop() {
+    boolean first = !stopped;
+    stopped = true;
+    return first;
+  }
+
+  /** It is to send this log again. */
+  void resumed() {
+    stopped = false;
+  }
+
+  /** Whether it was sent no more than so many bytes of this log in the last second. */
+  boolean isLight(long now) {
+    return sent == null || !sent.isOver(now);
+  }
+
+  /** It is sent so many bytes. */
+  void sent(int bytes, long now) {
+    if (sent == null) {
+      sent = new Budget(LIGHT_BYTES, 1);
+    }
+    sent.take(bytes, now);
+  }
+
+  /** A log with no more than this in a second is light: a slow peer gets it before the others. */
+  static final int LIGHT_BYTES = 64 * 1024;
+}

@@ -1,0 +1,14 @@
+package io.fencewire.gossip;
+
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireMessage;
+
+/**
+ * A transaction or a solution, as peers without extensions send it.
+ *
+ * @param body what applications see
+ * @param message how it travels
+ * @param genuine whether the id declared in the message is that of the body; true where no node can
+ *     tell
+ */
+record PlainItem(String topic, ItemKey key, Bytes body, WireMessage message, boolean genuine) {}

@@ -1,0 +1,84 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.List;
+
+/**
+ * Transactions and solutions of peers without extensions, as those of snarkOS. They belong to no
+ * log. So what is good goes into one of ours, and on from there as all else does.
+ */
+final class PlainItemRelay {
+  private final ItemFormat form;
+  private final PeerId self;
+  private final GossipPort port;
+  private final ItemDeduplicator items;
+  private final PublishPipeline publishing;
+  private final GossipCounters tally;
+  private final long startedAt;
+  private final long startedAtWall;
+
+  /**
+   * Nothing has come yet.
+   *
+   * @param wall the wall clock, in milliseconds since 1970
+   */
+  PlainItemRelay(
+      ItemFormat form,
+      PeerId self,
+      GossipPort port,
+      ItemDeduplicator items,
+      PublishPipeline publishing,
+      GossipCounters tally,
+      long wall,
+      long now) {
+    this.form = form;
+    this.self = self;
+    this.port = port;
+    this.items = items;
+    this.publishing = publishing;
+    this.tally = tally;
+    this.startedAtWall = wall;
+    this.startedAt = now;
+  }
+
+  /** A message has come that is none of gossip's own. */
+  void came(GossipLink link, WireMessage message) {
+    PlainItem item = form.received(message);
+    tally.add(GossipCounter.RECEIVED);
+    if (item == null) {
+      tally.add(GossipCounter.UNFIT);
+    } else if (!item.genuine()) {
+      tally.add(GossipCounter.FORGED);
+    } else if (items.isKnown(item.key())) {
+      tally.add(GossipCounter.DUPLICATES);
+      items.alsoFrom(item.key(), link);
+    } else {
+      items.propose(item.key(), link);
+      link.judging(item.body().size());
+      LogId nobody = new LogId(link.peer() == null ? self : link.peer(), 0);
+      Judge question = new Judge(item.topic(), List.of(item.body()), nobody, 1, 0, link.peer());
+      port.judge(question, (ruling, then) -> decide(item, ruling, then));
+    }
+  }
+
+  private void decide(PlainItem item, ValidationResult ruling, long now) {
+    boolean known = items.isSettled(item.key()); // it has come in another node's log meanwhile
+    boolean good = ruling == ValidationResult.ACCEPT || ruling == ValidationResult.UNJUDGED;
+    boolean fits = !good || publishing.mayRelay(now); // else it may come again, or by another node
+    List<GossipLink> holders = items.decided(item.key(), fits ? ruling : ValidationResult.IGNORE);
+    holders.stream().limit(1).forEach(first -> first.judging(-item.body().size()));
+    if (known) {
+      tally.add(GossipCounter.DUPLICATES);
+    } else if (good && fits) {
+      CachedBatch.Use use =
+          ruling == ValidationResult.ACCEPT ? CachedBatch.Use.ALL : CachedBatch.Use.SUBSCRIBERS;
+      long time = startedAtWall + (now - startedAt) / 1_000_000; // the item has none
+      publishing.relay(item, holders, use, time, now);
+    } else {
+      tally.add(ruling == ValidationResult.REJECT ? GossipCounter.REJECTED : GossipCounter.IGNORED);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.gossip.BatchWriter.Draft;
+import io.fencewire.peer.Budget;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What applications of this node publish, from the call to the journal. It is judged first. Then it
+ * waits until there is room: the journal must not drop what no peer has got yet, and peers take only
+ * so much of one author.
+ */
+final class PublishPipeline {
+  /** When no peer has asked for a message this long after it was announced, none wants it. */
+  static final long UNWANTED_NANOS = 2_000_000_000L;
+
+  private final ItemFormat form;
+  private final BatchWriter author;
+  private final GossipPort port;
+  private final LogRegistry logs;
+  private final BatchCache journal;
+  private final ItemDeduplicator items;
+  private final Collection<GossipLink> links;
+  private final TopicUsageTracker interest;
+  private final GossipCounters tally;
+  private final Set<String> writing = new LinkedHashSet<>();
+
+  // What we may publish: a little less than what peers take for a flood.
+  private final Budget own = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 7 / 8, 1);
+
+  // The part of it for what peers without extensions say: we sign that, so we are blamed for it.
+  private final Budget relayed = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 3 / 8, 1);
+  private @Nullable Long writeAt;
+
+  // Of all that is ours before this position in the journal, some peer has got it or none wants it.
+  // And when the position was last moved, or a peer came who may want the rest.
+  private long given;
+  private long givenAt;
+
+  PublishPipeline(
+      ItemFormat form,
+      BatchWriter author,
+      GossipPort port,
+      LogRegistry logs,
+      BatchCache journal,
+      ItemDeduplicator items,
+      Collection<GossipLink> links,
+      TopicUsageTracker interest,
+      GossipCounters tally) {
+    this.form = form;
+    this.author = author;
+    this.port = port;
+    this.logs = logs;
+    this.journal = journal;
+    this.items = items;
+    this.links = links;
+    this.interest = interest;
+    this.tally = tally;
+  }
+
+  /**
+   * Publishes messages, once they are judged and there is room.
+   *
+   * @param obstacle why nothing can be published now; empty if it can
+   * @param time the wall clock, in milliseconds since 1970
+   */
+  void publish(Publish command, String obstacle, long time, Consumer<Published> answer) {
+    String problem =
+        obstacle.isEmpty() ? form.problem(command.topic(), command.messages()) : obstacle;
+    Draft draft = problem.isEmpty() ? author.draft(command, time, answer) : null;
+    int all = command.messages().size();
+    if (draft == null) {
+      tally.add(GossipCounter.UNPUBLISHED, all);
+      answer.accept(new Published(
+          new LogId(author.self(), 0),
+          Collections.nCopies(all, 0L),
+          problem.isEmpty()
+              ? "no peer takes messages fast enough; publish again when others are done"
+              : problem,
+          null));
+      return;
+    }
+    judge(command, 0, all, time, ruling -> {
+      boolean clear =
+          ruling == ValidationResult.ACCEPT || ruling == ValidationResult.UNJUDGED || all == 1;
+      for (int i = 0; i < all; i++) {
+        int index = i;
+        if (clear) {
+          draft.judged(index, ruling);
+        } else { // not all of them need be bad
+          judge(command, index, index + 1, time, single -> draft.judged(index, single));
+        }
+      }
+    });
+  }
+
+  private void judge(
+      Publish command, int from, int to, long time, Consumer<ValidationResult> then) {
+    List<Bytes> messages = command.messages().subList(from, to);
+    LogId log = author.log(command.topic());
+    Judge question = new Judge(command.topic(), messages, log, 0, time, null);
+    port.judge(question, (ruling, now) -> {
+      then.accept(ruling);
+      writing.add(command.topic());
+    });
+  }
+
+  /** A peer is there, and may want what no other has wanted. */
+  void met(long now) {
+    givenAt = now;
+  }
+
+  /** Writes what waits into our logs, as long as there is room. */
+  void turn(int instances, long now) {
+    for (String topic : List.copyOf(writing)) {
+      boolean more = true;
+      while (more && hasRoom(now) && !own.isOver(now)) {
+        List<Batch> batches = author.next(topic, now);
+        for (Batch batch : batches) {
+          interest.use(topic, now);
+          tally.add(GossipCounter.PUBLISHED, batch.count());
+          own.take(batch.cost() * (1 + instances), now); // they write in the same name
+          List<GossipLink> senders = items.senders(batch); // before it counts as passed on
+          journal.accept(logs.ours(batch, now), batch, senders, items.use(batch), now);
+          links.forEach(link -> link.turn(now));
+        }
+        more = !batches.isEmpty();
+      }
+      if (!more) {
+        writing.remove(topic);
+      }
+    }
+    writeAt = null;
+    if (!writing.isEmpty() && own.isOver(now)) {
+      writeAt = own.freeAt();
+    } else if (!writing.isEmpty() && now - givenAt < UNWANTED_NANOS) {
+      writeAt = givenAt + UNWANTED_NANOS;
+    }
+  }
+
+  /** When something more can be written; null if nothing waits for a time. */
+  @Nullable
+  Long deadline() {
+    return writeAt;
+  }
+
+  /** Whether the journal may get more of ours: else it would drop what no peer has got yet. */
+  private boolean hasRoom(long now) {
+    long half = journal.halfway();
+    boolean toPeers = links.stream().anyMatch(link -> !link.isOurs()); // instances can't lose it
+    return links.isEmpty()
+        || (links.stream().anyMatch(link -> !(toPeers && link.isOurs()) && !link.isBehind(half))
+            && isGiven(half, now));
+  }
+
+  /**
+   * Whether all of ours before this position has gone to a peer, or is wanted by none. That a link
+   * has read it does not say so: long messages are announced first.
+   */
+  private boolean isGiven(long position, long now) {
+    long before = given;
+    CachedBatch next = journal.from(given);
+    while (next != null && next.position() < position && !isUnheard(next)) {
+      next = journal.from(next.position() + 1);
+    }
+    given = next == null ? Math.max(given, position) : next.position();
+    if (given > before) {
+      givenAt = now;
+    } else if (given < position && now - givenAt >= UNWANTED_NANOS) {
+      given = journal.end();
+      givenAt = now;
+    }
+    return given >= position || links.stream().allMatch(link -> link.isOurs() || link.isPlain());
+  }
+
+  private boolean isUnheard(CachedBatch entry) {
+    return entry.log().id().author().equals(author.self())
+        && !entry.isHandedOver()
+        && !entry.log().topic().startsWith(TopicMessage.OF_NODES); // no application waits for it
+  }
+
+  /** How much of ours was given to no peer yet. */
+  long unheard() {
+    long unheard = author.waiting();
+    CachedBatch next = journal.from(0);
+    while (next != null) {
+      unheard += isUnheard(next) ? 1 : 0;
+      next = journal.from(next.position() + 1);
+    }
+    return unheard;
+  }
+
+  /** How much waits for its validator, or for room. */
+  long waiting() {
+    return author.waiting();
+  }
+
+  // What peers without extensions say.
+
+  /** Whether one more item of such a peer can be written; it is blamed on us. */
+  boolean mayRelay(long now) {
+    return !author.signs() || !relayed.isOver(now);
+  }
+
+  /** Writes an item of such a peer into a log of ours. */
+  void relay(PlainItem item, List<GossipLink> holders, CachedBatch.Use use, long time, long now) {
+    for (Batch batch : author.write(item.topic(), List.of(item.body()), time)) {
+      relayed.take(batch.cost(), now);
+      own.take(batch.cost(), now);
+      journal.accept(logs.ours(batch, now), batch, holders, use, now);
+    }
+  }
+}

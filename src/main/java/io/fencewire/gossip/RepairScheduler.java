@@ -1,0 +1,360 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Want;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets what is missing: asks the links that say that they have it, one after the other, and gives up
+ * what none has any more. The oldest comes first, a part at a time. If all subscribers are past
+ * the oldest, as after a restart of their node, what they need comes before that backlog.
+ */
+final class RepairScheduler {
+  /**
+   * Batches asked for at a time, of one log: over a long way no more come in one round trip.
+   */
+  static final int ASKED_MAX = LogState.WINDOW / 2;
+
+  /** The smallest request for a backlog: peers limit the rate of requests. */
+  private static final int BACKLOG_MIN = 16;
+
+  /** Logs with something missing; further ones have to be announced again. */
+  static final int LOGS_MAX = 16_384;
+
+  /** How many of them may be logs of which no genuine batch was here: they may be made up. */
+  static final int NAMED_MAX = 4_096;
+
+  /** How long a batch that should come by itself is waited for. */
+  static final long PATIENCE_NANOS = 150_000_000L;
+
+  /** How long a link that was asked may say nothing; then the next one is asked. */
+  static final long ANSWER_NANOS = 500_000_000L;
+
+  /** What is missing is lost when no link has brought anything for this long. */
+  static final long LOST_NANOS = 5_000_000_000L;
+
+  /** The same while a link says that it has it: it may be slow. */
+  static final long SLOW_NANOS = 30_000_000_000L;
+
+  /** How long a new link's backlog may pause. A request can't be cancelled, so a second one doubles it. */
+  private static final long BACKLOG_NANOS = 10_000_000_000L;
+
+  private final Missing missing;
+  private final Collection<GossipLink> links;
+  private final GossipCounters tally;
+  private final Map<LogId, Search> searches = new LinkedHashMap<>();
+  private final TreeSet<Search> due = new TreeSet<>(Search::compareTime);
+  private final Map<GossipLink, Integer> begun = new HashMap<>();
+  private long begunCount;
+
+  RepairScheduler(Missing missing, Collection<GossipLink> links, GossipCounters tally) {
+    this.missing = missing;
+    this.links = links;
+    this.tally = tally;
+  }
+
+  /** What the rest of gossip knows, and does. */
+  interface Missing {
+    /**
+     * The first batches from one number up to another that are neither here nor given up, or null.
+     */
+    @Nullable
+    LogRange of(LogId log, long from, long to);
+
+    /** Whether a batch of this log, from this one on, is being judged. */
+    boolean isJudged(LogId log, long from);
+
+    /** The batch to fetch first, if subscribers are past some that are missing; else 1. */
+    default long offset(LogId log) {
+      return 1;
+    }
+
+    /** The highest number that is sure to exist. */
+    long seen(LogId log);
+
+    /**
+     * If no link sends this log by itself, this one is to; answers whether it is to be told so.
+     */
+    boolean follow(LogId log, GossipLink link, long now);
+
+    /** How long what no link has is waited for: one may come that does. */
+    default long patience(LogId log) {
+      return LOST_NANOS;
+    }
+
+    /** No link has what is missing; answers how many batches that are. */
+    long giveUp(LogId log);
+  }
+
+  /** What is done about one log. */
+  private static final class Search {
+    private final LogId log;
+    private final long number;
+    private final GossipLink begunBy;
+    private final long begunAt;
+    private final Set<GossipLink> tried = new HashSet<>();
+    private @Nullable GossipLink asked;
+    private long askedTo;
+    private boolean isBacklog;
+    private long resumedAt = 1;
+    private long progressAt;
+    private long lookAt;
+
+    private Search(LogId log, long number, GossipLink by, long now, long lookAt) {
+      this.log = log;
+      this.number = number;
+      this.begunBy = by;
+      this.begunAt = now;
+      this.progressAt = now;
+      this.lookAt = lookAt;
+    }
+
+    private static int compareTime(Search one, Search other) {
+      int order = Long.signum(one.lookAt - other.lookAt);
+      return order != 0 ? order : Long.compare(one.number, other.number);
+    }
+  }
+
+  /**
+   * By what this link has said, something of this log may be missing; so long it may still come by
+   * itself. Each link has its share of what may be an invention.
+   */
+  void suspect(GossipLink link, LogId log, long patience, long now) {
+    Search known = searches.get(log);
+    if (known != null) {
+      if (known.asked == null && now + patience - known.lookAt < 0) {
+        lookAt(known, now + patience);
+      }
+    } else if (missing.seen(log) > 0
+        ? searches.size() < LOGS_MAX
+        : searches.size() < NAMED_MAX / 2
+            || begun.getOrDefault(link, 0) < NAMED_MAX / Math.max(1, links.size())) {
+      begun.merge(link, 1, Integer::sum);
+      Search search = new Search(log, ++begunCount, link, now, now + patience);
+      search.isBacklog = patience == 0 && !link.isOurs() && now - link.liveAt() < BACKLOG_NANOS;
+      searches.put(log, search);
+      due.add(search);
+    }
+  }
+
+  private void lookAt(Search search, long time) {
+    due.remove(search);
+    search.lookAt = time;
+    due.add(search);
+  }
+
+  private void end(Search search) {
+    searches.remove(search.log);
+    due.remove(search);
+    begun.computeIfPresent(search.begunBy, (link, count) -> count == 1 ? null : count - 1);
+  }
+
+  /** A batch of this log has come; answers whether this link was asked for it. */
+  boolean came(GossipLink link, LogId log, long number, long now) {
+    Search search = searches.get(log);
+    if (search == null || search.asked == null || number > search.askedTo) {
+      return false;
+    }
+    boolean answers = search.asked == link;
+    boolean all = number == search.askedTo;
+    if (answers) {
+      link.repaired(now);
+    }
+    search.progressAt = now;
+    search.tried.remove(link); // a link that was asked in vain is not asked again before the others
+    search.asked = all ? null : search.asked;
+    lookAt(search, all ? now : now + ANSWER_NANOS);
+    return answers;
+  }
+
+  /** The link that was asked does not have it. */
+  void gone(GossipLink link, LogRange range, long now) {
+    link.lacks(range, missing);
+    Search search = searches.get(range.log());
+    if (search != null && search.asked == link) {
+      search.asked = null;
+      lookAt(search, now);
+    }
+  }
+
+  /** A link has ended. */
+  void left(GossipLink link, long now) {
+    for (Search search : searches.values()) {
+      search.tried.remove(link);
+      if (search.asked == link) {
+        search.asked = null;
+        lookAt(search, now);
+      }
+    }
+  }
+
+  /** Looks after everything whose time has come. */
+  void wake(long now) {
+    while (!due.isEmpty() && now - due.first().lookAt >= 0) {
+      look(due.first(), now); // which ends it, or puts it off
+    }
+  }
+
+  /** A link answers in its own order: as long as it says anything, the answer is under way. */
+  private boolean isUnderWay(Search search, long now) {
+    GossipLink asked = search.asked;
+    if (asked != null && search.isBacklog) {
+      search.isBacklog =
+          now - asked.repairedAt() < BACKLOG_NANOS && now - search.progressAt < 2 * SLOW_NANOS;
+      if (search.isBacklog) {
+        return true;
+      }
+    }
+    return asked != null
+        && now - asked.heardAt() < ANSWER_NANOS
+        && now - search.progressAt < LOST_NANOS;
+  }
+
+  private void look(Search search, long now) {
+    if (isUnderWay(search, now)) {
+      lookAt(search, now + ANSWER_NANOS);
+      return;
+    }
+    LogId log = search.log;
+    long offset = missing.offset(log);
+    if (offset > 1 && askFrom(offset, search, now)) {
+      return;
+    }
+    GossipLink best = null;
+    LogRange oldest = null;
+    long seen = missing.seen(log);
+    long named = seen;
+    boolean claimed = false;
+    for (GossipLink link : links) {
+      named = Math.max(named, link.mayHaveTo(log));
+      LogRange offer = link.isLive() ? link.offers(log, 1, missing) : null;
+      claimed |= offer != null && offer.from() <= seen;
+      boolean asks = !search.tried.contains(link);
+      if (offer != null && asks && (oldest == null || offer.from() < oldest.from())) {
+        best = link;
+        oldest = offer;
+      }
+    }
+    if (best != null && oldest != null) {
+      ask(best, offset > 1 ? backlogShare(oldest) : oldest, search, now);
+    } else if (missing.of(log, 1, named) == null) {
+      end(search);
+    } else if (now - search.progressAt < (claimed ? SLOW_NANOS : missing.patience(log))) {
+      search.tried.clear();
+      lookAt(search, now + PATIENCE_NANOS); // a link may still come that has it
+    } else {
+      tally.add(GossipCounter.LOST, missing.giveUp(log));
+      end(search);
+    }
+  }
+
+  /** Asks for the oldest batches from an offset on; false if no link offers any. */
+  private boolean askFrom(long offset, Search search, long now) {
+    GossipLink best = null;
+    LogRange oldest = null;
+    for (GossipLink link : links) {
+      boolean asks = link.isLive() && !search.tried.contains(link);
+      LogRange offer = asks ? link.offers(search.log, offset, missing) : null;
+      if (offer != null && (oldest == null || offer.from() < oldest.from())) {
+        best = link;
+        oldest = offer;
+      }
+    }
+    if (best == null || oldest == null) {
+      return false;
+    }
+    search.resumedAt = offset;
+    ask(best, oldest, search, now);
+    return true;
+  }
+
+  /** New batches queue behind requested ones, so all backlogs share the size of one request. */
+  private LogRange backlogShare(LogRange all) {
+    int share = Math.max(BACKLOG_MIN, ASKED_MAX / searches.size());
+    return new LogRange(all.log(), all.from(), Math.min(all.to(), all.from() + share - 1));
+  }
+
+  /** The offset from which batches were requested ahead of a backlog; 1 if none were. */
+  long resumedAt(LogId log) {
+    Search search = searches.get(log);
+    return search == null ? 1 : search.resumedAt;
+  }
+
+  private void ask(GossipLink link, LogRange all, Search search, long now) {
+    long to = Math.min(all.to(), all.from() + ASKED_MAX - 1);
+    // What follows must not leap over what is still missing; but a link that is too slow for that
+    // has to.
+    boolean near = link.mayHaveTo(all.log()) - all.from() < ASKED_MAX;
+    boolean late = now - search.begunAt > SLOW_NANOS;
+    boolean follow = (near || late) && missing.follow(all.log(), link, now);
+    if (follow) {
+      link.resumed(all.log());
+    }
+    link.hand(new Want(List.of(new LogRange(all.log(), all.from(), to)), follow));
+    tally.add(GossipCounter.ASKED, to - all.from() + 1);
+    search.isBacklog &= to > all.from();
+    search.tried.add(link);
+    search.asked = link;
+    search.askedTo = to;
+    lookAt(search, now + ANSWER_NANOS);
+  }
+
+  /**
+   * Whether more may come of a log that its author has written before another one. What is sure to
+   * exist is waited for until the search for it ends. What a peer merely claims, and what nobody
+   * looks for, is waited for as long as something comes.
+   */
+  boolean isAwaited(LogState earlier, LogState later, long now) {
+    long since = later.firstAt() - earlier.activeAt() > 0 ? later.firstAt() : earlier.activeAt();
+    LogId log = earlier.id();
+    long offset = missing.offset(log);
+    boolean lacksSome = Math.max(offset - 1, earlier.settledFrom(offset)) < earlier.seen();
+    boolean isSearched = searches.containsKey(log)
+        && (offset == 1
+            || lacksSome
+            || links.stream().anyMatch(link -> link.offers(log, offset, missing) != null));
+    return missing.isJudged(log, offset)
+        || (lacksSome && isSearched)
+        || ((lacksSome || isSearched) && now - since < LOST_NANOS);
+  }
+
+  /** Whether something of this log is being looked for. */
+  boolean isSearching(LogId log) {
+    return searches.containsKey(log);
+  }
+
+  /** The first missing batch from this one on that a link offers, and will be asked for. */
+  long firstOffered(LogId log, long from) {
+    long first = RangeSet.NONE;
+    for (GossipLink link : isSearching(log) ? links : List.<GossipLink>of()) {
+      LogRange offer = link.offers(log, from, missing);
+      first = offer == null ? first : Math.min(first, offer.from());
+    }
+    return first;
+  }
+
+  /** Whether something has been looked for since that time or longer. */
+  boolean hasBegunBy(long time) {
+    return !searches.isEmpty() && searches.values().iterator().next().begunAt - time <= 0;
+  }
+
+  /** When something is to be looked after next. */
+  OptionalLong deadline() {
+    return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().lookAt);
+  }
+
+  int size() {
+    return searches.size();
+  }
+}

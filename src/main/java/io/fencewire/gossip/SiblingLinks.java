@@ -1,0 +1,93 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.GossipCommand.Frames;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The other gossip instances of this node, which are peers of this one over the event bus. What one
+ * turn has for one of them leaves in one record.
+ */
+final class SiblingLinks {
+  private final NodeBus bus;
+  private final RoleInstance self;
+  private final GossipEngine gossip;
+  private final Map<RoleInstance, Sibling> all = new LinkedHashMap<>();
+
+  private static final class Sibling {
+    private final List<WireMessage> frames = new ArrayList<>();
+    private long heardAt;
+    private long taken;
+    private long told;
+  }
+
+  SiblingLinks(NodeBus bus, RoleInstance self, GossipEngine gossip) {
+    this.bus = bus;
+    this.self = self;
+    this.gossip = gossip;
+  }
+
+  private Sibling sibling(RoleInstance instance) {
+    return all.computeIfAbsent(instance, none -> new Sibling());
+  }
+
+  /** An instance is there or has gone, and so may others be that were not heard for long. */
+  void heard(BusRecord record, long now) {
+    if (record instanceof ServerCommand.Hello hello
+        && hello.instance().role() == Role.GOSSIP
+        && !hello.instance().equals(self)) {
+      sibling(hello.instance()).heardAt = now;
+      gossip.met(hello.instance(), now);
+    } else if (record instanceof ServerCommand.Bye bye) {
+      lose(bye.instance(), now);
+    }
+    gossip.unsubscribeAllBut(bus.members());
+    for (RoleInstance instance : List.copyOf(all.keySet())) {
+      boolean silent = now - sibling(instance).heardAt > instance.silenceNanos();
+      if (silent || !bus.members().contains(instance.jvm())) {
+        lose(instance, now);
+      }
+    }
+  }
+
+  private void lose(RoleInstance instance, long now) {
+    all.remove(instance);
+    gossip.lost(instance, now);
+  }
+
+  /** What one of them has for us. */
+  void heard(Frames frames, long now) {
+    sibling(frames.from()).heardAt = now;
+    gossip.arrived(frames.from(), frames.taken());
+    frames.frames().forEach(frame -> gossip.received(frames.from(), frame, now));
+  }
+
+  /** Has a frame for it; {@link #tell} sends it. */
+  void send(RoleInstance instance, WireMessage frame) {
+    sibling(instance).frames.add(frame);
+  }
+
+  /** We have so many of its bytes. */
+  void taken(RoleInstance instance, long bytes) {
+    sibling(instance).taken = bytes;
+  }
+
+  /** Sends them what this turn has for them. */
+  void tell() {
+    all.forEach((instance, sibling) -> {
+      if (!sibling.frames.isEmpty() || sibling.taken != sibling.told) {
+        sibling.told = sibling.taken;
+        bus.tell(instance, new Frames(self, List.copyOf(sibling.frames), sibling.taken));
+        sibling.frames.clear();
+      }
+    });
+  }
+}

@@ -1,0 +1,193 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.peer.LogId;
+import io.fencewire.storage.replica.ReplicationEngine;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscribers of this node. Each is given the logs of its topic; of one author, a log after a
+ * restart only when nothing of the one before it is still to come.
+ */
+final class SubscriptionRegistry {
+  /** How often it is looked whether what a log waits for is over. */
+  private static final long LOOK_NANOS = 100_000_000L;
+
+  private final LogRegistry logs;
+  private final BatchCache journal;
+  private final RepairScheduler repair;
+  private final JoinTracker joining;
+  private final TopicUsageTracker interest;
+  private final GossipPort port;
+  private final ReplicationEngine replication;
+  private final Map<Long, LiveSubscription> all = new LinkedHashMap<>();
+  private final Map<String, List<LiveSubscription>> byTopic = new HashMap<>();
+  private @Nullable Long lookAt;
+
+  SubscriptionRegistry(
+      LogRegistry logs,
+      BatchCache journal,
+      RepairScheduler repair,
+      JoinTracker joining,
+      TopicUsageTracker interest,
+      GossipPort port,
+      ReplicationEngine replication) {
+    this.replication = replication;
+    this.logs = logs;
+    this.journal = journal;
+    this.repair = repair;
+    this.joining = joining;
+    this.interest = interest;
+    this.port = port;
+  }
+
+  /** An application subscribes, or says again that it does. */
+  void subscribe(Subscribe asked, long now) {
+    LiveSubscription known = all.get(asked.id());
+    if (known != null && known.asked().attempt() >= asked.attempt()) {
+      return; // this word was overtaken, or came twice
+    }
+    unsubscribe(asked.id());
+    interest.use(asked.topic(), now);
+    LiveSubscription one = new LiveSubscription(
+        asked, journal, logs.of(asked.topic()), port, joining, replication, this::stored, now);
+    all.put(asked.id(), one);
+    byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
+    readAll(one, now);
+  }
+
+  void unsubscribe(long id) {
+    LiveSubscription gone = all.remove(id);
+    if (gone != null) {
+      gone.disk().close();
+      byTopic.computeIfPresent(
+          gone.topic(), (topic, some) -> some.remove(gone) && some.isEmpty() ? null : some);
+    }
+  }
+
+  /** More of a log can be read from disk. */
+  void stored(LogId id) {
+    LogState log = logs.get(id);
+    if (log != null) {
+      journal.advanced(log);
+    }
+  }
+
+  boolean has(String topic) {
+    return byTopic.containsKey(topic);
+  }
+
+  /** What was read ahead of a purged topic is not delivered. */
+  void forget(String topic) {
+    byTopic.getOrDefault(topic, List.of()).forEach(one -> one.disk().clear());
+  }
+
+  /** Subscribers of other JVMs than these are gone. */
+  void unsubscribeAllBut(Collection<String> jvms) {
+    List.copyOf(all.values()).stream()
+        .filter(one -> !jvms.contains(one.asked().jvm()))
+        .forEach(one -> unsubscribe(one.asked().id()));
+  }
+
+  /** A subscriber has taken some; false if there is no such subscriber. */
+  boolean taken(Took took, long now) {
+    LiveSubscription one = all.get(took.id());
+    if (one == null || one.asked().attempt() != took.attempt()) {
+      return false;
+    }
+    boolean waited = !one.hasCredit();
+    one.taken(took.bytes());
+    if (waited) {
+      readAll(one, now);
+    }
+    return true;
+  }
+
+  private void readAll(LiveSubscription one, long now) {
+    for (LogState log : logs.of(one.topic())) {
+      if (isDue(one, log, now)) {
+        one.read(log);
+      }
+    }
+  }
+
+  /** The turn is over: gives the subscribers what has come in these logs. */
+  void turn(List<LogState> advanced, long now) {
+    for (LogState log : advanced) {
+      for (LiveSubscription one : byTopic.getOrDefault(log.topic(), List.of())) {
+        interest.use(log.topic(), now);
+        readOn(one, log, now);
+      }
+    }
+    if (lookAt != null && now - lookAt >= 0) {
+      lookAt = null;
+      all.values().stream().filter(LiveSubscription::isWaiting).toList().forEach(one -> {
+        one.waits(false);
+        readAll(one, now);
+      });
+    }
+    all.values().forEach(LiveSubscription::flush);
+  }
+
+  /** Reads a log, but first what is left of those before it, and at its end those after it. */
+  private void readOn(LiveSubscription one, LogState log, long now) {
+    LogState next = log;
+    LogState before = logs.before(next);
+    while (before != null && !one.hasBegun(next) && !one.isFresh(next) && !one.isAtEnd(before)) {
+      next = before;
+      before = logs.before(next);
+    }
+    while (next != null && isDue(one, next, now)) {
+      one.read(next);
+      next = one.isAtEnd(next) ? logs.after(next) : null;
+    }
+  }
+
+  /** Whether nothing is still to come that the author has said before this log. */
+  private boolean isDue(LiveSubscription one, LogState log, long now) {
+    if (one.hasBegun(log)) {
+      return true;
+    }
+    LogState before = one.isFresh(log) ? null : logs.before(log);
+    if (before != null && repair.isAwaited(before, log, now)) {
+      one.waits(true);
+      lookAt = lookAt == null ? Long.valueOf(now + LOOK_NANOS) : lookAt;
+      return false;
+    }
+    return before == null || one.isAtEnd(before);
+  }
+
+  /** The first batch of a log that a subscriber may need; 1 if the topic has none. */
+  long neededFrom(LogId id) {
+    LogState log = logs.get(id);
+    if (log != null) {
+      return neededFrom(id, byTopic.getOrDefault(log.topic(), List.of()));
+    }
+    // Its topic is unknown, but only subscribers of that topic have an offset in it.
+    return byTopic.values().stream()
+        .mapToLong(some -> neededFrom(id, some))
+        .max()
+        .orElse(1);
+  }
+
+  private static long neededFrom(LogId log, List<LiveSubscription> subscribers) {
+    return subscribers.stream().mapToLong(one -> one.neededFrom(log)).min().orElse(1);
+  }
+
+  /** When it is to be looked again whether a log may be read; null if none waits. */
+  @Nullable
+  Long deadline() {
+    return lookAt;
+  }
+
+  int size() {
+    return all.size();
+  }
+}

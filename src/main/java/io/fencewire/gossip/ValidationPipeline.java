@@ -1,0 +1,213 @@
+package io.fencewire.gossip;
+
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches from their arrival to the decision. Copies are recognised first, then the signature is
+ * checked, then the topic's validator is asked. A good batch goes into the {@link BatchCache}.
+ */
+final class ValidationPipeline {
+  private final ItemFormat form;
+  private final BatchValidator validator;
+  private final LogRegistry logs;
+  private final BatchCache journal;
+  private final ItemDeduplicator items;
+  private final GossipCounters tally;
+  private final SignatureQueue unchecked = new SignatureQueue();
+
+  // Anybody can write a batch in another's name. So one place may have several, and the true one
+  // does not have to wait for the others.
+  private final TreeMap<Place, List<Candidate>> candidates = new TreeMap<>();
+
+  ValidationPipeline(
+      ItemFormat form,
+      BatchValidator validator,
+      LogRegistry logs,
+      BatchCache journal,
+      ItemDeduplicator items,
+      GossipCounters tally) {
+    this.form = form;
+    this.validator = validator;
+    this.logs = logs;
+    this.journal = journal;
+    this.items = items;
+    this.tally = tally;
+  }
+
+  /** Where a batch belongs. */
+  private record Place(LogId log, long number) implements Comparable<Place> {
+    @Override
+    public int compareTo(Place other) {
+      int byLog = log.compareTo(other.log);
+      return byLog != 0 ? byLog : Long.compare(number, other.number);
+    }
+  }
+
+  /** A batch that is being judged, and the links that have sent it. */
+  private record Candidate(Batch batch, List<GossipLink> holders) {
+    private Place place() {
+      return new Place(batch.log(), batch.number());
+    }
+
+    private GossipLink first() {
+      return holders.get(0);
+    }
+  }
+
+  /** What the rest of gossip does about a batch that came. */
+  interface Arrivals {
+    /** It is genuine, and this link was first. */
+    void isNew(GossipLink link, Batch batch, LogState log, long now);
+
+    /** Its author has not signed it. */
+    void isForged(GossipLink link, Batch batch, long now);
+  }
+
+  /** A batch has come; answers whether it is a copy of one that was here before. */
+  boolean came(GossipLink link, Batch batch, Arrivals arrivals, long now) {
+    LogState log = logs.get(batch.log());
+    Candidate known = known(batch);
+    if (log != null && log.isMuted()) {
+      tally.add(GossipCounter.MUTED);
+      return false;
+    }
+    if (known != null || (log != null && log.isSettled(batch.number()))) {
+      tally.add(GossipCounter.DUPLICATES);
+      CachedBatch entry = log == null ? null : log.held(batch.number());
+      if (entry != null) {
+        entry.alsoFrom(link);
+      } else if (known != null && !known.holders.contains(link)) {
+        known.holders.add(link);
+      }
+      return true;
+    }
+    Candidate candidate = new Candidate(batch, new ArrayList<>(List.of(link)));
+    candidates.computeIfAbsent(candidate.place(), none -> new ArrayList<>(1)).add(candidate);
+    link.judging(batch.size());
+    if (link.isOurs()) {
+      judge(candidate, arrivals, now);
+    } else {
+      unchecked.add(link, batch.log().author(), () -> check(candidate, arrivals));
+    }
+    return false;
+  }
+
+  private @Nullable Candidate known(Batch batch) {
+    for (Candidate one :
+        candidates.getOrDefault(new Place(batch.log(), batch.number()), List.of())) {
+      if (one.batch.equals(batch)) {
+        return one;
+      }
+    }
+    return null;
+  }
+
+  private void check(Candidate candidate, Arrivals arrivals) {
+    validator.verify(candidate.batch, (genuine, now) -> {
+      unchecked.done();
+      if (genuine) {
+        judge(candidate, arrivals, now);
+      } else {
+        withdraw(candidate);
+        arrivals.isForged(candidate.first(), candidate.batch, now);
+      }
+    });
+  }
+
+  private void judge(Candidate candidate, Arrivals arrivals, long now) {
+    LogState log = logOf(candidate, now);
+    if (log == null) {
+      withdraw(candidate);
+      return;
+    }
+    arrivals.isNew(candidate.first(), candidate.batch, log, now);
+    if (candidate.first().isOurs() && !form.needsJudgement(log.topic())) {
+      decide(
+          candidate,
+          ValidationResult.ACCEPT,
+          now); // the other instance has judged it for all of us
+    } else {
+      validator.judge(
+          candidate.batch,
+          candidate.first().peer(),
+          (ruling, then) -> decide(candidate, ruling, then),
+          now);
+    }
+  }
+
+  private void decide(Candidate candidate, ValidationResult ruling, long now) {
+    Batch batch = candidate.batch;
+    withdraw(candidate);
+    LogState log = logOf(candidate, now);
+    if (log == null || log.isSettled(batch.number())) {
+      return; // another batch of this number was quicker
+    }
+    switch (ruling) {
+      case ACCEPT -> journal.accept(log, batch, candidate.holders, items.use(batch), now);
+      case UNJUDGED ->
+        journal.accept(log, batch, candidate.holders, CachedBatch.Use.SUBSCRIBERS, now);
+      case REJECT -> {
+        tally.add(GossipCounter.REJECTED);
+        journal.refuse(log, batch, true);
+      }
+      case IGNORE -> {
+        tally.add(GossipCounter.IGNORED);
+        journal.refuse(log, batch, false);
+      }
+      case EXPIRED -> {
+        tally.add(GossipCounter.UNJUDGED);
+        log.lose(batch);
+      }
+    }
+    journal.advanced(log);
+  }
+
+  /** The log of a genuine batch; null if it can't be one of that log, or may be an old one. */
+  private @Nullable LogState logOf(Candidate candidate, long now) {
+    Batch batch = candidate.batch;
+    LogState known = logs.get(batch.log());
+    if (known != null) {
+      return known.topic().equals(batch.topic()) ? known : null;
+    }
+    if (logs.mayHaveForgotten(batch, now)) {
+      tally.add(GossipCounter.STALE);
+      return null;
+    }
+    PeerId introducer = candidate.first().peer();
+    return logs.add(batch, introducer == null ? batch.log().author() : introducer, now);
+  }
+
+  private void withdraw(Candidate candidate) {
+    candidates.computeIfPresent(
+        candidate.place(), (same, all) -> all.remove(candidate) && all.isEmpty() ? null : all);
+    candidate.first().judging(-candidate.batch.size());
+  }
+
+  /** The turn is over: has as many signatures checked as there is room for. */
+  void turn() {
+    unchecked.turn();
+  }
+
+  /** Whether a batch of this log and number is being judged. */
+  boolean isJudged(LogId log, long number) {
+    return candidates.containsKey(new Place(log, number));
+  }
+
+  /** The number of the first batch from this one on that is being judged, or null. */
+  @Nullable
+  Long firstJudged(LogId log, long from) {
+    Map.Entry<Place, List<Candidate>> next = candidates.ceilingEntry(new Place(log, from));
+    return next == null || !next.getKey().log.equals(log) ? null : next.getKey().number;
+  }
+
+  int size() {
+    return candidates.size();
+  }
+}

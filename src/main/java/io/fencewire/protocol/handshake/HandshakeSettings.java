@@ -1,0 +1,160 @@
+package io.fencewire.protocol.handshake;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.NodeType;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.identity.aleo.NoiseHandshake;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.ChallengeRequest;
+import io.fencewire.protocol.wire.ChallengeResponse;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.PeerInfo;
+import io.fencewire.protocol.wire.Ping;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What our side says in every handshake, and what it expects of the other; made once per server.
+ *
+ * @param identity who we are
+ * @param profile the network that we belong to
+ * @param listenPort where we listen
+ * @param nodeType what we say we are
+ */
+public record HandshakeSettings(
+    SigningIdentity identity, NetworkParameters profile, int listenPort, NodeType nodeType) {
+  /** The message version of private networks. */
+  public static final long VERSION = 17;
+
+  /** The version of the extensions that we speak. The lower one of both ends is in force. */
+  public static final int EXTENSION_VERSION = 3;
+
+  /** A peer with an older version is treated as if it had no extensions. */
+  static final int EXTENSION_VERSION_MIN = 2;
+
+  /** These terms as a node says them that has peers enough: it wants a free place or none. */
+  public HandshakeSettings modestly() {
+    return new HandshakeSettings(identity, profile.modestly(), listenPort, nodeType);
+  }
+
+  /** How we ping peers without extensions, unless an application tells of more blocks. */
+  public Ping ping() {
+    return profile.ping(nodeType);
+  }
+
+  /** Whether a peer wants a free place or none. */
+  boolean isModest(ChallengeResponse theirs) {
+    return profile.protocol().isModest(theirs.genesis());
+  }
+
+  /** Checks what a peer says of itself, as far as that costs next to nothing. */
+  void check(ChallengeRequest theirs) throws HandshakeException {
+    check(theirs.address(), theirs.version());
+  }
+
+  /** Checks what a peer says of itself in a Noise handshake, where provers are not spared. */
+  void check(PeerInfo theirs) throws HandshakeException {
+    check(theirs.hint());
+    checkNetwork(theirs.genesis());
+    checkRestrictions(theirs.restrictionsId());
+  }
+
+  /** Checks what a peer says of itself before it has said all. */
+  void check(PeerInfo.Hint theirs) throws HandshakeException {
+    check(theirs.address(), theirs.version());
+  }
+
+  /**
+   * Checks which network a response was made for.
+   *
+   * @param theirs the request of the same peer; null if it has not come
+   */
+  void check(ChallengeResponse response, @Nullable ChallengeRequest theirs)
+      throws HandshakeException {
+    checkNetwork(response.genesis());
+    if (countsRestrictions(theirs)) {
+      checkRestrictions(response.restrictionsId());
+    }
+  }
+
+  /** A new handshake; the generator must be unpredictable, as a SecureRandom is. */
+  public Handshake begin(boolean dialled, RandomGenerator random) {
+    return dialled && profile.opening() == HandshakeKind.NOISE
+        ? new NoiseExchange(this, true, random)
+        : new ChallengeHandshake(this, dialled, random);
+  }
+
+  /**
+   * The handshake that a peer which dialled begins instead of the challenge handshake, or null;
+   * what says so is taken out of the stream.
+   */
+  public @Nullable Handshake begunInstead(FrameDecoder stream, RandomGenerator random) {
+    boolean noise =
+        profile.protocol() == ProtocolFamily.ALEO && stream.skip(NoiseHandshake.magic());
+    return noise ? new NoiseExchange(this, false, random) : null;
+  }
+
+  /** What we say of ourselves in a Noise handshake. */
+  PeerInfo info() {
+    PeerInfo.Hint hint =
+        new PeerInfo.Hint(profile.version(), listenPort, nodeType, identity.peerId());
+    return new PeerInfo(hint, profile.genesis(), profile.restrictionsId());
+  }
+
+  /** The extension version that both ends know; 0 for none. */
+  int extensionsWith(ChallengeResponse theirs) {
+    ProtocolFamily protocol = profile.protocol();
+    int common = Math.min(
+        protocol.extensionVersionOf(theirs.genesis()),
+        protocol.extensionVersionOf(profile.genesis()));
+    return common < EXTENSION_VERSION_MIN ? 0 : common;
+  }
+
+  /** Whether a peer may have this message version. */
+  boolean accepts(long version) {
+    return version >= profile.protocol().versionMin();
+  }
+
+  private void check(PeerId peer, long version) throws HandshakeException {
+    if (peer.equals(identity.peerId())) {
+      throw HandshakeException.judged(
+          CloseReason.SELF_CONNECTION, "the other end has our own identity");
+    }
+    if (!accepts(version)) {
+      throw HandshakeException.judged(
+          CloseReason.OUTDATED_VERSION,
+          "message version " + version + " is too old; it must be at least "
+              + profile.protocol().versionMin());
+    }
+    if (!identity.canBe(peer)) {
+      throw HandshakeException.judged(
+          CloseReason.PROTOCOL_VIOLATION, peer + " can be nobody's address");
+    }
+  }
+
+  private void checkNetwork(Bytes theirs) throws HandshakeException {
+    ProtocolFamily protocol = profile.protocol();
+    Bytes network = protocol.networkOf(theirs);
+    Bytes ours = protocol.networkOf(profile.genesis());
+    if (!network.equals(ours)) {
+      throw HandshakeException.judged(
+          CloseReason.OTHER_NETWORK,
+          "its network is " + protocol.nameOf(network) + ", ours is " + protocol.nameOf(ours));
+    }
+  }
+
+  private void checkRestrictions(Bytes theirs) throws HandshakeException {
+    if (!theirs.equals(profile.restrictionsId())) {
+      throw HandshakeException.judged(
+          CloseReason.OTHER_NETWORK,
+          "its restrictions id is " + theirs + ", ours is " + profile.restrictionsId());
+    }
+  }
+
+  /** Where provers are spared, restrictions count only once the peer has said that it is none. */
+  private boolean countsRestrictions(@Nullable ChallengeRequest theirs) {
+    return !profile.protocol().sparesProvers()
+        || (theirs != null && nodeType != NodeType.PROVER && theirs.nodeType() != NodeType.PROVER);
+  }
+}

@@ -1,0 +1,110 @@
+package io.fencewire.protocol.handshake;
+
+import io.fencewire.common.Sha256;
+import io.fencewire.peer.NodeType;
+import io.fencewire.protocol.identity.aleo.AleoNetwork;
+import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.ChallengeResponse;
+import io.fencewire.protocol.wire.Ping;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A network as its nodes tell it from others.
+ *
+ * @param network its name, for the log
+ * @param protocol what kind of network it is
+ * @param genesis 280 bytes that its nodes send in the handshake; in an Aleo network the header of
+ *     the first block
+ * @param restrictionsId 32 bytes that they have alike
+ * @param firstBlock the hash of its first block, which a client's pings need in an Aleo network;
+ *     null if it is not known, or there are no blocks
+ * @param opening which handshake we begin when we dial
+ * @param version the message version that we announce
+ */
+public record NetworkParameters(
+    String network,
+    ProtocolFamily protocol,
+    Bytes genesis,
+    Bytes restrictionsId,
+    @Nullable Bytes firstBlock,
+    HandshakeKind opening,
+    long version) {
+  /** One where we begin the challenge handshake, and announce what its protocol has. */
+  public NetworkParameters(
+      String network,
+      ProtocolFamily protocol,
+      Bytes genesis,
+      Bytes restrictionsId,
+      @Nullable Bytes firstBlock) {
+    this(
+        network,
+        protocol,
+        genesis,
+        restrictionsId,
+        firstBlock,
+        HandshakeKind.CHALLENGE,
+        protocol.version());
+  }
+
+  /** An Aleo network, under this name in the log. */
+  public static NetworkParameters ofAleo(String name, AleoNetwork network) {
+    return new NetworkParameters(
+            name,
+            ProtocolFamily.ALEO,
+            network.genesis(),
+            network.restrictionsId(),
+            network.firstBlock())
+        .announcing(network.version());
+  }
+
+  /** The same network, where we begin with this handshake when we dial. */
+  public NetworkParameters beginning(HandshakeKind with) {
+    return new NetworkParameters(
+        network, protocol, genesis, restrictionsId, firstBlock, with, version);
+  }
+
+  /** The same network, where we announce this message version. */
+  public NetworkParameters announcing(long other) {
+    return new NetworkParameters(
+        network, protocol, genesis, restrictionsId, firstBlock, opening, other);
+  }
+
+  /** The same network, as a node names it that has peers enough. */
+  NetworkParameters modestly() {
+    Bytes said = protocol.modest(genesis);
+    return new NetworkParameters(
+        network, protocol, said, restrictionsId, firstBlock, opening, version);
+  }
+
+  /** The private network with this name. */
+  public static NetworkParameters ofPrivate(String network) {
+    ByteWriter genesis = new ByteWriter(ChallengeResponse.GENESIS_SIZE)
+        .bytes(Sha256.of(network.getBytes(StandardCharsets.UTF_8)))
+        .u16(HandshakeSettings.EXTENSION_VERSION);
+    return new NetworkParameters(
+        network,
+        ProtocolFamily.PRIVATE,
+        Bytes.wrap(Arrays.copyOf(genesis.toArray(), ChallengeResponse.GENESIS_SIZE)),
+        Bytes.wrap(new byte[ChallengeResponse.RESTRICTIONS_SIZE]),
+        null);
+  }
+
+  /**
+   * How a node of this type pings, which in an Aleo network has to say how far it is, unless it is
+   * a prover, which must not: we have the first block and no other.
+   */
+  public Ping ping(NodeType nodeType) {
+    BlockLocators locators = null;
+    if (firstBlock != null && nodeType != NodeType.PROVER) {
+      List<Locator> first = List.of(new Locator(0, firstBlock));
+      locators = new BlockLocators(first, first);
+    }
+    return new Ping(version, nodeType, locators);
+  }
+}

@@ -1,0 +1,88 @@
+package io.fencewire.protocol.handshake;
+
+import io.fencewire.common.Sha256;
+import io.fencewire.protocol.identity.aleo.AleoNetwork;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireLimits;
+
+/** What all networks of a kind have in common on the wire. */
+public enum ProtocolFamily {
+  /**
+   * Anyone's own network: Ed25519 identities, and messages of our own between nodes that know them.
+   */
+  PRIVATE(HandshakeSettings.VERSION, WireLimits.PRIVATE),
+  /**
+   * The networks of snarkOS: identities are Aleo accounts, and the genesis field is the header of
+   * the first block and nothing else, so that there are no extensions. A node takes a peer that
+   * announces at least the version required at the node's height.
+   */
+  ALEO(AleoNetwork.VERSION, WireLimits.ALEO);
+
+  // The genesis field of a private network has a digest of its name, the extension version (u16),
+  // and a 1 if nobody is to make room for the sender. The rest is unused.
+  private static final int NETWORK_SIZE = 32;
+  private static final int MODEST = NETWORK_SIZE + 2;
+
+  private final long version;
+  private final WireLimits limits;
+
+  ProtocolFamily(long version, WireLimits limits) {
+    this.version = version;
+    this.limits = limits;
+  }
+
+  /** The message version that we announce unless the configuration says otherwise. */
+  public long version() {
+    return version;
+  }
+
+  /** The lowest message version that we accept; that of snarkOS in 2024. */
+  public long versionMin() {
+    return HandshakeSettings.VERSION;
+  }
+
+  /** How long messages may be. */
+  public WireLimits limits() {
+    return limits;
+  }
+
+  /** The bytes of a genesis field that must be the same at both ends. */
+  Bytes networkOf(Bytes genesis) {
+    return this == ALEO ? genesis : genesis.slice(0, NETWORK_SIZE);
+  }
+
+  /** What the log calls a network: those bytes, or a digest of them if they are many. */
+  String nameOf(Bytes network) {
+    return this == ALEO
+        ? "that of a header with SHA-256 " + Bytes.wrap(Sha256.of(network.toArray()))
+        : network.toString();
+  }
+
+  /** The extension version that a genesis field names. */
+  int extensionVersionOf(Bytes genesis) {
+    return this == ALEO
+        ? 0
+        : Byte.toUnsignedInt(genesis.at(NETWORK_SIZE))
+            | Byte.toUnsignedInt(genesis.at(NETWORK_SIZE + 1)) << Byte.SIZE;
+  }
+
+  /** Whether a genesis field says that nobody is to make room for its sender. */
+  boolean isModest(Bytes genesis) {
+    return this == PRIVATE && genesis.at(MODEST) == 1;
+  }
+
+  /** The same genesis field, saying that. Aleo networks have no word for it. */
+  Bytes modest(Bytes genesis) {
+    if (this == ALEO) {
+      return genesis;
+    }
+    byte[] said = genesis.toArray();
+    said[MODEST] = 1;
+    return Bytes.wrap(said);
+  }
+
+  /** Whether what is restricted does not matter to a prover, so that its id may be any there. */
+  boolean sparesProvers() {
+    return this == ALEO;
+  }
+}

@@ -1,0 +1,109 @@
+package io.fencewire.protocol.identity;
+
+import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.TextFileDecoder;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Numbers the starts of a node, so that its peers can tell what it said before a restart from what
+ * it said after it. The last number is in a file beside the key or, if that folder is read-only,
+ * beside the address book. Each start has a higher one, also
+ * where the clock was set back; and where the file is lost, it follows from the clock.
+ */
+public final class StartCounter {
+  private static final Logger LOG = LoggerFactory.getLogger(StartCounter.class);
+
+  /** 1 January 2026: before that there were no nodes. */
+  private static final long EPOCH_MILLIS = 1_767_225_600_000L;
+
+  private static final long MINUTE_MILLIS = 60_000;
+
+  /** A clock that says more has no meaning. It is in the year 2089. */
+  private static final long CLOCK_MAX = 1L << 25;
+
+  private final List<Path> files;
+
+  /** The starts of the node with this key file, and this address book if it has one. */
+  public StartCounter(Path key, @Nullable Path book) {
+    files = (book == null ? Stream.of(key) : Stream.of(key, book))
+        .map(file -> file.resolveSibling(file.getFileName() + ".starts"))
+        .toList();
+  }
+
+  /** The number of a start by the clock alone, in milliseconds since 1970; at least 1. */
+  public static long byClock(long wallMillis) {
+    long minutes = (wallMillis - EPOCH_MILLIS) / MINUTE_MILLIS;
+    return minutes > CLOCK_MAX ? 1 : Math.max(1, minutes);
+  }
+
+  /**
+   * Numbers a start, and saves the number.
+   *
+   * @param isNew whether the key was made for this start; that has number 0
+   */
+  public long next(boolean isNew, long wallMillis) {
+    long next = isNew ? 0 : Math.max(last() + 1, byClock(wallMillis));
+    save(next);
+    return next;
+  }
+
+  /** Saves a number that this node has used elsewhere, unless a higher one is saved. */
+  public void raise(long number) {
+    if (number > last()) {
+      save(number);
+    }
+  }
+
+  private void save(long number) {
+    String text = String.format(Locale.ROOT, """
+        # The number of this node's last start. It keeps its messages in order across restarts.
+        %d
+        """, number);
+    List<String> problems = new ArrayList<>();
+    for (Path file : files) {
+      try {
+        AtomicFiles.replaceShared(file, text.getBytes(StandardCharsets.UTF_8));
+        return;
+      } catch (IOException | UnsupportedOperationException problem) {
+        problems.add(problem.toString());
+      }
+    }
+    LOG.warn(
+        "the start number can't be saved, so the clock orders this node's messages across restarts;"
+            + " make the folder of the key or of peers.book writable: {}",
+        problems);
+  }
+
+  private long last() {
+    return files.stream().mapToLong(StartCounter::last).max().orElse(-1);
+  }
+
+  private static long last(Path file) {
+    try {
+      for (String line : TextFileDecoder.loosely(Files.readAllBytes(file)).split("\\R")) {
+        if (!line.isBlank() && !line.startsWith("#")) {
+          return Long.parseLong(line.strip()); // accepts the digits of any locale
+        }
+      }
+    } catch (NoSuchFileException first) {
+      return -1;
+    } catch (IOException | IllegalArgumentException unreadable) {
+      LOG.warn(
+          "{} can't be read ({}), so this start is numbered by the clock",
+          file,
+          unreadable.getMessage());
+    }
+    return -1;
+  }
+}

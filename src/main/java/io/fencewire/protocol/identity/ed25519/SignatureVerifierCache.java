@@ -1,0 +1,130 @@
+package io.fencewire.protocol.identity.ed25519;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.PeerId;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms signatures of those that sign often, in a quarter of the time that Bouncy Castle takes.
+ * For that it keeps a table of 61 KB for each of them, 8 MB at the most. Several threads may use it
+ * at once: none waits while another one makes a table.
+ */
+public final class SignatureVerifierCache {
+  private static final int TABLES_MAX = 128;
+
+  /** A table costs as much as the check of five signatures saves. */
+  static final int GENUINE_MIN = 8;
+
+  /** Signers without a table whose signatures are counted. */
+  private static final int NEWCOMERS_MAX = 1_024;
+
+  private final int tablesMax;
+  private final Map<PeerId, Known> known = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<PeerId, Newcomer> newcomers = new BoundedMap<>(NEWCOMERS_MAX, true);
+
+  /** Counts the signatures that were asked about: the clock in here. */
+  private long turn;
+
+  private boolean isMaking;
+
+  /** One for a whole JVM is best: its nodes hear the same signers. */
+  public SignatureVerifierCache() {
+    this(TABLES_MAX);
+  }
+
+  SignatureVerifierCache(int tablesMax) {
+    this.tablesMax = tablesMax;
+  }
+
+  /**
+   * Whether the signature is genuine beyond doubt. If not, Bouncy Castle has to decide.
+   *
+   * @param signature 64 bytes
+   */
+  public boolean confirms(PeerId signer, byte[] message, byte[] signature) {
+    PrecomputedVerifier check = check(signer);
+    return check != null && check.confirms(message, signature);
+  }
+
+  /**
+   * Notes that Bouncy Castle has found a signature of this signer genuine, and its key valid. Now
+   * and then that takes half a millisecond, for its table.
+   */
+  public void noteGenuine(PeerId signer) {
+    if (!isDue(signer)) {
+      return;
+    }
+    PrecomputedVerifier check = null;
+    try {
+      check = new PrecomputedVerifier(signer.toBytes());
+    } finally {
+      keep(signer, check);
+    }
+  }
+
+  private synchronized @Nullable PrecomputedVerifier check(PeerId signer) {
+    turn++;
+    Known found = known.get(signer);
+    if (found == null) {
+      return null;
+    }
+    found.lastAsked = turn;
+    return found.check;
+  }
+
+  /**
+   * One table is made at a time, so that many new signers don't take all threads. If there is no
+   * place left, that of another signer is free only if it has been silent since this one was first
+   * counted: else signers that take turns, one more than there are places, would cost
+   * a new table again and again.
+   */
+  private synchronized boolean isDue(PeerId signer) {
+    if (known.containsKey(signer)) {
+      return false;
+    }
+    Newcomer newcomer = newcomers.computeIfAbsent(signer, first -> new Newcomer(turn));
+    newcomer.genuine++;
+    if (newcomer.genuine < GENUINE_MIN || isMaking) {
+      return false;
+    }
+    newcomers.remove(signer);
+    if (known.size() == tablesMax) {
+      Iterator<Known> eldestFirst = known.values().iterator();
+      if (eldestFirst.next().lastAsked >= newcomer.firstCounted) {
+        return false;
+      }
+      eldestFirst.remove();
+    }
+    isMaking = true;
+    return true;
+  }
+
+  private synchronized void keep(PeerId signer, @Nullable PrecomputedVerifier check) {
+    isMaking = false;
+    if (check != null) {
+      known.put(signer, new Known(check, turn));
+    }
+  }
+
+  private static final class Known {
+    private final PrecomputedVerifier check;
+    private long lastAsked;
+
+    private Known(PrecomputedVerifier check, long lastAsked) {
+      this.check = check;
+      this.lastAsked = lastAsked;
+    }
+  }
+
+  private static final class Newcomer {
+    private final long firstCounted;
+    private int genuine;
+
+    private Newcomer(long firstCounted) {
+      this.firstCounted = firstCounted;
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.fencewire.refresh;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.DialTarget;
+import java.util.random.RandomGenerator;
+
+/**
+ * How long each address must not be dialled. After a failure this is a random time, and its upper
+ * limit doubles from 1 s to 10 min. It is random so that nodes which lost the same peer don't all
+ * come back at once.
+ *
+ * <p>A node without any peer waits at most 3 s for an address that failed or had no room.
+ */
+final class DialBackoff {
+  /** Addresses remembered at a time; the one that changed longest ago is forgotten first. */
+  static final int SIZE_MAX = 4096;
+
+  private static final long FIRST_NANOS = 1_000_000_000L;
+  private static final long CEILING_NANOS = 600 * FIRST_NANOS;
+  /** As long as a peer waits at most with which a connection has worked until it broke. */
+  static final long BROKEN_NANOS = 30 * FIRST_NANOS;
+
+  private static final long SHORT_NANOS = 2 * FIRST_NANOS;
+  private static final long WITHOUT_PEERS_NANOS = 3 * FIRST_NANOS;
+
+  private final RandomGenerator random;
+  private final BoundedMap<DialTarget, Wait> waits = new BoundedMap<>(SIZE_MAX);
+
+  /** No address has to wait yet. */
+  DialBackoff(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /** The longest wait after this many failures in a row. */
+  static long ceilingNanos(int failures) {
+    int doublings = Math.min(failures - 1, 30);
+    return Math.min(CEILING_NANOS, FIRST_NANOS << doublings);
+  }
+
+  /** Whether the address may be dialled now. */
+  boolean isOver(DialTarget address, long now) {
+    Wait wait = waits.get(address);
+    return wait == null || (wait.isOver(now) && now - wait.restUntil >= 0);
+  }
+
+  /** Whether the address may not be dialled now, and {@link #rest} is the only cause. */
+  boolean isOnlyResting(DialTarget address, long now) {
+    Wait wait = waits.get(address);
+    return wait != null && wait.isOver(now) && now - wait.restUntil < 0;
+  }
+
+  /** Whether a node without any peer may dial the address now. */
+  boolean isOverWithoutPeers(DialTarget address, long now) {
+    Wait wait = waits.get(address);
+    return wait == null || now - wait.untilWithoutPeers >= 0;
+  }
+
+  /** How much of its rest is left; not positive if it is over. */
+  long restNanos(DialTarget address, long now) {
+    Wait wait = waits.get(address);
+    return wait == null ? 0 : wait.restUntil - now;
+  }
+
+  /** A dial failed, or a connection broke. */
+  void failed(DialTarget address, long now) {
+    Wait wait = touch(address, now);
+    wait.failures++;
+    delay(wait, ceilingNanos(wait.failures), now);
+  }
+
+  /** The peer had no room. It waits longer each time, up to {@code ceiling}. */
+  void refused(DialTarget address, long ceiling, long now) {
+    Wait wait = touch(address, now);
+    wait.refusals++;
+    delay(wait, Math.min(ceilingNanos(wait.refusals), ceiling), now);
+  }
+
+  /**
+   * A connection that worked has broken: whatever was held against the address before is void. It
+   * waits a little longer each time, unless a connection lasts.
+   */
+  void broken(DialTarget address, long now) {
+    Wait wait = touch(address, now);
+    wait.failures = 0;
+    wait.refusals++;
+    wait.until = now;
+    wait.untilWithoutPeers = now;
+    delay(wait, Math.min(ceilingNanos(wait.refusals), BROKEN_NANOS), now);
+  }
+
+  /** It is not known how the dial ended. */
+  void unanswered(DialTarget address, long now) {
+    delay(touch(address, now), SHORT_NANOS, now);
+  }
+
+  /**
+   * One side does not admit the other. It takes an operator to change that, so wait 5 to 10 min.
+   */
+  void notAdmitted(DialTarget address, long now) {
+    long until = now + CEILING_NANOS / 2 + jittered(CEILING_NANOS / 2);
+    touch(address, now).atLeast(until, until);
+  }
+
+  /** One side has banned the other. Then a node without any peer waits as long as others do. */
+  void banned(DialTarget address, long now) {
+    Wait wait = touch(address, now);
+    long ceiling = ceilingNanos(++wait.failures);
+    long until = now + ceiling / 2 + jittered(ceiling / 2);
+    wait.atLeast(until, until);
+  }
+
+  /** Leaves the address alone for exactly this long. */
+  void rest(DialTarget address, long nanos, long now) {
+    touch(address, now).restUntil = now + nanos;
+  }
+
+  /** A connection has lasted: the next failure counts as the first. */
+  void reset(DialTarget address, long now) {
+    Wait wait = waits.get(address);
+    if (wait != null) {
+      wait.failures = 0;
+      wait.refusals = 0;
+      if (isOver(address, now)) {
+        waits.remove(address);
+      }
+    }
+  }
+
+  /** How many were forgotten for lack of room. */
+  long forgottenCount() {
+    return waits.forgotten();
+  }
+
+  private void delay(Wait wait, long ceiling, long now) {
+    long nanos = jittered(ceiling);
+    wait.atLeast(now + nanos, now + Math.min(nanos, jittered(WITHOUT_PEERS_NANOS)));
+  }
+
+  private long jittered(long ceiling) {
+    return random.nextLong(ceiling + 1);
+  }
+
+  private Wait touch(DialTarget address, long now) {
+    Wait wait = waits.remove(address);
+    if (wait == null) {
+      wait = new Wait(now);
+    }
+    waits.put(address, wait);
+    return wait;
+  }
+
+  /** What is remembered of one address. */
+  private static final class Wait {
+    private int failures;
+    private int refusals;
+    private long until;
+    private long untilWithoutPeers;
+    private long restUntil;
+
+    private Wait(long now) {
+      until = now;
+      untilWithoutPeers = now;
+      restUntil = now;
+    }
+
+    private boolean isOver(long now) {
+      return now - until >= 0;
+    }
+
+    private void atLeast(long deadline, long withoutPeers) {
+      until = later(until, deadline);
+      untilWithoutPeers = later(untilWithoutPeers, withoutPeers);
+    }
+
+    private static long later(long one, long other) {
+      return other - one > 0 ? other : one;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.fencewire.refresh;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says why a node has no peer, once each time. Without that, one whose dials all fail looks just
+ * like one that nobody has found yet.
+ */
+final class NoPeerReporter {
+  /** A node should find somebody this long after its first chance to dial, or its last peer. */
+  static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  private static final int TOLD_MAX = 3;
+
+  private final Map<DialTarget, String> failures = new LinkedHashMap<>();
+  private boolean begun;
+  private boolean hadPeers;
+  private long start;
+  private boolean told;
+
+  /** A dial has come to nothing. */
+  void failed(DialTarget address, CloseReason reason, String detail) {
+    if (!told && (failures.containsKey(address) || failures.size() < TOLD_MAX)) {
+      failures.put(address, address + ": " + cause(reason, detail));
+    }
+  }
+
+  /**
+   * What there is to say now: null most of the time. The first question is when the node could
+   * dial.
+   *
+   * @param peers how many there are
+   */
+  @Nullable
+  String explain(int peers, long now) {
+    if (!begun || peers > 0) {
+      begun = true;
+      start = now;
+    }
+    if (peers > 0) {
+      hadPeers = true;
+      told = false;
+      failures.clear();
+    }
+    // Who dials nobody, and whose guests have left, lacks nothing.
+    boolean isWell = peers > 0 || (hadPeers && failures.isEmpty());
+    if (told || isWell || now - start < PATIENCE_NANOS) {
+      return null;
+    }
+    told = true;
+    if (failures.isEmpty()) {
+      return "no peer yet, and no address to dial: name one in peers.bootstrap, or let others dial"
+          + " this node";
+    }
+    String since = hadPeers ? "no peer any more. " : "no peer yet. ";
+    return since + String.join(". ", failures.values());
+  }
+
+  private static String cause(CloseReason reason, String detail) {
+    return switch (reason) {
+      case SELF_CONNECTION ->
+        "it is this node itself, or another one with the same key; each needs a key of its own";
+      case ALREADY_CONNECTED ->
+        "somebody with our key is connected there: another JVM of this node, or a node that needs a"
+            + " key of its own";
+      case HANDSHAKE_TIMEOUT ->
+        "it accepts connections and does not finish the handshake in time; it may be too busy, or no"
+            + " node at all, or large packets get lost on the way: then a smaller MTU helps";
+      case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED ->
+        "it accepts connections and then fails the handshake; it may have another"
+            + " listen.transport, or be no node at all";
+      case DIAL_TIMEOUT -> "it does not answer; it may be down, or behind a firewall";
+      case DIAL_FAILED -> "nobody can be reached there: " + detail;
+      default -> reason.meaning();
+    };
+  }
+}

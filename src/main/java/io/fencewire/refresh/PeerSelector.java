@@ -1,0 +1,581 @@
+package io.fencewire.refresh;
+
+import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.bus.message.RoleMessage.Snapshot;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.HostAddress;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.TrustedPeer;
+import io.fencewire.refresh.ConnectedPeers.Peer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who our peers are. About once a second, {@link #tick} looks at all connections and says
+ * what to do now. The methods below it are in the order in which a tick needs them.
+ *
+ * <p>The node dials until it has enough peers of its own choice. Peers that dialled us do not
+ * count. If they did, strangers could surround the node by dialling it.
+ */
+final class PeerSelector {
+  /** With fewer peers than this, a node also dials those that it has closed on purpose lately. */
+  static final int PEERS_MIN = 3;
+
+  /**
+   * A peer that dialled us says where it listens, and is not dialled there while it is connected.
+   * It may lie, to keep us from somebody else. So after this time with nobody to dial, we look.
+   */
+  static final long CLAIMS_NANOS = 30_000_000_000L;
+
+  /**
+   * How often a node that misses nobody looks who is at an address of its book. So it learns whom
+   * it can reach before it needs somebody. Where rotations come as often, they do the same.
+   */
+  static final long LOOK_NANOS = 120_000_000_000L;
+
+  /** How many of the dialled peers are dialled first after a restart: those that lasted longest. */
+  static final int ANCHORS = 3;
+
+  /** A connection that lasted so long has shown that its address is good. */
+  private static final long LASTING_NANOS = 60_000_000_000L;
+
+  /** A peer that had no room, and a name that led to a peer, wait no longer than this. */
+  private static final long AGAIN_NANOS = 60_000_000_000L;
+
+  /**
+   * A peer that was closed on purpose rests for two rotation intervals, but no longer than this.
+   */
+  private static final long REST_NANOS = 600_000_000_000L;
+
+  private final RefreshOptions options;
+  private final RandomGenerator random;
+  private final long restNanos;
+
+  private final AddressRules rules;
+  private final AddressBook book = new AddressBook();
+  private final DialBackoff backoff;
+  private final ConnectedPeers peers = new ConnectedPeers();
+  private final PendingDials dials = new PendingDials();
+  private final AddressExchange exchange;
+  private final PeerRotation rotation;
+  private final NoPeerReporter isolation = new NoPeerReporter();
+  private final List<DialTarget> dialsNow = new ArrayList<>();
+  private final List<Close> closesNow = new ArrayList<>();
+  private List<DialTarget> bootstrap;
+  private int missing;
+  private boolean lacksReplacement; // for a peer that is to be rotated away
+  private long candidateAt;
+  private long lookedAt;
+  private long dialFailures;
+  private long failuresBefore; // when nobody was missing
+
+  /**
+   * Begins with an empty book and no peers.
+   *
+   * @param log is told of every step of a rotation
+   */
+  PeerSelector(RefreshOptions options, RandomGenerator random, Consumer<String> log, long now) {
+    this.options = options;
+    this.random = random;
+    this.restNanos = Math.min(REST_NANOS, 2 * options.interval().toNanos());
+    this.rules = new AddressRules(options);
+    this.backoff = new DialBackoff(random);
+    this.exchange = new AddressExchange(book, rules, peers, random);
+    this.rotation = new PeerRotation(options, random, peers, new RotationPort(log), now);
+    this.bootstrap = options.bootstrap();
+    this.missing = options.dialled();
+    this.candidateAt = now;
+    this.lookedAt = now;
+  }
+
+  /** Adds addresses to those of the configuration, instead of what was found before. */
+  void discovered(Collection<DialTarget> found) {
+    bootstrap = Stream.concat(
+            options.bootstrap().stream(), found.stream().filter(AddressRules::isDialable))
+        .distinct()
+        .toList();
+  }
+
+  /** Whether the node would dial more peers if it knew where. */
+  boolean isShort() {
+    return missing > 0;
+  }
+
+  /** Whether everybody is there who should be: then it is enough to look now and then. */
+  boolean isSettled() {
+    return missing <= 0
+        && !rotation.isUnderWay()
+        && options.trusted().stream().allMatch(this::isConnected);
+  }
+
+  /** Why the node has no peer, if it is time to say so; null most of the time. */
+  @Nullable
+  String explainIsolation(long now) {
+    return options.dialled() == 0 ? null : isolation.explain(peers.size(), now);
+  }
+
+  /** Takes in a saved book, as far as today's rules allow its addresses. */
+  void load(Collection<KnownAddress> saved, long now) {
+    book.load(saved.stream().filter(entry -> rules.mayDial(entry.address())).toList(), now);
+  }
+
+  /**
+   * Decides what to do now.
+   *
+   * @param snapshots what every server of the node holds
+   * @param now when they were asked for; what happened since may be missing in them
+   */
+  Actions tick(List<Snapshot> snapshots, long now) {
+    dialsNow.clear();
+    closesNow.clear();
+    update(snapshots, now);
+    lacksReplacement = false;
+    rotation.step(now);
+    missingTrusted(now).forEach(this::dial);
+    missing = options.dialled() - peers.dialled() - dials.unseen(peers);
+    boolean waits = peers.dialled() > 0 && dials.mayWait(now);
+    List<DialTarget> candidates = candidates(waits ? 0 : missing, now);
+    candidates.forEach(this::dial);
+    failuresBefore = missing > 0 ? failuresBefore : dialFailures;
+    // The book has too few addresses, or they may be out of date: others may know better ones. One
+    // that knows only its peers may have been surrounded by them when it came.
+    boolean knowsTooFew =
+        candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
+    boolean asks = knowsTooFew && !options.trustedOnly();
+    return new Actions(
+        dialsNow,
+        looks(now),
+        closesNow,
+        asks ? exchange.ask(now) : List.of(),
+        exchange.answers(now));
+  }
+
+  /**
+   * What to do now, in any order.
+   *
+   * @param dials addresses and host names to dial; each must be answered by {@link PeerSelector#dialed}
+   * @param looks addresses to dial only to see who is there; each must be answered by {@link
+   *     PeerSelector#looked}
+   * @param closes connections to close
+   * @param asks connections on which to ask for addresses
+   * @param answers addresses for peers that have asked
+   */
+  record Actions(
+      List<DialTarget> dials,
+      List<ListenAddress> looks,
+      List<Close> closes,
+      List<ConnectionToken> asks,
+      List<Answer> answers) {
+    /** Keeps copies. */
+    Actions {
+      dials = List.copyOf(dials);
+      looks = List.copyOf(looks);
+      closes = List.copyOf(closes);
+      asks = List.copyOf(asks);
+      answers = List.copyOf(answers);
+    }
+  }
+
+  /** A connection to close, and why. */
+  record Close(ConnectionToken token, CloseReason reason) {}
+
+  /** Addresses for the peer at the other end of a connection. */
+  record Answer(ConnectionToken token, List<ListenAddress> addresses) {}
+
+  // What is there.
+
+  private void update(List<Snapshot> snapshots, long now) {
+    rules.listeningAt(snapshots.stream().map(Snapshot::listening).collect(Collectors.toSet()));
+    dials.seen(now);
+    peers.update(snapshots.stream().flatMap(one -> one.holdings().stream()).toList(), now);
+    for (Peer peer : peers.live()) {
+      ListenAddress address = peer.address();
+      if (rules.mayDial(address)) {
+        if (peer.isDialled()) {
+          book.reached(address, now);
+        } else {
+          book.learn(address, address.network(), now);
+        }
+      }
+    }
+    book.anchor(anchors(now));
+  }
+
+  /**
+   * Who is an anchor remains one while it is connected, and until there is somebody who has lasted.
+   */
+  private List<ListenAddress> anchors(long now) {
+    List<ListenAddress> lasting = peers.live().stream()
+        .filter(peer -> peer.isDialled() && !isTrusted(peer))
+        .filter(peer -> now - peer.since() >= LASTING_NANOS)
+        .sorted(Comparator.comparingLong(Peer::since))
+        .map(Peer::address)
+        .toList();
+    List<ListenAddress> before = book.anchors();
+    return Stream.of(before.stream().filter(lasting::contains), lasting.stream(), before.stream())
+        .flatMap(Function.identity())
+        .distinct()
+        .limit(ANCHORS)
+        .toList();
+  }
+
+  // Whom to rotate away, and for whom.
+
+  /** How a rotation sees the node, and acts on it. */
+  private final class RotationPort implements PeerRotation.Port {
+    private final Consumer<String> log;
+
+    private RotationPort(Consumer<String> log) {
+      this.log = log;
+    }
+
+    @Override
+    public List<Peer> removable() {
+      return peers.live().stream()
+          .filter(peer -> peer.isDialled() && !isTrusted(peer) && peers.isConnectedOnce(peer))
+          .toList();
+    }
+
+    @Override
+    public Optional<DialTarget> candidate(long now) {
+      List<DialTarget> found = new ArrayList<>(fromBook(1, now));
+      found.addAll(found.isEmpty() ? fromBootstrap(1, now) : List.of());
+      lacksReplacement |= found.isEmpty();
+      return dials.hasRoom() ? found.stream().findFirst() : Optional.empty();
+    }
+
+    @Override
+    public void dial(DialTarget replacement) {
+      PeerSelector.this.dial(replacement);
+    }
+
+    @Override
+    public void close(Peer victim, long now) {
+      if (!peers.isConnectedOnce(victim)) {
+        return; // a server is about to close one of its connections: the next snapshot will tell
+      }
+      closesNow.add(new Close(victim.token(), CloseReason.ROTATION));
+      peers
+          .addressesOf(victim.id())
+          .forEach(address -> leaveAlone(address, RedialPolicy.AFTER_REST, now));
+    }
+
+    @Override
+    public void became(PeerRotation.Phase next, String why) {
+      log.accept("rotation " + next + ": " + why);
+    }
+  }
+
+  /** With trusted peers alone, the server has checked that it is one. */
+  private boolean isTrusted(Peer peer) {
+    return options.trustedOnly()
+        || options.trusted().stream()
+            .anyMatch(trusted -> peer.id()
+                .equals(
+                    trusted.identity() == null
+                        ? peers.ownerOf(trusted.address())
+                        : trusted.identity()));
+  }
+
+  // Whom to dial: trusted peers first, however many others there are.
+
+  private List<DialTarget> missingTrusted(long now) {
+    List<DialTarget> absent = options.trusted().stream()
+        .filter(peer -> !isConnected(peer))
+        .map(TrustedPeer::address)
+        .filter(address -> isFree(address) && backoff.isOver(address, now))
+        .distinct()
+        .toList();
+    return RandomSample.draw(absent, absent.size(), random);
+  }
+
+  private boolean isConnected(TrustedPeer peer) {
+    PeerId identity = peer.identity();
+    return identity == null ? peers.isConnected(peer.address()) : peers.isConnected(identity);
+  }
+
+  // Then as many others as are missing.
+
+  /**
+   * Up to {@code count} addresses to dial. They come from the book; from the bootstrap peers only
+   * if the book has too few, or if the node has no peer at all. Then the anchors have their turn,
+   * too. If that finds nobody, and peers are few, it takes addresses that it would leave alone
+   * otherwise.
+   */
+  private List<DialTarget> candidates(int count, long now) {
+    if (count <= 0) {
+      candidateAt = now;
+      return List.of();
+    }
+    Set<DialTarget> chosen = new LinkedHashSet<>();
+    if (peers.live().isEmpty()) {
+      chosen.addAll(fromBootstrap(1, now));
+      book.anchors().stream().filter(address -> mayDialNow(address, now)).forEach(chosen::add);
+    }
+    chosen.addAll(fromBook(count, now));
+    if (chosen.size() < count) {
+      chosen.addAll(fromBootstrap(count - chosen.size(), now));
+    }
+    if (!chosen.isEmpty()) {
+      candidateAt = now;
+    } else if (now - candidateAt >= CLAIMS_NANOS) {
+      chosen.addAll(book.draw(1, address -> mayDialNow(address, now), random));
+    }
+    int expected = peers.size() + dials.unseen(peers);
+    int fewest = Math.min(PEERS_MIN, options.dialled());
+    if (chosen.isEmpty() && expected < fewest) {
+      chosen.addAll(longestRested(fewest - expected, now));
+    }
+    if (chosen.isEmpty() && expected == 0) {
+      chosen.addAll(lastResort(now));
+    }
+    return chosen.stream().limit(count).toList();
+  }
+
+  /**
+   * First those in networks in which we have dialled nobody. But not if the last dial failed there:
+   * it may be one that nobody can dial. And not if somebody has just had no room: a small network
+   * that all others prefer is full.
+   */
+  private List<ListenAddress> fromBook(int count, long now) {
+    Predicate<ListenAddress> fits = address ->
+        !bootstrap.contains(address) && !peers.isClaimed(address) && mayDialNow(address, now);
+    Set<String> networks = peers.live().stream()
+        .filter(Peer::isDialled)
+        .map(peer -> peer.address().network())
+        .collect(Collectors.toSet());
+    int choosy = dials.isRefused() ? 0 : count;
+    Set<ListenAddress> found = new LinkedHashSet<>(book.draw(
+        choosy,
+        address ->
+            fits.test(address) && !book.hasFailed(address) && networks.add(address.network()),
+        random));
+    found.addAll(book.draw(
+        count - found.size(), address -> fits.test(address) && !found.contains(address), random));
+    return List.copyOf(found);
+  }
+
+  /** Half of them were reached before: they may be gone. */
+  private List<ListenAddress> looks(long now) {
+    boolean isTime = now - lookedAt >= LOOK_NANOS && options.interval().toNanos() > LOOK_NANOS;
+    if (!isTime || missing > 0 || options.trustedOnly()) {
+      return List.of();
+    }
+    lookedAt = now;
+    return book.draw(1, address -> !book.isFresh(address, now) && mayDialNow(address, now), random);
+  }
+
+  /** A name may lead to many peers, so it is dialled again though one of them is connected. */
+  private List<DialTarget> fromBootstrap(int count, long now) {
+    List<DialTarget> free = bootstrap.stream()
+        .filter(address -> address instanceof HostAddress
+            ? isFree(address) && backoff.isOver(address, now)
+            : mayDialNow(address, now))
+        .toList();
+    return RandomSample.draw(free, count, random);
+  }
+
+  /** Peers that were closed on purpose, and have almost rested long enough: better than none. */
+  private List<ListenAddress> longestRested(int count, long now) {
+    return book
+        .draw(
+            book.size(),
+            address -> isFree(address)
+                && !peers.isConnected(address)
+                && backoff.isOnlyResting(address, now),
+            random)
+        .stream()
+        .sorted(Comparator.comparingLong(address -> backoff.restNanos(address, now)))
+        .limit(count)
+        .toList();
+  }
+
+  /** One of all known addresses, however often it has failed: the node has no peer at all. */
+  private List<DialTarget> lastResort(long now) {
+    Set<DialTarget> all = new LinkedHashSet<>(book.draw(
+        1, address -> isFree(address) && backoff.isOverWithoutPeers(address, now), random));
+    Stream.concat(bootstrap.stream(), options.trusted().stream().map(TrustedPeer::address))
+        .filter(address -> isFree(address) && backoff.isOverWithoutPeers(address, now))
+        .forEach(all::add);
+    return RandomSample.draw(all, 1, random);
+  }
+
+  private boolean mayDialNow(DialTarget address, long now) {
+    return isFree(address) && !peers.isConnected(address) && backoff.isOver(address, now);
+  }
+
+  private boolean isFree(DialTarget address) {
+    return rules.mayDial(address) && !dials.contains(address);
+  }
+
+  private void dial(DialTarget address) {
+    if (dials.hasRoom()) {
+      dials.begin(address);
+      dialsNow.add(address);
+    }
+  }
+
+  // What happens between two ticks.
+
+  /** A dial has ended. */
+  void dialed(DialTarget address, ConnectAnswer answer, long now) {
+    if (answer.peer() != null) {
+      peers.met(address, answer.peer());
+    }
+    String network = address instanceof ListenAddress listener ? listener.network() : "name";
+    exchange.referred(answer.others(), network, now);
+    ConnectionToken token = answer.token();
+    if (token != null) {
+      dials.succeeded(address, now);
+      rotation.dialed(address, token, now);
+      if (address instanceof ListenAddress listener) {
+        book.reached(listener, now);
+      }
+      // A name may lead to the same peer again. And a server may answer with what another one held:
+      // until it hears that this is over, it would answer every dial so.
+      backoff.refused(address, AGAIN_NANOS, now);
+      return;
+    }
+    dialFailures++;
+    dials.failed(address);
+    rotation.dialFailed(address);
+    if (answer.refusal() == null) {
+      backoff.unanswered(address, now);
+      return;
+    }
+    if (answer.refusal() == CloseReason.SURPLUS) {
+      dials.refused(now);
+    }
+    isolation.failed(address, answer.refusal(), answer.detail());
+    refused(address, answer.refusal(), now);
+  }
+
+  private void refused(DialTarget address, CloseReason refusal, long now) {
+    RedialPolicy policy = RedialPolicy.after(refusal);
+    leaveAlone(address, policy, now);
+    switch (policy) {
+      case BACK_OFF, AFTER_BAN, RARELY -> countFailure(address);
+      case NEVER, SOON, AT_ONCE, AFTER_REST -> {} // the peer is well
+    }
+  }
+
+  /** A look has ended. */
+  void looked(ListenAddress address, ConnectAnswer answer, long now) {
+    if (answer.peer() != null) {
+      peers.met(address, answer.peer());
+    }
+    if (answer.refusal() == CloseReason.LOOKED || answer.token() != null) {
+      book.reached(address, now);
+    } else if (answer.refusal() != null) {
+      refused(address, answer.refusal(), now);
+    }
+  }
+
+  /**
+   * A connection has ended, whoever closed it. All addresses of its peer are left alone for a
+   * while.
+   */
+  void ended(ConnectionToken token, CloseReason reason, long now) {
+    Peer peer = peers.find(token).orElse(null);
+    if (peer == null) {
+      return;
+    }
+    // We never rotate a trusted peer away: it did that, and has a place for who dials it.
+    boolean wanted = reason == CloseReason.ROTATION && isTrusted(peer);
+    RedialPolicy policy = wanted
+        ? RedialPolicy.AT_ONCE
+        : peer.live() ? RedialPolicy.afterLive(reason) : RedialPolicy.after(reason);
+    boolean lasted = peer.live() && now - peer.since() >= LASTING_NANOS;
+    for (DialTarget address : peers.addressesOf(peer.id())) {
+      if (lasted) {
+        backoff.reset(address, now);
+      }
+      leaveAlone(address, policy, now);
+    }
+  }
+
+  private void leaveAlone(DialTarget address, RedialPolicy policy, long now) {
+    switch (policy) {
+      case NEVER -> {
+        if (address instanceof ListenAddress listener) {
+          rules.foundOwn(listener);
+          book.forget(listener);
+        } else {
+          backoff.refused(address, AGAIN_NANOS, now); // other nodes may get the same name later
+        }
+      }
+      case SOON -> backoff.refused(address, AGAIN_NANOS, now);
+      case AT_ONCE -> backoff.broken(address, now);
+      case AFTER_REST -> backoff.rest(address, restNanos, now);
+      case RARELY -> backoff.notAdmitted(address, now);
+      case AFTER_BAN -> backoff.banned(address, now);
+      case BACK_OFF -> backoff.failed(address, now);
+    }
+  }
+
+  /**
+   * An address that fails too often leaves the book. Without any peer, the fault may be our own.
+   */
+  private void countFailure(DialTarget address) {
+    boolean named = bootstrap.contains(address)
+        || options.trusted().stream().anyMatch(peer -> peer.address().equals(address));
+    if (address instanceof ListenAddress listener
+        && !peers.live().isEmpty()
+        && !named
+        && book.failed(listener) >= AddressBook.FAILURES_MAX) {
+      book.forget(listener);
+    }
+  }
+
+  /** The exchange of addresses, for messages of peers. */
+  AddressExchange exchange() {
+    return exchange;
+  }
+
+  // What others may know.
+
+  /** The known addresses, to be saved. */
+  AddressBook book() {
+    return book;
+  }
+
+  /** How many dials are under way. */
+  int dialing() {
+    return dials.size();
+  }
+
+  /** How many addresses are known, in the book and by name. */
+  int dialable() {
+    return book.size() + bootstrap.size() + options.trusted().size();
+  }
+
+  /** What was counted since the start. */
+  Map<String, Long> counters() {
+    Map<String, Long> counters = new LinkedHashMap<>();
+    counters.put("rotations", rotation.completedCount());
+    counters.put("dials", dials.begunCount());
+    counters.put("dial_failures", dialFailures);
+    counters.putAll(exchange.counters());
+    counters.put("book_evicted", book.evictedCount());
+    counters.put("backoff_forgotten", backoff.forgottenCount());
+    return counters;
+  }
+}

@@ -1,0 +1,210 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Outcome;
+import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.HandshakeVerdict;
+import io.fencewire.server.flight.FlightEvent;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How connections end. Nothing else closes one. Closing is idempotent: the first reason stands, the
+ * roles are told once, and the clean-up happens once, with the socket's end or half a second later.
+ */
+final class ConnectionCloser {
+  /** What a stranger is told as well: it helps an honest one, and tells others nothing. */
+  private static final Set<CloseReason> TOLD_TO_STRANGERS = EnumSet.of(
+      CloseReason.SELF_CONNECTION,
+      CloseReason.OUTDATED_VERSION,
+      CloseReason.OTHER_NETWORK,
+      CloseReason.INVALID_CHALLENGE_RESPONSE);
+
+  private final ConnectionTable table;
+  private final MessageSender sending;
+  private final ServerPort port;
+  private final ServerCounters counters;
+  private final ReferralSelector referrals;
+  private final @Nullable StrandedPeerDetector stranded;
+  private final ExchangeRouter exchanges;
+  private final long flushNanos;
+  private List<ServerConnection> freed = new ArrayList<>();
+
+  ConnectionCloser(
+      ConnectionTable table,
+      MessageSender sending,
+      ServerPort port,
+      ServerCounters counters,
+      ReferralSelector referrals,
+      @Nullable StrandedPeerDetector stranded,
+      ExchangeRouter exchanges,
+      long flushNanos) {
+    this.table = table;
+    this.sending = sending;
+    this.port = port;
+    this.counters = counters;
+    this.referrals = referrals;
+    this.stranded = stranded;
+    this.exchanges = exchanges;
+    this.flushNanos = flushNanos;
+  }
+
+  /**
+   * Ends a connection. If the ending is ours and the peer is proven, it is told why, and the socket
+   * ends when the peer closes it, or when the flush time is over.
+   */
+  void close(ServerConnection connection, ServerPort.Ending ending, long now) {
+    boolean fromOutside =
+        ending.origin() == CloseOrigin.PEER || ending.origin() == CloseOrigin.SOCKET;
+    switch (connection.state()) {
+      case CLOSED -> {}
+      case CLOSING -> {
+        if (fromOutside) {
+          finish(connection);
+        }
+      }
+      case DIALING, HANDSHAKING, PREPARING, LIVE -> end(connection, ending, fromOutside, now);
+    }
+  }
+
+  /** Ends a connection because this server has decided so; {@code why} is a sentence for people. */
+  void close(ServerConnection connection, CloseReason reason, String why, long now) {
+    close(connection, new ServerPort.Ending(reason, CloseOrigin.SERVER, why), now);
+  }
+
+  /** Ends one generation, if the permit still holds. */
+  Outcome close(MessageSender.Permit permit, CloseReason reason, long now) {
+    ServerConnection connection = table.at(permit.token());
+    Outcome outcome = table.admit(permit, now);
+    boolean spared =
+        reason == CloseReason.ROTATION && connection != null && connection.isInUse(now);
+    if (outcome == Outcome.WRITTEN && spared) {
+      outcome = Outcome.BUSY;
+    }
+    port.note(connection, permit.told(FlightEvent.Order.CLOSE, reason.name(), outcome, now));
+    if (outcome == Outcome.WRITTEN && connection != null) {
+      close(connection, new ServerPort.Ending(reason, CloseOrigin.COMMAND, "asked for"), now);
+    }
+    return outcome;
+  }
+
+  /** Ends the socket and forgets the connection. */
+  void finish(ServerConnection connection) {
+    if (connection.is(ConnectionState.CLOSED)) {
+      return;
+    }
+    connection.become(ConnectionState.CLOSED, connection.ending().reason().name());
+    table.remove(connection);
+    counters.carried(connection.received().fed(), connection.queue().sent());
+    connection.deadlines().end();
+    connection.queue().discard();
+    connection.socket().close();
+  }
+
+  /** The waiting connections whose older rival has ended, or was too slow, since the last call. */
+  List<ServerConnection> takeFreed() {
+    List<ServerConnection> taken = freed;
+    freed = new ArrayList<>();
+    return taken;
+  }
+
+  private void end(
+      ServerConnection connection, ServerPort.Ending ending, boolean fromOutside, long now) {
+    ConnectionState before = connection.state();
+    connection.ending(ending);
+    exchanges.end(connection, ending.reason().name());
+    byte[] lastWord = fromOutside ? null : lastWord(connection, now);
+    if (lastWord == null) {
+      finish(connection);
+    } else {
+      sayGoodbye(connection, lastWord, now);
+    }
+    endContest(connection);
+    announce(connection, before);
+  }
+
+  private void sayGoodbye(ServerConnection connection, byte[] lastWord, long now) {
+    connection.become(ConnectionState.CLOSING, connection.ending().reason().name());
+    table.release(connection);
+    sending.last(connection, lastWord);
+    connection.deadlines().set(TimeoutKind.FLUSH, now + flushNanos);
+    connection.adjustReading(now);
+  }
+
+  /** What the peer is told, if it is proven, or the reason is one for strangers too. */
+  private byte @Nullable [] lastWord(ServerConnection connection, long now) {
+    CloseReason reason = connection.ending().reason();
+    boolean told = connection.isProven() || TOLD_TO_STRANGERS.contains(reason);
+    if (connection.is(ConnectionState.DIALING) || !told) {
+      return null;
+    }
+    if (connection.is(ConnectionState.HANDSHAKING)) {
+      boolean full = reason == CloseReason.SURPLUS && connection.isProven();
+      return connection.handshake().farewell(reason, full ? refer(connection, now) : List.of());
+    }
+    boolean extensions = connection.facts().traits().hasExtensions();
+    if (reason == CloseReason.EVICTED && extensions) {
+      return Frame.encode(
+          new HandshakeVerdict(false, reason.code(true), referrals.instead(connection, now)));
+    }
+    return Frame.encode(new Disconnect(reason.code(extensions), 0));
+  }
+
+  /** Whom to name to a peer for which there is no slot. */
+  private List<ListenAddress> refer(ServerConnection connection, long now) {
+    List<ListenAddress> others = referrals.instead(connection, now);
+    if (stranded != null
+        && connection.direction() == Direction.INBOUND
+        && !connection.handshake().isModest()) {
+      int peers = stranded.refused(connection.handshake().proven().peer(), !others.isEmpty(), now);
+      if (peers > 0) {
+        port.stranded(peers);
+      }
+    }
+    return others;
+  }
+
+  private void endContest(ServerConnection connection) {
+    connection.rivals().clear();
+    ServerConnection incumbent = connection.incumbent();
+    if (incumbent != null) {
+      incumbent.contender(null);
+    }
+    free(connection);
+  }
+
+  /** If another connection waits for this one, it waits no more. */
+  void free(ServerConnection incumbent) {
+    ServerConnection contender = incumbent.contender();
+    if (contender != null) {
+      incumbent.contender(null);
+      freed.add(contender);
+    }
+  }
+
+  private void announce(ServerConnection connection, ConnectionState before) {
+    ServerPort.Ending ending = connection.ending();
+    counters.closed(ending.reason(), ending.origin());
+    boolean wasLive = before == ConnectionState.LIVE;
+    port.note(
+        connection, new FlightEvent.Ended(wasLive, ending.reason(), ending.origin(), ending.why()));
+    if (connection.hasToken()) {
+      port.ended(connection, wasLive, ending);
+    } else if (connection.isProven()) {
+      port.abandoned(connection.handshake().proven(), ending);
+    } else if (connection.direction() == Direction.INBOUND) {
+      port.turnedAway(connection, ending);
+    }
+    if (!wasLive && connection.direction() == Direction.OUTBOUND) {
+      port.dialFailed(connection, ending);
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.handshake.AuthenticatedPeer;
+import io.fencewire.protocol.handshake.NetworkProtocol;
+import io.fencewire.server.flight.FlightEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The delayed promotion: a proven connection gets its token and is prepared with every role that
+ * acts on connections; it is LIVE, and announced, once each has answered or is known to be absent,
+ * or the silent ones have had their time. Before that nobody can send on it.
+ */
+final class ConnectionPromoter {
+  /** After so long without a request or a stream a guest leaves. */
+  static final long GUEST_NANOS = 60_000_000_000L;
+
+  /** The same if no application has used it. */
+  static final long SYNC_GUEST_NANOS = 5_000_000_000L;
+
+  private final boolean areGuests;
+  private final Set<Role> prepared;
+  private final ConnectionTable table;
+  private final RoleInstances instances;
+  private final DuplicateConnectionResolver duplicates;
+  private final NetworkProtocol protocol;
+  private final ServerPort port;
+  private final ServerCounters counters;
+  private final ServerOptions.Times times;
+  private List<ServerConnection> promoted = new ArrayList<>();
+  private long leases;
+
+  /** Prepares these roles for each connection. */
+  ConnectionPromoter(
+      boolean areGuests,
+      Set<Role> prepared,
+      ConnectionTable table,
+      RoleInstances instances,
+      DuplicateConnectionResolver duplicates,
+      NetworkProtocol protocol,
+      ServerPort port,
+      ServerCounters counters,
+      ServerOptions.Times times) {
+    this.areGuests = areGuests;
+    this.prepared = prepared;
+    this.table = table;
+    this.instances = instances;
+    this.duplicates = duplicates;
+    this.protocol = protocol;
+    this.port = port;
+    this.counters = counters;
+    this.times = times;
+  }
+
+  /** Draws the token and asks the roles to prepare. */
+  void begin(ServerConnection connection, long now) {
+    AuthenticatedPeer proven = connection.handshake().proven();
+    ListenAddress address = connection.direction() == Direction.OUTBOUND
+        ? connection.remote()
+        : new ListenAddress(connection.remote().ip(), proven.listenPort());
+    PeerConnection facts = new PeerConnection(
+        table.drawToken(),
+        proven.peer(),
+        address,
+        connection.direction(),
+        proven.traits(),
+        proven.session());
+    counters.handshakes().add(connection.named(facts, protocol.with(proven.traits()), now));
+    connection.become(ConnectionState.PREPARING, "identity proven");
+    table.hold(connection);
+    connection.awaited().addAll(prepared);
+    connection.deadlines().set(TimeoutKind.PREPARE, now + times.prepare().toNanos());
+    for (Role role : prepared) {
+      entrust(connection, role, instances.choose(role, null));
+    }
+    promoteIfPrepared(connection, now);
+  }
+
+  /** A role has set up its state under a lease, or is known to be absent. */
+  void prepared(ConnectionToken token, Role role, Lease lease, long now) {
+    ServerConnection connection = table.at(token);
+    if (connection == null
+        || !connection.is(ConnectionState.PREPARING)
+        || !connection.leases().lease(role).equals(lease)) {
+      return;
+    }
+    connection.awaited().remove(role);
+    promoteIfPrepared(connection, now);
+  }
+
+  /** A role has stayed silent for too long: the next snapshot will catch it up. */
+  void late(ServerConnection connection, long now) {
+    counters.count(ServerCounters.Event.PROMOTED_LATE);
+    promote(connection, "not waiting for " + connection.awaited(), now);
+  }
+
+  /**
+   * An instance of a role has come or gone: connections that somebody else should look after now
+   * get new leases, and whatever the instance before them still sends is STALE.
+   *
+   * @return the instances that have something to look after now and had not before
+   */
+  Set<RoleInstance> reassign(Role role, long now) {
+    if (!prepared.contains(role)) {
+      return Set.of();
+    }
+    Set<RoleInstance> entrusted = new LinkedHashSet<>();
+    for (ServerConnection connection : table.listHeld()) {
+      RoleInstance present = connection.leases().holder(role);
+      RoleInstance chosen = instances.choose(role, present);
+      if (!Objects.equals(chosen, present)) {
+        entrust(connection, role, chosen);
+        promoteIfPrepared(connection, now);
+        if (chosen != null) {
+          entrusted.add(chosen);
+        }
+      }
+    }
+    return entrusted;
+  }
+
+  /** The connections that became LIVE since the last call; something may have waited for that. */
+  List<ServerConnection> takePromoted() {
+    List<ServerConnection> taken = promoted;
+    promoted = new ArrayList<>();
+    return taken;
+  }
+
+  /** While the connection is PREPARING, whoever is to look after it has to prepare for it first. */
+  private void entrust(ServerConnection connection, Role role, @Nullable RoleInstance chosen) {
+    Lease lease = drawLease();
+    connection.leases().give(role, chosen, lease);
+    if (role == Role.GOSSIP) {
+      connection.credit().taken(connection.credit().received()); // whoever had it gives none back
+      connection.queue().countAnew();
+    }
+    port.note(
+        connection, new FlightEvent.Leased(role, lease, chosen == null ? "" : chosen.toString()));
+    if (!connection.is(ConnectionState.PREPARING)) {
+      return;
+    }
+    if (chosen == null) {
+      connection.awaited().remove(role);
+    } else {
+      connection.awaited().add(role);
+      port.prepare(role, connection);
+    }
+  }
+
+  private void promoteIfPrepared(ServerConnection connection, long now) {
+    if (connection.is(ConnectionState.PREPARING) && connection.awaited().isEmpty()) {
+      promote(connection, "all roles prepared", now);
+    }
+  }
+
+  private void promote(ServerConnection connection, String why, long now) {
+    connection.awaited().clear();
+    connection.deadlines().clear(TimeoutKind.PREPARE);
+    connection.become(ConnectionState.LIVE, why);
+    connection.activity().heard(now);
+    connection.deadlines().set(TimeoutKind.SILENCE, now + times.silence().toNanos());
+    if (areGuests) {
+      connection.exchanged(now, true);
+      connection.deadlines().set(TimeoutKind.IDLE, connection.idleAt());
+    }
+    counters.count(ServerCounters.Event.PROMOTED);
+    counters.preparations().add(connection.age(now));
+    port.promoted(connection);
+    duplicates.promoted(connection, now);
+    promoted.add(connection);
+    if (connection.direction() == Direction.OUTBOUND) {
+      port.dialSucceeded(connection);
+    }
+  }
+
+  private Lease drawLease() {
+    return new Lease(++leases);
+  }
+}

@@ -1,0 +1,217 @@
+package io.fencewire.server;
+
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.peer.AddressKind;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.HostAddress;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.server.net.HostResolver;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import java.net.UnknownHostException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the dials that others ask for. A host name is looked up at each dial, and its
+ * addresses are tried one after the other until one leads to a peer, all within the time of one
+ * dial. The address at which this server listens is never dialled.
+ */
+record DialHandler(
+    PeerServer server,
+    ServerBus bus,
+    HostResolver names,
+    Context context,
+    LongSupplier nanoTime,
+    ListenAddress listening) {
+  /** How many addresses of one name are tried; further ones are named in the answer. */
+  static final int ADDRESSES_MAX = 16;
+
+  /** How many addresses to try next are told at the most. */
+  static final int OTHERS_MAX = 64;
+
+  /**
+   * Dials; answers once there is a LIVE connection, or none.
+   *
+   * @param looks whether the dial ends as soon as the peer's identity is proven
+   */
+  void connect(DialTarget target, boolean looks, Consumer<ConnectAnswer> answer) {
+    Attempt attempt = new Attempt(target, looks, nanoTime.getAsLong(), answer);
+    if (looks && !server.dials().mayLook()) {
+      answer.accept(ConnectAnswer.undone(Outcome.UNSUPPORTED, nanoTime.getAsLong()));
+    } else if (target instanceof ListenAddress address) {
+      attempt.begin(List.of(address));
+    } else if (target instanceof HostAddress host) {
+      lookUp(host, attempt);
+    }
+  }
+
+  private void lookUp(HostAddress host, Attempt attempt) {
+    if (names.isFull()) {
+      server.counters().count(ServerCounters.Event.NAMES_REFUSED);
+      attempt.fail("too many host names are being looked up");
+      return;
+    }
+    names
+        .resolve(host)
+        .timeout(Math.max(1, server.dialNanos() / 1_000_000), TimeUnit.MILLISECONDS)
+        .onComplete(found -> context.runOnContext(turn -> attempt.begin(found)));
+  }
+
+  /** One command, and how far it has got. */
+  private final class Attempt {
+    private final DialTarget target;
+    private final boolean looks;
+    private final long until;
+    private final Consumer<ConnectAnswer> asker;
+    private final @Nullable PeerId expected;
+    private final Queue<ListenAddress> left = new ArrayDeque<>();
+    private final List<String> failures = new ArrayList<>();
+    private final Set<ListenAddress> others = new LinkedHashSet<>();
+    private @Nullable PeerId met;
+    private CloseReason refusal = CloseReason.SELF_CONNECTION;
+
+    private Attempt(DialTarget target, boolean looks, long now, Consumer<ConnectAnswer> asker) {
+      this.target = target;
+      this.looks = looks;
+      this.until = now + server.dialNanos();
+      this.asker = asker;
+      this.expected = server.dials().expectedAt(target);
+    }
+
+    private void begin(AsyncResult<List<ListenAddress>> found) {
+      if (found.succeeded()) {
+        begin(found.result());
+      } else if (found.cause() instanceof UnknownHostException) {
+        fail("no address is known for this host name");
+      } else {
+        fail("its address was not found in time: " + found.cause().getMessage());
+      }
+    }
+
+    private void begin(List<ListenAddress> addresses) {
+      List<ListenAddress> dialable = addresses.stream()
+          .filter(address -> address.port() != 0)
+          .filter(address -> AddressKind.of(address) != AddressKind.NOWHERE)
+          .toList();
+      dialable.stream().limit(ADDRESSES_MAX).forEach(left::add);
+      dialable.stream().skip(ADDRESSES_MAX).forEach(others::add);
+      if (left.isEmpty()) {
+        fail("there can be no listener at " + addresses);
+      } else {
+        next();
+      }
+    }
+
+    private void next() {
+      long now = nanoTime.getAsLong();
+      ListenAddress address = left.remove();
+      PeerConnection present = server.dials().liveTo(address);
+      ServerConnection underWay = server.dials().underWay(address);
+      CloseReason against = refusal(address);
+      if (underWay != null) {
+        underWay.looks(underWay.looks() && looks);
+        await(underWay, address);
+      } else if (against == CloseReason.ALREADY_CONNECTED && present != null) {
+        connected(address, present);
+      } else if (against != null) {
+        fruitless(address, null, against, address + " was not dialled");
+      } else {
+        dial(address, now);
+      }
+    }
+
+    private void connected(ListenAddress address, PeerConnection present) {
+      PeerId peer = present.peer();
+      if (expected == null || expected.equals(peer)) {
+        answer(ConnectAnswer.live(present, nanoTime.getAsLong()));
+      } else {
+        String why = "connected, to somebody else: " + peer;
+        fruitless(address, peer, CloseReason.NOT_ADMITTED, why);
+      }
+    }
+
+    /** Each address that is left has the same share of the time that is left. */
+    private void dial(ListenAddress address, long now) {
+      long patience = Math.max(1, (until - now) / (left.size() + 1));
+      ServerConnection connection = server.dial(address, expected, patience, now);
+      connection.looks(looks);
+      await(connection, address);
+    }
+
+    private void await(ServerConnection connection, ListenAddress address) {
+      bus.whenDialled(connection, answer -> context.runOnContext(turn -> dialled(address, answer)));
+    }
+
+    /** A peer that refuses a second connection may hold another, which is as good. */
+    private void dialled(ListenAddress address, ConnectAnswer answer) {
+      CloseReason why = answer.refusal();
+      PeerConnection present = answer.peer() == null ? null : server.dials().liveOf(answer.peer());
+      if (why == null) {
+        answer(answer);
+      } else if (present != null) {
+        connected(address, present);
+      } else {
+        answer.others().forEach(other -> named(address, other));
+        String detail = answer.detail().isEmpty() ? why.name() : answer.detail();
+        fruitless(address, answer.peer(), why, detail);
+      }
+    }
+
+    /** A full node has named another; it must not send us into a network that is ours alone. */
+    private void named(ListenAddress by, ListenAddress other) {
+      if (other.port() != 0 && AddressKind.reaches(by, other)) {
+        others.add(other);
+      } else {
+        server.counters().count(ServerCounters.Event.REFERRALS_DROPPED);
+      }
+    }
+
+    /** Goes on to the next address. That one of several is our own says nothing of the name. */
+    private void fruitless(
+        ListenAddress address, @Nullable PeerId peer, CloseReason against, String why) {
+      failures.add(target instanceof ListenAddress ? why : address + ": " + why);
+      if (against != CloseReason.SELF_CONNECTION) {
+        refusal = against;
+        met = peer;
+      }
+      if (left.isEmpty()) {
+        refused(refusal, String.join("; ", failures));
+      } else {
+        next();
+      }
+    }
+
+    private @Nullable CloseReason refusal(ListenAddress address) {
+      return address.equals(listening)
+          ? CloseReason.SELF_CONNECTION
+          : server.refusalToDial(address, nanoTime.getAsLong());
+    }
+
+    private void fail(String why) {
+      refused(CloseReason.DIAL_FAILED, target + ": " + why);
+    }
+
+    private void refused(CloseReason against, String detail) {
+      answer(ConnectAnswer.refused(met, against, detail, nanoTime.getAsLong()));
+    }
+
+    private void answer(ConnectAnswer answer) {
+      asker.accept(answer.naming(
+          Stream.concat(others.stream(), left.stream()).limit(OTHERS_MAX).toList()));
+    }
+  }
+}

@@ -1,0 +1,331 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
+import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.flight.FlightEvent.Order;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which of two connections of the same peer is kept.
+ *
+ * <p>Two that finish their handshakes here within one handshake deadline are a simultaneous dial,
+ * and the tie is broken by a rule that gives both ends the same answer. A later one is a redial,
+ * and so is one that comes when both ends use the older already: the older is asked for a sign of
+ * life, and gives way only if it shows none.
+ *
+ * <p>Of two that are LIVE on two servers of a node, {@link ConnectionTieBreaker} says which is the stronger,
+ * and the stronger one's owner alone decides. It has the weaker closed only while it knows its own
+ * to be alive, and with a deadline that ends before a probe can: once the stronger has been given
+ * up, no order to close the weaker is good any more, however late it comes. So both are never
+ * closed, and no clock is shared.
+ *
+ * <p>Guests are different. Both ends look for each other, take several ways at a time, and send a
+ * request as soon as one leads there. So a connection that may be in use never gives way to one that
+ * comes a moment later. That needs a single server at each end, as they have.
+ */
+record DuplicateConnectionResolver(
+    boolean areGuests,
+    HandshakeSettings terms,
+    RandomGenerator random,
+    ServerOptions.Times times,
+    ConnectionTable table,
+    SiblingConnections siblings,
+    ConnectionCloser closing,
+    MessageSender sending,
+    ServerPort port,
+    DuplicateKeyDetector twins) {
+
+  /** Whether a connection that is proven here goes on now; else it is over, or waits. */
+  boolean goesOn(ServerConnection newer, long now) {
+    ServerConnection older = table.of(newer.handshake().proven().peer());
+    if (older != null && isTie(newer, older)) {
+      met(newer, older, now);
+    }
+    if (older == null) {
+      ServerConnection stronger = strongerDial(newer, now);
+      if (stronger != null && queue(newer, stronger, now)) {
+        newer.deadlines().set(TimeoutKind.YIELD, newer.provenAt() + yieldNanos());
+      }
+      return stronger == null;
+    }
+    if (!isTie(newer, older)) {
+      await(newer, older, now);
+      return false;
+    }
+    boolean newerSurvives = isStronger(newer, older);
+    ServerConnection loser = newerSurvives ? older : newer;
+    closing.close(loser, CloseReason.TIE_BREAK, "both ends dialled", now);
+    return newerSurvives;
+  }
+
+  /**
+   * Our own dial to the same peer, if both ends will keep that one. A request on the other connection
+   * would be lost in a moment. That dial may have died, and the peer hears nothing from us on the one
+   * that waits: so it waits no longer than the peer would for a sign of life.
+   */
+  private @Nullable ServerConnection strongerDial(ServerConnection newer, long now) {
+    return table.list().stream()
+        .filter(one -> one.is(ConnectionState.HANDSHAKING) && !one.handshake().isComplete())
+        .filter(one -> areGuests
+            ? isOurCall(one, newer)
+            : now - newer.provenAt() < yieldNanos() && isAlmostDone(one, newer))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** It lacks only the peer's last word. */
+  private boolean isAlmostDone(ServerConnection dial, ServerConnection newer) {
+    return dial.isProven()
+        && dial.contender() == null
+        && dial.handshake().proven().peer().equals(newer.handshake().proven().peer())
+        && isStronger(dial, newer);
+  }
+
+  /** The peer has called us, too, and has shown itself at the other end of our call. */
+  private boolean isOurCall(ServerConnection dial, ServerConnection newer) {
+    PeerId peer = newer.handshake().proven().peer();
+    return newer.direction() == Direction.INBOUND
+        && dial.direction() == Direction.OUTBOUND
+        && peer.equals(dial.shown())
+        && terms.identity().peerId().compareTo(peer) < 0;
+  }
+
+  /**
+   * If both ends use the older one already, it is no tie: requests may be under way there. So it is
+   * when a peer whose dial we took on dials once more, as one does that looks for a way. A redial
+   * that the other end has taken on is LIVE there, maybe on a server that does not know of the
+   * older one. Then only the order leads both ends to the same connection. But an older one that is
+   * asked for a sign of life may be dead, and wins nothing before it has answered.
+   *
+   * <p>A guest's dial that was taken on waits for a stronger connection: the other end may have given
+   * that up, and we have not heard of it yet.
+   */
+  private boolean isTie(ServerConnection newer, ServerConnection older) {
+    if (newer.direction() == Direction.INBOUND
+        && (isTakenOn(older) || older.direction() == Direction.INBOUND)) {
+      return false;
+    }
+    boolean isTakenOn = isTakenOn(newer);
+    boolean isStronger = isStronger(newer, older);
+    return (isTakenOn && isStronger)
+        || ((isStronger || !isProbed(older))
+            && !(isTakenOn && areGuests)
+            && newer.provenAt() - older.provenAt() <= times.handshake().toNanos());
+  }
+
+  private static boolean isTakenOn(ServerConnection connection) {
+    return connection.direction() == Direction.OUTBOUND
+        && connection.handshake().hasWelcome();
+  }
+
+  /** The newer one waits for the older one's sign of life. */
+  private void await(ServerConnection newer, ServerConnection older, long now) {
+    boolean asked = isProbed(older);
+    if (queue(newer, older, now) && !asked) {
+      probe(older, now);
+    }
+  }
+
+  /** The newer one waits until the older has shown what it is worth; only the strongest may. */
+  private boolean queue(ServerConnection newer, ServerConnection older, long now) {
+    ServerConnection waiting = older.contender();
+    if (waiting != null && isStronger(waiting, newer)) {
+      closing.close(newer, CloseReason.ALREADY_CONNECTING, "another waits", now);
+      return false;
+    }
+    if (waiting != null) {
+      closing.close(waiting, CloseReason.TIE_BREAK, "another waits in its place", now);
+    }
+    older.contender(newer);
+    newer.adjustReading(now);
+    return true;
+  }
+
+  /** The stronger dial has not made it in time: the connection that waits for it goes on. */
+  void waited(ServerConnection waiting) {
+    ServerConnection dial = waiting.incumbent();
+    if (dial != null && dial.is(ConnectionState.HANDSHAKING)) {
+      closing.free(dial);
+    }
+  }
+
+  /** A connection has become LIVE here. */
+  void promoted(ServerConnection ours, long now) {
+    siblings.of(ours.facts().peer()).forEach(theirs -> contest(ours, theirs, now));
+  }
+
+  /** A sibling holds this connection. */
+  void gained(PeerConnection theirs, long now) {
+    siblings.gained(theirs);
+    contest(theirs, now);
+  }
+
+  /** A sibling holds this connection no more. */
+  void lost(ConnectionToken token, PeerId peer) {
+    siblings.lost(token, peer);
+    ServerConnection ours = table.of(peer);
+    if (ours != null) {
+      ours.rivals().remove(token);
+    }
+  }
+
+  /** A sibling holds these and no others. */
+  void holds(ServerId server, String jvm, List<PeerConnection> theirs, long now) {
+    siblings.holds(server, jvm, theirs);
+    theirs.forEach(one -> contest(one, now));
+  }
+
+  /** The connection has answered the probe: the others are not needed. */
+  void answered(ServerConnection alive, long now) {
+    if (!isProbed(alive) || table.of(alive.facts().peer()) != alive) {
+      return;
+    }
+    alive.deadlines().clear(TimeoutKind.PROBE);
+    ServerConnection newer = alive.contender();
+    if (newer != null) {
+      alive.contender(null);
+      met(newer, alive, now);
+      closing.close(newer, CloseReason.ALREADY_CONNECTED, "the other is alive", now);
+    }
+    List<ConnectionToken> rivals = List.copyOf(alive.rivals());
+    alive.rivals().clear();
+    rivals.forEach(weaker -> askToYield(weaker, alive, now));
+  }
+
+  /** The connection has shown none in time: it gives way, if there still is another. */
+  void unanswered(ServerConnection silent, long now) {
+    if (isProbed(silent)) {
+      closing.close(silent, CloseReason.SUPERSEDED, "silent while redialled", now);
+    }
+  }
+
+  /**
+   * The owner of a stronger connection, which it knows to be alive, wants the weaker one closed.
+   */
+  Outcome giveWay(ConnectionToken weaker, PeerConnection stronger, long deadline, long now) {
+    MessageSender.Permit permit = new MessageSender.Permit(weaker, Lease.NONE, deadline);
+    Outcome admitted = table.admit(permit, now);
+    ServerConnection ours = table.at(weaker);
+    boolean gives = admitted == Outcome.WRITTEN
+        && ours != null
+        && isSamePeer(ours, stronger)
+        && !isStronger(ours, stronger);
+    Outcome outcome = admitted == Outcome.WRITTEN && !gives ? Outcome.UNSUPPORTED : admitted;
+    port.note(ours, permit.told(Order.YIELD, CloseReason.TIE_BREAK.name(), outcome, now));
+    if (ours != null && gives) {
+      closing.close(ours, CloseReason.TIE_BREAK, "kept instead: " + stronger.token(), now);
+    }
+    return outcome;
+  }
+
+  /** Both connections of one peer are alive. */
+  private void met(ServerConnection newer, ServerConnection older, long now) {
+    PeerId peer = newer.handshake().proven().peer();
+    // A relayed connection's address names the relay, not the peer's machine.
+    boolean elsewhere = !newer.remote().isThrough()
+        && !older.remote().isThrough()
+        && !newer.remote().ip().equals(older.remote().ip());
+    if (elsewhere && twins.met(peer, now)) {
+      port.twins(peer, older.remote(), newer.remote());
+    }
+  }
+
+  private void contest(PeerConnection theirs, long now) {
+    ServerConnection ours = table.of(theirs.peer());
+    if (ours != null && ours.is(ConnectionState.LIVE)) {
+      contest(ours, theirs, now);
+    }
+  }
+
+  /** Nothing happens if ours is the weaker: its owner will hear of ours, and decide. */
+  private void contest(ServerConnection ours, PeerConnection theirs, long now) {
+    if (theirs.token().equals(ours.token()) || !isStronger(ours, theirs)) {
+      return;
+    }
+    if (isFresh(ours, now) && !isProbed(ours)) {
+      askToYield(theirs.token(), ours, now);
+      return;
+    }
+    boolean asked = isProbed(ours);
+    ours.rivals().add(theirs.token());
+    if (!asked) {
+      probe(ours, now);
+    }
+  }
+
+  /** Whether the order keeps the first of two that are proven here. */
+  private boolean isStronger(ServerConnection one, ServerConnection other) {
+    return ConnectionTieBreaker.firstSurvives(contender(one), contender(other));
+  }
+
+  private ConnectionTieBreaker.Contender contender(ServerConnection proven) {
+    return ConnectionTieBreaker.Contender.of(proven, terms.identity().peerId());
+  }
+
+  private boolean isStronger(ServerConnection ours, PeerConnection theirs) {
+    PeerId self = terms.identity().peerId();
+    return ConnectionTieBreaker.firstSurvives(
+        contender(ours), ConnectionTieBreaker.Contender.of(theirs, self));
+  }
+
+  private static boolean isSamePeer(ServerConnection ours, PeerConnection theirs) {
+    return ours.facts().peer().equals(theirs.peer());
+  }
+
+  /**
+   * Within one handshake deadline of its own handshake a connection counts as alive: then it is a
+   * simultaneous dial, and both nodes should follow the order alone. Not if we dialled, and the
+   * other end has no way to say that it took us on.
+   */
+  private boolean isFresh(ServerConnection ours, long now) {
+    boolean takenOn =
+        ours.direction() == Direction.INBOUND || ours.facts().traits().hasExtensions();
+    return takenOn && now - ours.provenAt() <= times.handshake().toNanos();
+  }
+
+  private void askToYield(ConnectionToken weaker, ServerConnection stronger, long now) {
+    siblings
+        .clock(weaker.serverId(), now)
+        .ifPresent(theirNow ->
+            port.askToYield(weaker, stronger.facts(), theirNow + times.probe().toNanos() / 2));
+  }
+
+  /** For how long a new connection is asked for a sign of life; its other end may wait as long. */
+  static long patience(ServerOptions.Times times) {
+    return times.probe().toNanos() * 5 / 4;
+  }
+
+  private long yieldNanos() {
+    return times.probe().toNanos() / 2;
+  }
+
+  private static boolean isProbed(ServerConnection connection) {
+    return connection.contender() != null || !connection.rivals().isEmpty();
+  }
+
+  private void probe(ServerConnection connection, long now) {
+    WireMessage ping = connection.protocol().ping(random.nextLong(), now);
+    connection.activity().probed(now);
+    boolean isNew = connection.age(now) < times.probe().toNanos();
+    long patience = isNew ? patience(times) : times.probe().toNanos();
+    connection.deadlines().set(TimeoutKind.PROBE, now + patience);
+    connection.questions().probed(ping);
+    Outcome outcome = sending.ping(connection, ping);
+    if (outcome == Outcome.FULL && ping instanceof Ping) {
+      // a long one found no room among the data: a sign of life is worth more than our blocks
+      sending.control(connection, terms.ping());
+    }
+  }
+}

@@ -1,0 +1,284 @@
+package io.fencewire.server;
+
+import io.fencewire.bus.message.DirectMessage.Accepted;
+import io.fencewire.bus.message.ServerAnswer.Opened;
+import io.fencewire.bus.message.ServerCommand.Ask;
+import io.fencewire.bus.message.ServerCommand.Open;
+import io.fencewire.bus.message.ServerCommand.Say;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.Outcome;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.Reply;
+import io.fencewire.protocol.wire.Request;
+import io.fencewire.protocol.wire.StreamOpen;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.exchange.ConnectionDrain;
+import io.fencewire.server.exchange.ConnectionRequests;
+import io.fencewire.server.exchange.ConnectionRequests.Answer;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests and streams between our applications and single peers. Who asks names the peer, and the
+ * connection that is LIVE in this turn carries it; when that ends, all that is open on it ends in
+ * the same turn.
+ */
+final class ExchangeRouter {
+  private final ConnectionTable table;
+  private final MessageSender sending;
+  private final ServerPort port;
+  private final ServerCounters counters;
+  private boolean stopping;
+  private boolean isWorker;
+
+  ExchangeRouter(
+      ConnectionTable table, MessageSender sending, ServerPort port, ServerCounters counters) {
+    this.table = table;
+    this.sending = sending;
+    this.port = port;
+    this.counters = counters;
+  }
+
+  /**
+   * The server is about to stop: what is open may end, nothing new begins. It is called until nothing
+   * is {@link #isUnderWay}, for a connection may be new or have had no room for the notice.
+   *
+   * @param isWorker whether peers that have sent no request yet are told, too
+   */
+  void finish(boolean isWorker, long now) {
+    stopping = true;
+    this.isWorker = isWorker;
+    for (ServerConnection connection : table.listLive()) {
+      ConnectionDrain drain = connection.requests().drain();
+      drain.check(connection.requests().isOpenByApplication(), now);
+      if (!drain.isNotified()
+          && (isWorker || drain.isCaller())
+          && connection.facts().traits().hasExtensions()
+          && connection.requests().handled(DrainNotice.ID) == null // after the ids have wrapped
+          && isWritten(connection, drain.notice())) {
+        drain.notified(now);
+      }
+    }
+  }
+
+  /**
+   * Whether somebody waits for an answer, or bytes for their way, or a caller may have a request on the
+   * wire. A stream alone may last for ever.
+   */
+  boolean isUnderWay() {
+    return table.listHeld().stream()
+        .anyMatch(one -> one.requests().isOpenByApplication()
+            || one.streams().waitingBytes() > 0
+            || (stopping && !one.requests().drain().mayClose())
+            || (isWorker && one.is(ConnectionState.PREPARING))); // the peer may be LIVE already
+  }
+
+  // What our applications want.
+
+  /** Asks a peer something; {@code asker} is told of the end, once. */
+  void ask(Ask ask, long now, Consumer<Answer> asker) {
+    ServerConnection connection = table.of(ask.peer());
+    Failure refusal = now - ask.deadline() >= 0 ? Failure.TIMEOUT : refusal(connection);
+    if (refusal != null || connection == null) {
+      asker.accept(Answer.failed(refusal == null ? Failure.NOT_CONNECTED : refusal, ""));
+      return;
+    }
+    connection.exchanged(now, ConnectionRequests.isInternal(ask.topic()));
+    if (connection.requests().ask(ask, asker)) {
+      writeRequests(connection, now);
+      arm(connection);
+    } else {
+      asker.accept(Answer.failed(Failure.BUSY, "too many requests to this peer are open"));
+    }
+  }
+
+  /** Writes the requests for which there is room, here and at the peer; the others wait in line. */
+  private void writeRequests(ServerConnection connection, long now) {
+    byte[] next = connection.requests().next(now);
+    while (next != null && sending.data(connection, next) == Outcome.WRITTEN) {
+      counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_SENT);
+      next = connection.requests().next(now);
+    }
+    if (next != null) {
+      connection.requests().unsent();
+    }
+  }
+
+  /** Opens a stream to a peer. */
+  Opened open(Open open, long now) {
+    ServerConnection connection = table.of(open.peer());
+    Failure refusal = now - open.deadline() >= 0 ? Failure.TIMEOUT : refusal(connection);
+    if (refusal != null || connection == null) {
+      return new Opened(refusal, null, 0, now);
+    }
+    if (!connection.streams().mayOpen()) {
+      return new Opened(Failure.BUSY, null, 0, now);
+    }
+    connection.exchanged(now, false);
+    long stream = connection.streams().open(open.topic(), open.end());
+    sending.touch(connection);
+    counters.count(ServerCounters.Event.EXCHANGE_STREAMS_OPENED);
+    return new Opened(null, connection.token(), stream, now);
+  }
+
+  /** An application's end of a stream says something to the peer's. */
+  void say(Say say) {
+    ServerConnection connection = table.at(say.token());
+    if (connection != null && connection.is(ConnectionState.LIVE)) {
+      say.messages().forEach(connection.streams()::write);
+      sending.touch(connection);
+    }
+  }
+
+  private @Nullable Failure refusal(@Nullable ServerConnection connection) {
+    if (connection == null || !connection.is(ConnectionState.LIVE)) {
+      return Failure.NOT_CONNECTED;
+    }
+    if (!connection.facts().traits().hasExtensions()) {
+      return Failure.UNSUPPORTED;
+    }
+    return stopping ? Failure.BUSY : null;
+  }
+
+  // What a peer wants.
+
+  /**
+   * A message about a request or a stream came in. The credit of those that are open covers most;
+   * the others have a budget.
+   *
+   * @param size how many bytes it took on the wire
+   */
+  void received(ServerConnection connection, WireMessage message, int size, long now)
+      throws WireException {
+    connection.exchanged(now, connection.requests().isInternal(message));
+    if (message instanceof Request request) {
+      connection.requests().drain().received(request, now);
+      if (!stopping && connection.requests().begin(request)) {
+        counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
+        port.requested(connection, request);
+      } else {
+        connection.rate().take(size, now); // it costs the peer nothing to ask again
+        refuse(connection, request);
+      }
+    } else if (message instanceof Reply reply) {
+      if (!connection.requests().isAsked(reply.id())) {
+        connection.rate().take(size, now);
+      }
+      if (!isOfDrain(connection, reply) && connection.requests().answered(reply)) {
+        connection.activity().served(now);
+      }
+      writeRequests(connection, now);
+    } else if (message instanceof StreamOpen open) {
+      boolean there = connection.streams().opened(open);
+      if (!there) {
+        connection.rate().take(size, now);
+      } else if (stopping) {
+        connection.streams().refuse(open.id(), Failure.BUSY);
+      } else {
+        port.offered(connection, open);
+      }
+      sending.touch(connection); // it may have been refused
+    } else {
+      if (!connection.streams().isCovered(message)) {
+        connection.rate().take(size, now);
+      }
+      Long end = connection.streams().received(message);
+      if (end != null) {
+        port.say(end, message);
+      }
+    }
+  }
+
+  /** Handles a drain notice or its acknowledgement; false for any other reply. */
+  private boolean isOfDrain(ServerConnection connection, Reply reply) {
+    OptionalLong lastId = DrainNotice.parse(reply);
+    if (lastId.isPresent()) {
+      if (connection.requests().peerDrains(lastId.getAsLong())) {
+        isWritten(connection, DrainNotice.ACK); // without it the worker closes a little later
+      }
+      return true;
+    }
+    if (reply.equals(DrainNotice.ACK)) {
+      connection.requests().drain().acknowledged();
+      return true;
+    }
+    return false;
+  }
+
+  private void refuse(ServerConnection connection, Request request) {
+    Reply refusal = stopping && !ConnectionRequests.isInternal(request.topic())
+        ? connection.requests().drain().handBack(request)
+        : new Reply(request.id(), Failure.BUSY, Bytes.EMPTY);
+    if (!isWritten(connection, refusal)) {
+      counters.count(ServerCounters.Event.EXCHANGE_REPLIES_DROPPED); // who asks and does not read
+    }
+  }
+
+  /** An application has answered a peer's request. */
+  void handled(ConnectionToken token, Reply reply) {
+    ServerConnection connection = table.at(token);
+    if (connection != null && connection.is(ConnectionState.LIVE)) {
+      connection.requests().reply(reply);
+      writeReplies(connection);
+    }
+  }
+
+  /** A write has left, and there may be room for what waits behind it. */
+  void written(ServerConnection connection, long now) {
+    writeReplies(connection);
+    writeRequests(connection, now);
+  }
+
+  /**
+   * Writes the answers for which there is room; the others wait for what is written before them.
+   */
+  private void writeReplies(ServerConnection connection) {
+    Reply next = connection.requests().nextReply();
+    while (next != null && (isWritten(connection, next) || connection.queue().bytes() == 0)) {
+      connection.requests().replied();
+      next = connection.requests().nextReply();
+    }
+  }
+
+  private boolean isWritten(ServerConnection connection, Reply reply) {
+    return sending.data(connection, Frame.encode(reply)) == Outcome.WRITTEN;
+  }
+
+  /** An application takes a stream that a peer has opened, or with null nobody does. */
+  void accepted(ServerConnection connection, long stream, @Nullable Accepted taken) {
+    if (taken == null) {
+      connection.streams().refuse(stream, Failure.NO_HANDLER);
+    } else if (!connection.streams().accept(stream, taken.end(), taken.room())) {
+      port.ended(taken.end(), "it was over before it was taken");
+    }
+    sending.touch(connection);
+  }
+
+  // Time, and the end.
+
+  /** Some requests may have waited long enough. */
+  void wake(ServerConnection connection, long now) {
+    connection.requests().wake(now);
+    writeRequests(connection, now);
+    arm(connection);
+  }
+
+  private static void arm(ServerConnection connection) {
+    connection
+        .requests()
+        .deadline()
+        .ifPresent(at -> connection.deadlines().set(TimeoutKind.REQUEST, at));
+  }
+
+  /** The connection ends. */
+  void end(ServerConnection connection, String why) {
+    connection.requests().end(why, connection.queue()::withdraw);
+    connection.streams().end().forEach(end -> port.ended(end, why));
+  }
+}

@@ -1,0 +1,212 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.handshake.AuthenticatedPeer;
+import io.fencewire.protocol.handshake.Handshake;
+import io.fencewire.protocol.handshake.HandshakeComputation;
+import io.fencewire.protocol.handshake.HandshakeException;
+import io.fencewire.protocol.handshake.HandshakeSettings;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.WireException;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * From an open socket to a proven peer with a slot. {@link ConnectionPromoter} goes on from there.
+ */
+final class HandshakeDriver {
+  private final HandshakeSettings terms;
+  private final HandshakeSettings modest;
+  private final RandomGenerator random;
+  private final ServerOptions.Times times;
+  private final AdmissionControl admission;
+  private final DuplicateConnectionResolver duplicates;
+  private final ConnectionPromoter promotion;
+  private final ConnectionCloser closing;
+  private final MessageSender sending;
+  private final ServerPort port;
+
+  HandshakeDriver(
+      HandshakeSettings terms,
+      RandomGenerator random,
+      ServerOptions.Times times,
+      AdmissionControl admission,
+      DuplicateConnectionResolver duplicates,
+      ConnectionPromoter promotion,
+      ConnectionCloser closing,
+      MessageSender sending,
+      ServerPort port) {
+    this.terms = terms;
+    this.modest = terms.modestly();
+    this.random = random;
+    this.times = times;
+    this.admission = admission;
+    this.duplicates = duplicates;
+    this.promotion = promotion;
+    this.closing = closing;
+    this.sending = sending;
+    this.port = port;
+  }
+
+  /** The socket is open: the handshake begins, if the connection is not over already. */
+  void begin(ServerConnection connection, long now) {
+    if (!connection.is(ConnectionState.DIALING)) {
+      return;
+    }
+    boolean dialled = connection.direction() == Direction.OUTBOUND;
+    ServerConnection displaced = dialled ? null : admission.displaced();
+    if (displaced != null) {
+      closing.close(displaced, CloseReason.PENDING_FULL, "others have come since", now);
+    }
+    connection.deadlines().clear(TimeoutKind.DIAL);
+    connection.become(ConnectionState.HANDSHAKING, "socket open");
+    connection.opened(now);
+    connection.deadlines().set(TimeoutKind.HANDSHAKE, now + times.handshake().toNanos());
+    connection.begin((dialled && admission.hasCompany() ? modest : terms).begin(dialled, random));
+    write(connection, connection.handshake().opening());
+  }
+
+  /** Takes in the next message of the handshake, and says whether there was one. */
+  boolean take(ServerConnection connection, long now) throws WireException {
+    FrameDecoder stream = connection.received().stream();
+    boolean dialled = connection.direction() == Direction.OUTBOUND;
+    Handshake instead = dialled ? null : terms.begunInstead(stream, random);
+    if (instead != null) {
+      connection.begin(instead);
+    }
+    try {
+      Handshake.Taken taken = connection.handshake().take(stream);
+      if (taken == null) {
+        return false;
+      }
+      if (taken.proof() != null && isWelcome(connection.handshake().claimed(), connection, now)) {
+        port.prove(connection, taken.proof());
+      }
+      decideIfComplete(connection, now);
+    } catch (HandshakeException e) {
+      fail(connection, e, now);
+    }
+    return true;
+  }
+
+  /** Something is proved, or not; it may be too late. */
+  void proved(ServerConnection connection, HandshakeComputation.Result result, long now) {
+    if (!connection.is(ConnectionState.HANDSHAKING)) {
+      return;
+    }
+    try {
+      List<byte[]> answer = connection.handshake().goOn(result);
+      checkChannel(connection);
+      if (connection.looks() && connection.isProven()) {
+        // Without our own proof the other end has no place for us, and turns nobody away.
+        closing.close(connection, CloseReason.LOOKED, "seen", now);
+        return;
+      }
+      if (connection.isProven() && isUnwanted(connection, now)) {
+        return; // without our own proof the other end never takes us for connected
+      }
+      write(connection, answer);
+      if (connection.direction() == Direction.OUTBOUND && connection.isProven()) {
+        // Its last word may wait for an older connection's sign of life.
+        long last = now + times.handshake().toNanos() + DuplicateConnectionResolver.patience(times);
+        connection.deadlines().set(TimeoutKind.HANDSHAKE, last);
+      }
+    } catch (HandshakeException e) {
+      fail(connection, e, now);
+      return;
+    }
+    decideIfComplete(connection, now);
+  }
+
+  /** Closes the connection of one who is not wanted: if he says who he is, before a proof costs. */
+  private boolean isWelcome(@Nullable PeerId peer, ServerConnection connection, long now) {
+    CloseReason refusal = peer == null ? null : admission.atIdentity(peer, connection, now);
+    if (refusal != null) {
+      closing.close(connection, refusal, "not admitted", now);
+    }
+    return refusal == null;
+  }
+
+  /** Closes the connection if its peer is one whom we don't admit, or another than we dialled. */
+  private boolean isUnwanted(ServerConnection connection, long now) {
+    PeerId peer = connection.handshake().proven().peer();
+    CloseReason refusal = admission.atName(peer, now);
+    if (admission.isAnother(peer, connection)) {
+      String why = "we dialled somebody else than " + peer;
+      closing.close(connection, CloseReason.NOT_ADMITTED, why, now);
+    } else if (refusal != null) {
+      closing.close(connection, refusal, "not admitted", now);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void decideIfComplete(ServerConnection connection, long now) {
+    if (connection.handshake().isComplete()) {
+      connection.provenAt(now);
+      connection.deadlines().clear(TimeoutKind.HANDSHAKE); // it may have to wait for an older one
+      if (connection.direction() == Direction.INBOUND) {
+        admission.proven(connection.remote(), connection.openedAt(), now);
+      }
+      decide(connection, now);
+    }
+  }
+
+  /** The peer is proven: admits it, turns it away, or lets it wait for another connection. */
+  void decide(ServerConnection connection, long now) {
+    if (connection.is(ConnectionState.HANDSHAKING) && duplicates.goesOn(connection, now)) {
+      admit(connection, now);
+    }
+  }
+
+  /**
+   * Whoever sits in the middle can pass the whole handshake on, but has no other key than its own
+   * to speak TLS with.
+   */
+  private static void checkChannel(ServerConnection connection) throws HandshakeException {
+    PeerId channel = connection.socket().channelPeer();
+    if (channel == null || !connection.isProven()) {
+      return;
+    }
+    PeerId peer = connection.handshake().proven().peer();
+    if (!channel.equals(peer)) {
+      throw HandshakeException.judged(
+          CloseReason.CHANNEL_MISMATCH, "TLS was spoken by " + channel + ", not by " + peer);
+    }
+  }
+
+  private void admit(ServerConnection connection, long now) {
+    AuthenticatedPeer proven = connection.handshake().proven();
+    if (!isWelcome(proven.peer(), connection, now)) {
+      return;
+    }
+    ServerConnection evicted = admission.evicted(proven.peer(), connection, now);
+    if (evicted != null) {
+      String why = "its place went to " + proven.peer();
+      closing.close(evicted, CloseReason.EVICTED, why, now);
+      admission.madeRoom(connection, now);
+    }
+    ServerConnection weaker = connection.contender();
+    if (weaker != null) {
+      connection.contender(null);
+      closing.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
+    }
+    write(connection, connection.handshake().welcome());
+    promotion.begin(connection, now);
+  }
+
+  private void write(ServerConnection connection, List<byte[]> frames) {
+    frames.forEach(frame -> sending.control(connection, frame));
+  }
+
+  /** The peer has made a mistake, or has refused us. */
+  private void fail(ServerConnection connection, HandshakeException problem, long now) {
+    String why = String.valueOf(problem.getMessage());
+    closing.close(connection, new ServerPort.Ending(problem.reason(), problem.origin(), why), now);
+  }
+}

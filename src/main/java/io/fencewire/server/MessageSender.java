@@ -1,0 +1,224 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.Outcome;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.flight.FlightEvent.Commanded;
+import io.fencewire.server.flight.FlightEvent.Order;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The way out. A command passes the fence in the turn in which it acts, then the protocol of the
+ * network has its say, then the frame is queued. What a turn has queued leaves at its end, in one
+ * write for each socket. No outcome ends a connection.
+ */
+final class MessageSender {
+  /** What others may have written for them. Handshakes, pings and goodbyes are the server's own. */
+  private static final Set<MessageType> SENDABLE = EnumSet.of(
+      MessageType.BLOCK_RESPONSE,
+      MessageType.PEER_REQUEST,
+      MessageType.PEER_RESPONSE,
+      MessageType.PUZZLE_RESPONSE,
+      MessageType.UNCONFIRMED_SOLUTION,
+      MessageType.UNCONFIRMED_TRANSACTION,
+      MessageType.BATCH,
+      MessageType.HAVE,
+      MessageType.WANT,
+      MessageType.STOP,
+      MessageType.GONE);
+
+  /** What streams may add to one write: so long a ping has to wait for them at most. */
+  private static final int STREAM_BYTES = 64 * 1024;
+
+  private final ConnectionTable table;
+  private final ServerPort port;
+  private final ServerCounters counters;
+  private final long stallNanos;
+  private List<ServerConnection> touched = new ArrayList<>();
+
+  MessageSender(ConnectionTable table, ServerPort port, ServerCounters counters, long stallNanos) {
+    this.table = table;
+    this.port = port;
+    this.counters = counters;
+    this.stallNanos = stallNanos;
+  }
+
+  /**
+   * Which generation is meant, by which right, and until when.
+   *
+   * @param deadline on this server's monotonic clock
+   */
+  record Permit(ConnectionToken token, Lease lease, long deadline) {
+    /** What the flight recorder is told of a command with this permit. */
+    Commanded told(Order order, String what, Outcome outcome, long now) {
+      return new Commanded(order, what, token, lease, deadline - now, outcome);
+    }
+  }
+
+  /** Writes a message; {@code frame} is its encoding, made once however many are addressed. */
+  Outcome send(Permit permit, WireMessage message, byte[] frame, long now) {
+    ServerConnection connection = table.at(permit.token());
+    Outcome outcome = table.admit(permit, now);
+    if (outcome == Outcome.WRITTEN && connection != null) {
+      outcome = write(connection, message, frame, !permit.lease().equals(Lease.NONE), now);
+    }
+    port.note(connection, permit.told(Order.SEND, message.type().name(), outcome, now));
+    return counters.sent(outcome);
+  }
+
+  /** Writes the ping that suits the peer. */
+  Outcome ping(Permit permit, long nonce, long now) {
+    ServerConnection connection = table.at(permit.token());
+    Outcome outcome = table.admit(permit, now);
+    if (outcome == Outcome.WRITTEN && connection != null) {
+      WireMessage ping = connection.protocol().ping(nonce, now);
+      outcome = ping(connection, ping);
+      if (outcome == Outcome.WRITTEN) {
+        connection.questions().pinged(ping);
+        connection.activity().pinged(nonce, now);
+      }
+    }
+    port.note(connection, permit.told(Order.PING, MessageType.PING.name(), outcome, now));
+    return counters.sent(outcome);
+  }
+
+  private Outcome write(
+      ServerConnection connection, WireMessage message, byte[] frame, boolean vouched, long now) {
+    if (!isUnderstood(connection, message)) {
+      return Outcome.UNSUPPORTED;
+    }
+    int size = frame.length - Integer.BYTES;
+    Outcome refusal = connection.protocol().refusal(message, size, vouched, now);
+    if (refusal != null) {
+      return refusal;
+    }
+    Outcome outcome = queued(connection, connection.queue().offer(frame));
+    if (outcome == Outcome.WRITTEN) {
+      connection.questions().written(message.type());
+      connection.protocol().written(message, now);
+    }
+    return outcome;
+  }
+
+  /**
+   * An answer that was not asked for would be a violation, as would be what the peer doesn't know.
+   */
+  private static boolean isUnderstood(ServerConnection connection, WireMessage message) {
+    MessageType type = message.type();
+    return SENDABLE.contains(type)
+        && (!type.isExtension() || connection.facts().traits().hasExtensions())
+        && (type != MessageType.PEER_RESPONSE || connection.questions().owesPeers());
+  }
+
+  /** Queues a request or an answer, among the messages. */
+  Outcome data(ServerConnection connection, byte[] frame) {
+    return queued(connection, connection.queue().offer(frame));
+  }
+
+  /** There may be something to write when this turn ends. */
+  void touch(ServerConnection connection) {
+    touched.add(connection);
+  }
+
+  /** Queues a message of the server's own, ahead of all data. */
+  Outcome control(ServerConnection connection, WireMessage message) {
+    return control(connection, Frame.encode(message));
+  }
+
+  /** Queues a frame of the server's own, ahead of all data. */
+  Outcome control(ServerConnection connection, byte[] frame) {
+    return queued(connection, connection.queue().offerControl(frame));
+  }
+
+  /** Queues a ping: ahead of all data, unless it is too long for that. */
+  Outcome ping(ServerConnection connection, WireMessage ping) {
+    return queued(connection, connection.queue().offerPing(Frame.encode(ping)));
+  }
+
+  /**
+   * Queues the last frame of a connection, behind all others. It leaves with the end of this turn,
+   * even if a write is in flight: the connection's time is short.
+   */
+  void last(ServerConnection connection, byte[] frame) {
+    connection.queue().offerLast(frame);
+    touched.add(connection);
+  }
+
+  private Outcome queued(ServerConnection connection, Outcome outcome) {
+    touched.add(connection);
+    return outcome;
+  }
+
+  /**
+   * The turn is over: writes to every socket that has something to write and no write in flight.
+   */
+  void flush(long now) {
+    if (!touched.isEmpty()) {
+      List<ServerConnection> turn = touched;
+      touched = new ArrayList<>();
+      turn.forEach(connection -> start(connection, now));
+    }
+  }
+
+  /** The write in flight has left for the kernel. */
+  void written(ServerConnection connection) {
+    if (!connection.is(ConnectionState.CLOSED)) {
+      connection.queue().written();
+      long left = connection.queue().batchesToTell();
+      if (left > 0) {
+        port.written(connection, left);
+      }
+      connection.deadlines().clear(TimeoutKind.STALL);
+      touched.add(connection);
+    }
+  }
+
+  private void start(ServerConnection connection, long now) {
+    SendQueue queue = connection.queue();
+    UnreadBytesTracker unread = connection.unread();
+    boolean closing = connection.is(ConnectionState.CLOSING);
+    boolean more = connection.streams().isWaiting();
+    boolean room = closing || !hasPongs(connection) || unread.hasRoom(queue.sent(), now);
+    if (!connection.is(ConnectionState.CLOSED) && queue.isReady(room, more, closing)) {
+      connection.activity().writeStarted(now);
+      connection.deadlines().set(TimeoutKind.STALL, now + stallNanos);
+      List<byte[]> streams = room
+          ? connection.streams().take(STREAM_BYTES).stream().map(Frame::encode).toList()
+          : List.of();
+      List<byte[]> frames = queue.take(room, streams);
+      NoncePing mark = hasPongs(connection) ? unread.mark(queue.sent(), now) : null;
+      if (mark != null) {
+        frames.add(Frame.encode(mark));
+      }
+      connection.socket().write(frames);
+    } else if (!room && !connection.deadlines().isSet(TimeoutKind.UNREAD)) {
+      connection.deadlines().set(TimeoutKind.UNREAD, now + UnreadBytesTracker.PATIENCE_NANOS);
+    }
+  }
+
+  private static boolean hasPongs(ServerConnection connection) {
+    return connection.is(ConnectionState.LIVE) && connection.facts().traits().hasExtensions();
+  }
+
+  /** A pong has come: if it tells how far the peer has read, there may be room for more. */
+  boolean answered(ServerConnection connection, NoncePong pong, long now) {
+    boolean meant = connection.unread().answered(pong.nonce(), now);
+    if (meant) {
+      NoncePing next = connection.unread().mark(connection.queue().sent(), now);
+      if (next != null) {
+        control(connection, next);
+      }
+      touched.add(connection);
+    }
+    return meant;
+  }
+}

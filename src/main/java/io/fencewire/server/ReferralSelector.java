@@ -1,0 +1,109 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.AddressKind;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.protocol.wire.HandshakeVerdict;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Whom a full server names to a peer that it turns away: half of them are connected here, half were
+ * turned away themselves within the last minute. The latter have room, and are not known to anybody
+ * else; with the former alone, all newcomers would storm the same few nodes.
+ */
+final class ReferralSelector {
+  /** Peers turned away that are remembered. */
+  static final int CALLERS_MAX = 256;
+
+  /** For so long they are, in nanoseconds. */
+  static final long CALLERS_NANOS = 60_000_000_000L;
+
+  private final ConnectionTable table;
+  private final SiblingConnections siblings;
+  private final RandomGenerator random;
+  private final Map<ListenAddress, Long> callers = new LinkedHashMap<>();
+
+  ReferralSelector(ConnectionTable table, SiblingConnections siblings, RandomGenerator random) {
+    this.table = table;
+    this.siblings = siblings;
+    this.random = random;
+  }
+
+  /** Whom to name to this peer, which is proven; it is a caller itself from now on. */
+  List<ListenAddress> instead(ServerConnection refused, long now) {
+    callers.values().removeIf(at -> now - at >= CALLERS_NANOS);
+    ListenAddress asker =
+        new ListenAddress(refused.remote().ip(), refused.handshake().proven().listenPort());
+    List<ListenAddress> recent = spread(reachable(callers.keySet().stream(), asker));
+    List<ListenAddress> live = spread(reachable(
+        Stream.concat(table.listHeld().stream().map(ServerConnection::facts), siblings.held())
+            .map(PeerConnection::address)
+            .filter(address -> !callers.containsKey(address)),
+        asker));
+    remember(asker, now);
+    int half = HandshakeVerdict.OTHERS_MAX / 2;
+    int first = Math.min(recent.size(), Math.max(half, HandshakeVerdict.OTHERS_MAX - live.size()));
+    List<ListenAddress> named = new ArrayList<>(recent.subList(0, first));
+    live.stream().limit(HandshakeVerdict.OTHERS_MAX - first).forEach(named::add);
+    return named;
+  }
+
+  private static List<ListenAddress> reachable(
+      Stream<ListenAddress> addresses, ListenAddress asker) {
+    return addresses
+        .filter(address -> address.port() != 0 && !address.equals(asker))
+        .filter(address -> AddressKind.reaches(asker, address))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * In random order, but first one of each network, then a second one of each, and so on: whoever
+   * owns many addresses in few networks doesn't fill the answer.
+   */
+  private List<ListenAddress> spread(Collection<ListenAddress> addresses) {
+    List<ListenAddress> shuffled = new ArrayList<>(addresses);
+    for (int i = shuffled.size() - 1; i > 0; i--) {
+      Collections.swap(shuffled, i, random.nextInt(i + 1));
+    }
+    Map<String, Integer> seen = new HashMap<>();
+    List<List<ListenAddress>> rounds = new ArrayList<>();
+    for (ListenAddress address : shuffled) {
+      int round = seen.merge(address.network(), 1, Integer::sum) - 1;
+      if (round == rounds.size()) {
+        rounds.add(new ArrayList<>());
+      }
+      rounds.get(round).add(address);
+    }
+    return rounds.stream().flatMap(List::stream).toList();
+  }
+
+  private void remember(ListenAddress caller, long now) {
+    if (caller.port() == 0) {
+      return;
+    }
+    callers.remove(caller);
+    if (callers.size() == CALLERS_MAX) {
+      callers.remove(oldestOfTheLargestNetwork());
+    }
+    callers.put(caller, now);
+  }
+
+  private ListenAddress oldestOfTheLargestNetwork() {
+    Map<String, Integer> sizes = new HashMap<>();
+    callers.keySet().forEach(address -> sizes.merge(address.network(), 1, Integer::sum));
+    int largest = Collections.max(sizes.values());
+    return callers.keySet().stream()
+        .filter(address -> sizes.getOrDefault(address.network(), 0) == largest)
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,112 @@
+package io.fencewire.server;
+
+import io.fencewire.bus.TimerSet;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.server.net.TlsLayer;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * The sockets of a server whose connections all run through other peers. None of them has an
+ * address. In its place stands one that exists nowhere, the same for all that one relay carries: so
+ * every limit by address counts by relay.
+ */
+@SuppressWarnings("NullAway.Init") // some fields are set when it starts
+final class RelayedSocketProvider implements SocketProvider {
+  private final ServerOptions options;
+  private final SigningIdentity identity;
+  private final Set<RelayedSocket> open = new HashSet<>();
+  private final Map<ListenAddress, Way> ready = new HashMap<>();
+  private int count;
+
+  // set by listen(), before there is a socket
+  private Context context;
+  private SocketEvents events;
+  private TimerSet<RelayedSocket> timers;
+  private TlsLayer.Ground ground;
+
+  /** A way that is open, and was not taken yet. */
+  private record Way(RelayCircuit passage, SSLEngine engine) {}
+
+  RelayedSocketProvider(ServerOptions options, SigningIdentity identity) {
+    this.options = options;
+    this.identity = identity;
+  }
+
+  @Override
+  public Future<ListenAddress> listen(Context loop, SocketEvents told) {
+    context = loop;
+    events = told;
+    timers = new TimerSet<>(loop.owner(), System::nanoTime);
+    return TlsLayer.prepare(
+            options.listen(), Transport.TLS, options.times().flush(), identity, loop)
+        .map(made -> {
+          ground = Objects.requireNonNull(made, "there is always TLS between the ends");
+          return ListenAddress.NOWHERE;
+        });
+  }
+
+  /** A peer comes through another one. */
+  void accept(RelayCircuit passage, PeerId relay) {
+    RelayedSocket socket = socket(passage, ground.responder());
+    events.accepted(socket, next(relay));
+    socket.begin();
+  }
+
+  /** There is a way to a peer, through another one; answers the address at which to dial it. */
+  Future<ListenAddress> lead(RelayCircuit passage, PeerId relay) {
+    return ground.initiator().map(engine -> {
+      ListenAddress address = next(relay);
+      ready.put(address, new Way(passage, engine));
+      return address;
+    });
+  }
+
+  private ListenAddress next(PeerId relay) {
+    count = count % ListenAddress.THROUGH_MAX + 1;
+    return ListenAddress.through(relay, count);
+  }
+
+  @Override
+  public SocketPort dial(ListenAddress address) {
+    Way way = Objects.requireNonNull(ready.remove(address), "no way leads there");
+    RelayedSocket socket = socket(way.passage, way.engine);
+    context.runOnContext(owned -> {
+      socket.begin();
+      socket.opened();
+    });
+    return socket;
+  }
+
+  private RelayedSocket socket(RelayCircuit passage, SSLEngine engine) {
+    RelayedSocket socket =
+        new RelayedSocket(events, timers, context, passage, engine, ground.workers(), open::remove);
+    open.add(socket);
+    return socket;
+  }
+
+  @Override
+  public Future<?> close() {
+    timers.disarmAll();
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public int sockets() {
+    return open.size();
+  }
+
+  @Override
+  public int timers() {
+    return timers.size();
+  }
+}

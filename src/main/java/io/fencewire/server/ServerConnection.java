@@ -1,0 +1,409 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.Budget;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.fencewire.protocol.handshake.Handshake;
+import io.fencewire.protocol.handshake.PeerProtocol;
+import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.server.exchange.ConnectionRequests;
+import io.fencewire.server.exchange.ConnectionStreams;
+import io.fencewire.server.flight.FlightEvent;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One TCP session and everything that belongs to it: what is delayed, queued or counted for it dies
+ * with it. It has one owner, the server's event loop, and moves through its states in one
+ * direction.
+ */
+final class ServerConnection {
+  private static final long PEERS_USE_NANOS = 600_000_000_000L;
+
+  private final SocketPort socket;
+  private final ServerPort observer;
+  private final Direction direction;
+  private final ListenAddress remote;
+  private final PeerEvictionPolicy.Origin origin;
+  private final ConnectionDeadlines deadlines;
+  private final SendQueue queue;
+  private final ReceiveCredit credit;
+  private final ReceiveRateLimiter rate;
+  private final UnreadBytesTracker unread = new UnreadBytesTracker();
+  private final PeerActivity activity;
+  private final ReceiveBuffer received;
+  private final PendingQueries questions = new PendingQueries();
+  private final ConnectionLeases leases = new ConnectionLeases();
+  private final ConnectionRequests requests = new ConnectionRequests();
+  private final ConnectionStreams streams;
+  private final Set<Role> awaited = EnumSet.noneOf(Role.class);
+  private final Set<ConnectionToken> rivals = new LinkedHashSet<>();
+
+  private ConnectionState state = ConnectionState.DIALING;
+  private @Nullable PeerId expected;
+  private boolean looks;
+  private @Nullable Handshake handshake;
+  private @Nullable PeerConnection facts;
+  private ServerPort.@Nullable Ending ending;
+  private @Nullable ServerConnection contender;
+  private @Nullable ServerConnection incumbent;
+  private @Nullable PeerProtocol protocol;
+  private long openedAt;
+  private long exchangedAt;
+  private long lingerNanos;
+  private long provenAt;
+  private long tokenAt;
+  private long number;
+
+  /** A connection to or from {@code remote}, which for an outbound one is the address dialled. */
+  ServerConnection(
+      SocketPort socket,
+      ServerPort observer,
+      Direction direction,
+      ListenAddress remote,
+      ServerOptions options,
+      ByteBudget budget,
+      Budget published,
+      LocalPauseDetector health) {
+    this.socket = socket;
+    this.observer = observer;
+    this.direction = direction;
+    this.remote = remote;
+    this.origin = PeerEvictionPolicy.Origin.of(remote);
+    this.streams = new ConnectionStreams(direction == Direction.OUTBOUND);
+    this.deadlines = new ConnectionDeadlines(socket, note -> observer.note(this, note));
+    this.queue = new SendQueue(options.queues(), budget);
+    this.credit = new ReceiveCredit(options.queues());
+    this.rate = new ReceiveRateLimiter(published);
+    this.activity = new PeerActivity(health);
+    this.received = new ReceiveBuffer(
+        new FrameDecoder(options.profile().protocol().limits()), options.queues());
+  }
+
+  ConnectionState state() {
+    return state;
+  }
+
+  boolean is(ConnectionState expected) {
+    return state == expected;
+  }
+
+  /** Whether it is PREPARING or LIVE: it has a token, a peer and a slot. */
+  boolean isHeld() {
+    return state == ConnectionState.PREPARING || state == ConnectionState.LIVE;
+  }
+
+  /** The one way to change the state. */
+  void become(ConnectionState next, String why) {
+    assert next.ordinal() > state.ordinal() : state + " can't become " + next + ": " + why;
+    ConnectionState from = state;
+    state = next;
+    observer.became(this, from, why);
+  }
+
+  /** The server's own number of it, from its first moment on. */
+  long number() {
+    return number;
+  }
+
+  /** It exists from now on. */
+  void begun(long drawn) {
+    number = drawn;
+    observer.note(this, new FlightEvent.Began(direction, remote));
+  }
+
+  SocketPort socket() {
+    return socket;
+  }
+
+  Direction direction() {
+    return direction;
+  }
+
+  ListenAddress remote() {
+    return remote;
+  }
+
+  /** Where the peer comes from, as far as its address tells. */
+  PeerEvictionPolicy.Origin origin() {
+    return origin;
+  }
+
+  /** The place that it takes; {@code age} is the time for which it has had that. */
+  PeerEvictionPolicy.Place place(boolean isSpared, long age) {
+    return new PeerEvictionPolicy.Place(
+        number, origin, age, isSpared, activity.fastestNanos(), activity.servedAt());
+  }
+
+  /** Who alone is accepted on it, beyond what its address says; null if anybody is. */
+  @Nullable
+  PeerId expected() {
+    return expected;
+  }
+
+  void expect(@Nullable PeerId peer) {
+    expected = peer;
+  }
+
+  /** Whether it ends as soon as it is proven who is there. */
+  boolean looks() {
+    return looks;
+  }
+
+  void looks(boolean only) {
+    looks = only;
+  }
+
+  ConnectionDeadlines deadlines() {
+    return deadlines;
+  }
+
+  /** What waits to be written. */
+  SendQueue queue() {
+    return queue;
+  }
+
+  /** What the peer was sent and has not read. */
+  UnreadBytesTracker unread() {
+    return unread;
+  }
+
+  ReceiveCredit credit() {
+    return credit;
+  }
+
+  /** How much of what it sends may be handled. */
+  ReceiveRateLimiter rate() {
+    return rate;
+  }
+
+  /** What has arrived and is not handled yet. */
+  ReceiveBuffer received() {
+    return received;
+  }
+
+  /** The handshake that runs on this connection. */
+  Handshake handshake() {
+    return Objects.requireNonNull(handshake, "no handshake yet");
+  }
+
+  void begin(Handshake begun) {
+    handshake = begun;
+  }
+
+  /** Whether the identity of the other end is proven. */
+  boolean isProven() {
+    return handshake != null && handshake.isProven();
+  }
+
+  /** Who is at the other end, as far as that is known: TLS proves it before the handshake does. */
+  @Nullable
+  PeerId shown() {
+    if (isProven()) {
+      return handshake().proven().peer();
+    }
+    return socket.greeted();
+  }
+
+  /** When both sides of the handshake were done, here. */
+  long provenAt() {
+    return provenAt;
+  }
+
+  void provenAt(long now) {
+    provenAt = now;
+  }
+
+  /** What the other roles are told; only for a connection that has a token. */
+  PeerConnection facts() {
+    return Objects.requireNonNull(facts, "no token yet");
+  }
+
+  boolean hasToken() {
+    return facts != null;
+  }
+
+  ConnectionToken token() {
+    return facts().token();
+  }
+
+  /** Who plays which role for it, under which lease. */
+  ConnectionLeases leases() {
+    return leases;
+  }
+
+  /** The roles that have not set up their state yet. */
+  Set<Role> awaited() {
+    return awaited;
+  }
+
+  /** The newer connection of the same peer that waits for this one to be probed. */
+  @Nullable
+  ServerConnection contender() {
+    return contender;
+  }
+
+  /** Makes a newer connection wait, or, with null, ends its wait. */
+  void contender(@Nullable ServerConnection newer) {
+    if (contender != null) {
+      contender.incumbent = null;
+    }
+    contender = newer;
+    if (newer != null) {
+      newer.incumbent = this;
+    }
+  }
+
+  /** The older connection of the same peer whose probe this one waits for. */
+  @Nullable
+  ServerConnection incumbent() {
+    return incumbent;
+  }
+
+  /** The weaker connections of the same peer, on siblings, that wait for this one to be probed. */
+  Set<ConnectionToken> rivals() {
+    return rivals;
+  }
+
+  /** Whether the next message may be taken from what has arrived. */
+  boolean mayTake() {
+    return switch (state) {
+      case DIALING, CLOSED -> false;
+      case HANDSHAKING -> incumbent == null && !handshake().isProving();
+      case PREPARING -> !received.isFull() && !rate.isPaused();
+      case LIVE -> !credit.isPaused() && !rate.isPaused();
+      case CLOSING -> true;
+    };
+  }
+
+  /** How long the peer has kept us waiting. */
+  PeerActivity activity() {
+    return activity;
+  }
+
+  /** Pauses or resumes the socket, as {@link #mayTake} says. */
+  void adjustReading(long now) {
+    boolean wanted = mayTake();
+    if (wanted == activity.isReading() || is(ConnectionState.CLOSED)) {
+      return;
+    }
+    if (wanted) {
+      activity.resumeReading(now);
+      socket.resume();
+    } else {
+      activity.pauseReading(now);
+      socket.pause();
+    }
+  }
+
+  /** What the protocol of its network says about it; only for a connection that has a token. */
+  PeerProtocol protocol() {
+    return Objects.requireNonNull(protocol, "no protocol yet");
+  }
+
+  /**
+   * Something of a request or a stream came or went. After internal traffic the dialling end of an
+   * on-demand connection waits less: it alone knows that no reply is still on its way.
+   */
+  void exchanged(long now, boolean isInternal) {
+    long linger = isInternal && facts().direction() == Direction.OUTBOUND
+        ? ConnectionPromoter.SYNC_GUEST_NANOS
+        : ConnectionPromoter.GUEST_NANOS;
+    lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);
+    exchangedAt = now;
+  }
+
+  /** When an on-demand connection ends unless it is used again. */
+  long idleAt() {
+    return exchangedAt + lingerNanos;
+  }
+
+  /** When the socket was open. */
+  long openedAt() {
+    return openedAt;
+  }
+
+  void opened(long now) {
+    openedAt = now;
+  }
+
+  /** It has got its token: the peer is proven and admitted. Answers how long the handshake took. */
+  long named(PeerConnection told, PeerProtocol spoken, long now) {
+    facts = told;
+    protocol = spoken;
+    tokenAt = now;
+    return now - openedAt;
+  }
+
+  /** How long it has had its token. */
+  long age(long now) {
+    return now - tokenAt;
+  }
+
+  /** What was asked on this connection. */
+  PendingQueries questions() {
+    return questions;
+  }
+
+  /** Requests of applications, and of the peer. */
+  ConnectionRequests requests() {
+    return requests;
+  }
+
+  /** Streams between applications and the peer. */
+  ConnectionStreams streams() {
+    return streams;
+  }
+
+  /** Whether a request or a stream is open. */
+  boolean isExchanging() {
+    return requests.open() + streams.open() > 0;
+  }
+
+  /**
+   * Whether bytes are queued for the peer, or its messages are not taken in yet, or it is in use.
+   */
+  boolean isBusy(long now) {
+    return queue.bytes() > 0 || credit.open() > 0 || isInUse(now);
+  }
+
+  /**
+   * Whether housekeeping has to wait for a request or a stream. Those of our applications count as
+   * long as they are open; those of the peer only in its first minutes, or a stranger could keep
+   * his place with them.
+   */
+  boolean isInUse(long now) {
+    return isUsedByUs()
+        || ((requests.isOpenByApplication() || streams.isOpenByPeer())
+            && age(now) < PEERS_USE_NANOS);
+  }
+
+  /** Whether a request or a stream of our applications is open. */
+  boolean isUsedByUs() {
+    return requests.isOpenByUs() || streams.isOpenByUs();
+  }
+
+  /** Why it ends, once that is known. */
+  ServerPort.Ending ending() {
+    return Objects.requireNonNull(ending, "not over yet");
+  }
+
+  void ending(ServerPort.Ending why) {
+    ending = why;
+  }
+
+  /** Direction, address and, once there is one, token: for logs. */
+  @Override
+  public String toString() {
+    String name = facts == null ? "" : " " + facts.peer().brief() + " " + facts.token();
+    return direction + " " + remote + name;
+  }
+}

@@ -1,0 +1,134 @@
+package io.fencewire.server;
+
+import io.fencewire.common.EnumCounters;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.Histogram;
+import io.fencewire.peer.Outcome;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What a server has counted since its start. */
+final class ServerCounters {
+  /** Events that are neither an outcome nor a close. */
+  enum Event {
+    /** Sockets accepted, refused ones included. */
+    ACCEPTED,
+    /** Dials begun. */
+    DIALLED,
+    /** Host names that were not looked up because too many were being looked up. */
+    NAMES_REFUSED,
+    /** Addresses that full nodes named to us and that can't be meant for us. */
+    REFERRALS_DROPPED,
+    /** Connections that became LIVE. */
+    PROMOTED,
+    /** Connections that became LIVE without the answer of a silent role. */
+    PROMOTED_LATE,
+    /** Instances of roles that fell silent. */
+    INSTANCES_LOST,
+    /** Gossip messages dropped because gossip did not keep up. */
+    SHED,
+    /** Times reading was paused because gossip did not keep up. */
+    READ_PAUSES,
+    /** Times reading was paused because a peer sent more than its budget has. */
+    RATE_PAUSES,
+    /** Pongs sent, one for each Ping. */
+    PONGS,
+    /** Pongs not sent because the control lane was full. */
+    PONGS_DROPPED,
+    /** Servers of this node, and connections of theirs, not remembered for lack of room. */
+    SIBLINGS_REFUSED,
+    /** Siblings that prove themselves with another key, and are not listened to. */
+    STRANGERS,
+    /** Siblings that are gone, their peers being dialled by the others. */
+    SIBLINGS_LOST,
+    /** Peers of lost siblings that are left to the refresher for lack of room. */
+    BEQUESTS_REFUSED,
+    /** Requests for blocks or the puzzle that were handed on to an application. */
+    REQUESTS_ASKED,
+    /** Of those, the ones that no application listened to. */
+    REQUESTS_UNHEARD,
+    /** Requests for blocks or the puzzle that were passed over: too many, or none that may be. */
+    REQUESTS_REFUSED,
+    /** Requests to peers that were sent. */
+    EXCHANGE_REQUESTS_SENT,
+    /** Requests of peers that were handed to an application. */
+    EXCHANGE_REQUESTS_RECEIVED,
+    /** Answers to requests that a peer can't get, because it does not read. */
+    EXCHANGE_REPLIES_DROPPED,
+    /** Streams to peers that were opened. */
+    EXCHANGE_STREAMS_OPENED,
+    /** Messages that were not used: of no use in this profile, not asked for, or too frequent. */
+    IGNORED
+  }
+
+  private final EnumCounters<Outcome> outcomes = new EnumCounters<>(Outcome.class);
+  private final EnumCounters<CloseReason> closes = new EnumCounters<>(CloseReason.class);
+  private final EnumCounters<CloseOrigin> origins = new EnumCounters<>(CloseOrigin.class);
+  private final EnumCounters<Event> events = new EnumCounters<>(Event.class);
+  private final Histogram handshakes = new Histogram("handshake");
+  private final Histogram preparations = new Histogram("preparation");
+  private long bytesIn;
+  private long bytesOut;
+
+  /** Counts a command's outcome and returns it. */
+  Outcome sent(Outcome outcome) {
+    outcomes.add(outcome);
+    return outcome;
+  }
+
+  /** Counts the refusal of a connection. */
+  void closed(CloseReason reason) {
+    closed(reason, CloseOrigin.SERVER);
+  }
+
+  /** Counts the end of a connection. */
+  void closed(CloseReason reason, CloseOrigin origin) {
+    closes.add(reason);
+    origins.add(origin);
+  }
+
+  /** Counts what a connection that is over has carried, in bytes. */
+  void carried(long in, long out) {
+    bytesIn += in;
+    bytesOut += out;
+  }
+
+  /** Bytes that connections have brought which are over. */
+  long bytesIn() {
+    return bytesIn;
+  }
+
+  /** Bytes that connections have taken away which are over. */
+  long bytesOut() {
+    return bytesOut;
+  }
+
+  /** From an open socket to a proven identity. */
+  Histogram handshakes() {
+    return handshakes;
+  }
+
+  /** From a proven identity to LIVE. */
+  Histogram preparations() {
+    return preparations;
+  }
+
+  /** Counts an event. */
+  void count(Event event) {
+    events.add(event);
+  }
+
+  /** All of them by name, as in {@code sends.stale}, {@code closes.rotation}, {@code shed}. */
+  Map<String, Long> list() {
+    Map<String, Long> named = new TreeMap<>();
+    closes.into(named, "closes.");
+    origins.into(named, "origins.");
+    named.values().removeIf(count -> count == 0); // these are named once there has been one
+    outcomes.into(named, "sends.");
+    events.into(named, "");
+    handshakes.into(named);
+    preparations.into(named);
+    return named;
+  }
+}

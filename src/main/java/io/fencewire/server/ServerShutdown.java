@@ -1,0 +1,61 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.PeerConnection;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * How a server stops: it dials and accepts no more, hands over what others can take, and closes the
+ * rest.
+ */
+final class ServerShutdown {
+  private final ConnectionTable table;
+  private final ConnectionCloser closing;
+  private final PeerTakeover takeover;
+  private boolean begun;
+
+  ServerShutdown(ConnectionTable table, ConnectionCloser closing, PeerTakeover takeover) {
+    this.table = table;
+    this.closing = closing;
+    this.takeover = takeover;
+  }
+
+  /** Whether it has begun: there is no way back. */
+  boolean hasBegun() {
+    return begun;
+  }
+
+  /**
+   * Closes some of what is LIVE, if there are other JVMs that can take it over.
+   *
+   * @return what was closed; empty when there is nothing, or nobody, left
+   */
+  List<PeerConnection> handOver(int most, long now) {
+    begun = true;
+    if (!takeover.isPossible()) {
+      return List.of();
+    }
+    List<ServerConnection> handed = table.listHeld().stream()
+        .filter(connection -> connection.is(ConnectionState.LIVE))
+        .limit(most)
+        .toList();
+    close(handed, now);
+    return handed.stream().map(ServerConnection::facts).toList();
+  }
+
+  /** Closes every connection. */
+  void closeAll(long now) {
+    begun = true;
+    close(table.list(), now);
+  }
+
+  private void close(Collection<ServerConnection> connections, long now) {
+    for (ServerConnection connection : connections) {
+      closing.close(
+          connection, new ServerPort.Ending(CloseReason.SHUTDOWN, CloseOrigin.COMMAND, ""), now);
+    }
+  }
+}

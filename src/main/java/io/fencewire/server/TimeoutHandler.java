@@ -1,0 +1,111 @@
+package io.fencewire.server;
+
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionState;
+
+/**
+ * What is done when a connection's timer fires. Our own patience (dial, handshake, prepare, flush)
+ * is measured on the monotonic clock; what a peer is blamed for (silence, stall, an unanswered
+ * probe) on the clock that stands still while this process does: after a pause, timers fire before
+ * the bytes that waited are read.
+ */
+record TimeoutHandler(
+    ServerOptions.Times times,
+    ConnectionCloser closing,
+    ConnectionPromoter promotion,
+    DuplicateConnectionResolver duplicates,
+    MessageReceiver receiving,
+    ExchangeRouter exchanges,
+    MessageSender sending) {
+  /** Longer than a turn of the event loop. */
+  private static final long TURN_NANOS = 10_000_000L;
+
+  /** The connection's timer has fired. */
+  void wake(ServerConnection connection, long now) {
+    connection.deadlines().fired();
+    for (TimeoutKind timeout : TimeoutKind.values()) {
+      if (connection.deadlines().take(timeout, now)) {
+        wake(connection, timeout, now);
+      }
+    }
+    if (!connection.is(ConnectionState.CLOSED)) {
+      connection.deadlines().rearm();
+    }
+  }
+
+  private void wake(ServerConnection connection, TimeoutKind timeout, long now) {
+    switch (timeout) {
+      case DIAL -> closing.close(connection, CloseReason.DIAL_TIMEOUT, "", now);
+      case HANDSHAKE -> closing.close(connection, CloseReason.HANDSHAKE_TIMEOUT, "", now);
+      case YIELD -> duplicates.waited(connection);
+      case PREPARE -> late(connection, now);
+      case PROBE -> probed(connection, now);
+      case STALL -> stalled(connection, now);
+      case SILENCE -> silent(connection, now);
+      case READING -> {
+        connection.credit().pauseIsOver();
+        receiving.drain(connection, now);
+      }
+      case RATE -> {
+        connection.rate().pauseIsOver();
+        receiving.drain(connection, now);
+      }
+      case UNREAD -> sending.touch(connection);
+      case REQUEST -> exchanges.wake(connection, now);
+      case IDLE -> idle(connection, now);
+      case FLUSH -> closing.finish(connection);
+    }
+  }
+
+  /** A guest comes for a request or a stream, and leaves when there is none for a while. */
+  private void idle(ServerConnection connection, long now) {
+    boolean busy = connection.isExchanging() || connection.queue().bytes() > 0;
+    long until = busy ? now + ConnectionPromoter.SYNC_GUEST_NANOS : connection.idleAt();
+    if (until - now > 0) {
+      connection.deadlines().set(TimeoutKind.IDLE, until);
+    } else {
+      closing.close(connection, CloseReason.ROTATION, "nothing was open on it", now);
+    }
+  }
+
+  private void late(ServerConnection connection, long now) {
+    if (connection.is(ConnectionState.PREPARING)) {
+      promotion.late(connection, now);
+    }
+  }
+
+  private void probed(ServerConnection connection, long now) {
+    long left = times.probe().toNanos() - connection.activity().probedNanos(now);
+    if (isOver(connection, TimeoutKind.PROBE, left, now)) {
+      duplicates.unanswered(connection, now);
+    }
+  }
+
+  private void stalled(ServerConnection connection, long now) {
+    long left = times.stall().toNanos() - connection.activity().stalledNanos(now);
+    if (isOver(connection, TimeoutKind.STALL, left, now)) {
+      closing.close(connection, CloseReason.STALLED, "", now);
+    }
+  }
+
+  private void silent(ServerConnection connection, long now) {
+    long left = times.silence().toNanos() - connection.activity().silentNanos(now);
+    if (isOver(connection, TimeoutKind.SILENCE, left, now)) {
+      closing.close(connection, CloseReason.SILENT, "", now);
+    }
+  }
+
+  /**
+   * Whether the peer's time is over, or makes the connection due for this again. It is over only if
+   * it was before, one turn ago: a pause too short for {@link LocalPauseDetector} to see also has timers
+   * fire before the bytes that waited, and in that turn they are read.
+   */
+  private static boolean isOver(
+      ServerConnection connection, TimeoutKind timeout, long left, long now) {
+    if (left <= 0 && connection.activity().blames(timeout, now)) {
+      return true;
+    }
+    connection.deadlines().set(timeout, now + Math.max(left, TURN_NANOS));
+    return false;
+  }
+}

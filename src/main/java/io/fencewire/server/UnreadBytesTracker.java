@@ -1,0 +1,79 @@
+package io.fencewire.server;
+
+import io.fencewire.protocol.wire.NoncePing;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much a peer was sent and has not read. Nothing overtakes what the kernel has: without a bound
+ * a slow peer has megabytes there, and its pings wait behind them for seconds. So a ping of the
+ * server's own goes behind the data now and then, and its pong tells how far the peer has got.
+ */
+final class UnreadBytesTracker {
+  /** How much may always be unread. */
+  static final long WINDOW_MIN = 256 * 1024;
+
+  private static final long WINDOW_MAX = 64 * 1024 * 1024;
+
+  /** Less than this is not worth a ping. */
+  private static final long MARK_BYTES = 64 * 1024;
+
+  /**
+   * Pings and requests wait behind data. If that takes so much longer than it must, and twice as
+   * long to a distant peer, there is too much of it on the way.
+   */
+  private static final long LATE_NANOS = 100_000_000L;
+
+  /**
+   * Whoever gives no answer for so long is written to all the same: a write that stalls ends it.
+   */
+  static final long PATIENCE_NANOS = 2_000_000_000L;
+
+  /** Between two such pings. */
+  private static final long MARK_NANOS = 10_000_000L;
+
+  private long window = WINDOW_MIN;
+  private long read;
+  private long marked;
+  private boolean awaited;
+  private boolean filled;
+  private long markedAt;
+  private long shortestNanos = Long.MAX_VALUE;
+
+  /** Whether more data may be written now that so many bytes were, in all. */
+  boolean hasRoom(long sent, long now) {
+    boolean room = sent - read < window;
+    filled |= !room;
+    return room || (awaited && now - markedAt >= PATIENCE_NANOS);
+  }
+
+  /** The ping to write behind these bytes, or null if none is needed yet. */
+  @Nullable
+  NoncePing mark(long sent, long now) {
+    long unread = sent - read;
+    if (awaited || unread < MARK_BYTES || (unread < window && now - markedAt < MARK_NANOS)) {
+      return null;
+    }
+    awaited = true;
+    marked = sent;
+    markedAt = now;
+    return new NoncePing(sent);
+  }
+
+  /** A pong has come; answers whether it was for such a ping. */
+  boolean answered(long nonce, long now) {
+    if (!awaited || nonce != marked) {
+      return false;
+    }
+    awaited = false;
+    read = marked;
+    long nanos = now - markedAt;
+    shortestNanos = Math.min(shortestNanos, nanos);
+    if (nanos > 2 * shortestNanos + LATE_NANOS) {
+      window = Math.max(WINDOW_MIN, window / 2);
+    } else if (filled && nanos - shortestNanos < LATE_NANOS / 2) {
+      window = Math.min(WINDOW_MAX, window * 2);
+    }
+    filled = false;
+    return true;
+  }
+}

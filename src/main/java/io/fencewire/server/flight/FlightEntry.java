@@ -1,0 +1,39 @@
+package io.fencewire.server.flight;
+
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.PeerId;
+import io.fencewire.server.flight.FlightEvent.Commanded;
+import io.fencewire.server.flight.FlightEvent.Order;
+import io.fencewire.server.flight.FlightEvent.Timed;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One line of the recorder.
+ *
+ * @param number counts up over all that a server notes
+ * @param at the server's monotonic clock, in nanoseconds
+ * @param connection the server's own number of the connection it happened to, from its first moment
+ *     on; 0 if a command met none
+ * @param token its token, once it has one
+ * @param peer its peer, once that is proven
+ */
+public record FlightEntry(
+    long number,
+    long at,
+    long connection,
+    @Nullable ConnectionToken token,
+    @Nullable PeerId peer,
+    FlightEvent note) {
+
+  /** Where it is kept. */
+  FlightCategory lane() {
+    if (note instanceof Timed) {
+      return FlightCategory.TRAFFIC;
+    }
+    if (note instanceof Commanded command) {
+      boolean closes = command.order() == Order.CLOSE || command.order() == Order.YIELD;
+      return closes && command.isExecuted() ? FlightCategory.LIFE : FlightCategory.TRAFFIC;
+    }
+    return token == null ? FlightCategory.APPROACH : FlightCategory.LIFE;
+  }
+}

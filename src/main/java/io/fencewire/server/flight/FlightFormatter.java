@@ -1,0 +1,124 @@
+package io.fencewire.server.flight;
+
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.server.flight.FlightEvent.Became;
+import io.fencewire.server.flight.FlightEvent.Began;
+import io.fencewire.server.flight.FlightEvent.Commanded;
+import io.fencewire.server.flight.FlightEvent.Connected;
+import io.fencewire.server.flight.FlightEvent.Ended;
+import io.fencewire.server.flight.FlightEvent.Leased;
+import io.fencewire.server.flight.FlightEvent.Prepared;
+import io.fencewire.server.flight.FlightEvent.Timed;
+import io.fencewire.server.flight.FlightRecord.Header;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** A flight record as lines of JSON: first one that names the version, then one for each entry. */
+public final class FlightFormatter {
+  /** The version of the form; its name is what a first line is known by. */
+  static final String VERSION_KEY = "flight";
+
+  static final int VERSION = 1;
+
+  /** The most letters of a sentence from a peer; the rest is cut off. */
+  private static final int SENTENCE_MAX = 200;
+
+  private FlightFormatter() {}
+
+  /** The lines of a record, without their ends. */
+  public static List<String> of(FlightRecord record) {
+    List<String> lines = new ArrayList<>(record.entries().size() + 1);
+    lines.add(header(record.header()).encode());
+    record.entries().forEach(entry -> lines.add(json(entry).encode()));
+    return lines;
+  }
+
+  private static JsonObject header(Header header) {
+    JsonObject dropped = new JsonObject();
+    header.dropped().forEach((lane, count) -> dropped.put(EnumNames.of(lane), count));
+    return new JsonObject()
+        .put(VERSION_KEY, VERSION)
+        .put("node", header.node())
+        .put("server", header.server())
+        .put("at", header.at())
+        .put("wallMillis", header.wallMillis())
+        .put("why", sentence(header.why()))
+        .put("dropped", dropped);
+  }
+
+  private static JsonObject json(FlightEntry entry) {
+    JsonObject json = new JsonObject()
+        .put("number", entry.number())
+        .put("at", entry.at())
+        .put("connection", entry.connection());
+    if (entry.token() != null) {
+      json.put("token", entry.token().text());
+    }
+    if (entry.peer() != null) {
+      json.put("peer", entry.peer().toString());
+    }
+    return entry.note() instanceof Commanded command
+        ? command(json.put("what", "commanded"), command)
+        : note(json, entry.note());
+  }
+
+  private static JsonObject command(JsonObject json, Commanded command) {
+    return json.put("order", EnumNames.of(command.order()))
+        .put("of", command.what().toLowerCase(Locale.ROOT))
+        .put("named", command.named().text())
+        .put("lease", command.lease().number())
+        .put("leftNanos", command.leftNanos())
+        .put("outcome", EnumNames.of(command.outcome()));
+  }
+
+  private static JsonObject note(JsonObject json, FlightEvent note) {
+    if (note instanceof Began began) {
+      PeerId relay = began.remote().relay();
+      json.put("what", "began").put("direction", EnumNames.of(began.direction()));
+      return relay == null
+          ? json.put("address", began.remote().toString())
+          : json.put("address", new ListenAddress("0.0.0.0", began.remote().port()).toString())
+              .put("through", relay.toString());
+    }
+    if (note instanceof Became step) {
+      return json.put("what", "became")
+          .put("from", EnumNames.of(step.from()))
+          .put("to", EnumNames.of(step.to()))
+          .put("why", sentence(step.why()));
+    }
+    if (note instanceof Leased leased) {
+      return json.put("what", "leased")
+          .put("role", EnumNames.of(leased.role()))
+          .put("lease", leased.lease().number())
+          .put("holder", leased.holder());
+    }
+    if (note instanceof Prepared prepared) {
+      return json.put("what", "prepared")
+          .put("role", EnumNames.of(prepared.role()))
+          .put("lease", prepared.lease().number());
+    }
+    if (note instanceof Timed timed) {
+      return json.put("what", EnumNames.of(timed.timing())).put("due", timed.due());
+    }
+    return end(json, note);
+  }
+
+  private static JsonObject end(JsonObject json, FlightEvent note) {
+    if (note instanceof Ended end) {
+      return json.put("what", end.announced() ? "disconnected" : "ended")
+          .put("reason", EnumNames.of(end.reason()))
+          .put("origin", EnumNames.of(end.origin()))
+          .put("why", sentence(end.why()));
+    }
+    assert note instanceof Connected : note;
+    return json.put("what", "connected");
+  }
+
+  private static String sentence(String text) {
+    return text.length() <= SENTENCE_MAX ? text : text.substring(0, SENTENCE_MAX) + "…";
+  }
+}

@@ -1,0 +1,104 @@
+package io.fencewire.server.net;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.identity.TlsIdentity;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLException;
+
+/**
+ * What a JVM loads and compiles for its first handshakes, loaded and compiled before there are any,
+ * and not on an event loop: the first engine of TLS alone would keep that for 10 ms. It also shows,
+ * before a peer is let in, that the key and this Java platform can do what they must.
+ */
+public final class HandshakeWarmUp {
+  /** After so many, one takes a third of a millisecond at the most. */
+  private static final int SIGNATURES = 20;
+
+  private static final int HANDSHAKES = 2;
+
+  /**
+   * The JVM puts its quick code for AES-GCM in place after so many records of such a size. Until
+   * then a full one keeps the event loop 25 times as long, and 80 MiB go by before it is quick.
+   */
+  private static final int RECORDS = 8_000;
+
+  private static final int RECORD_BYTES = 1024;
+  private static final AtomicBoolean SEALED = new AtomicBoolean();
+
+  private HandshakeWarmUp() {}
+
+  /** Signs and verifies, as the challenge handshake does. */
+  public static void of(SigningIdentity identity) {
+    for (int i = 0; i < SIGNATURES; i++) {
+      byte[] message = ByteBuffer.allocate(2 * Long.BYTES).putInt(i).array();
+      if (!identity.verify(identity.peerId(), message, identity.sign(message))) {
+        throw new IllegalStateException(identity + " can't verify what it has signed");
+      }
+    }
+  }
+
+  /** Shakes hands with itself over TLS, in memory; answers with the identity that was proven. */
+  public static PeerId of(TlsIdentity identity) throws SSLException {
+    PeerId proven = shakeHands(identity);
+    for (int i = 1; i < HANDSHAKES; i++) {
+      proven = shakeHands(identity);
+    }
+    return proven;
+  }
+
+  /** Seals what streams over TLS will need; once in the life of a JVM, for a tenth of a second. */
+  public static void ofRecords() {
+    if (SEALED.getAndSet(true)) {
+      return;
+    }
+    try {
+      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      Key key = new SecretKeySpec(new byte[16], "AES");
+      byte[] record = new byte[RECORD_BYTES];
+      for (int i = 0; i < RECORDS; i++) {
+        byte[] nonce = ByteBuffer.allocate(12).putInt(i).array();
+        cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(128, nonce));
+        cipher.doFinal(record);
+      }
+    } catch (GeneralSecurityException problem) {
+      throw new IllegalStateException("this Java platform has no AES-GCM", problem);
+    }
+  }
+
+  private static PeerId shakeHands(TlsIdentity identity) throws SSLException {
+    SslHandler dialer = new SslHandler(identity.initiator());
+    SslHandler listener = new SslHandler(identity.responder());
+    EmbeddedChannel near = new EmbeddedChannel(dialer);
+    EmbeddedChannel far = new EmbeddedChannel(listener);
+    try {
+      near.writeOutbound(Unpooled.wrappedBuffer(new byte[1])); // goes when they have shaken hands
+      while (pass(near, far) + pass(far, near) > 0) {
+        // what each of them says is heard by the other
+      }
+      return TlsIdentity.peerOf(listener.engine().getSession());
+    } finally {
+      near.finishAndReleaseAll();
+      far.finishAndReleaseAll();
+    }
+  }
+
+  private static int pass(EmbeddedChannel from, EmbeddedChannel to) {
+    int passed = 0;
+    for (ByteBuf bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
+      to.writeInbound(bytes);
+      passed++;
+    }
+    return passed;
+  }
+}

@@ -1,0 +1,116 @@
+package io.fencewire.server.net;
+
+import io.fencewire.peer.AddressKind;
+import io.fencewire.peer.ListenAddress;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import java.net.ConnectException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Opens sockets to listener addresses. */
+public final class SocketDialer {
+  private final NetClient client;
+
+  // Others look for a node at the address from which it dials. The system dials an address of the
+  // same machine from that very address. So of eight nodes at eight addresses of one machine, all
+  // would be looked for at the first. Null if the node listens at all addresses.
+  private final @Nullable NetClient near;
+  private final ListenAddress listen;
+
+  /** Dials for a node that listens there. */
+  public SocketDialer(Vertx vertx, Duration patience, ListenAddress listen) {
+    NetClientOptions options = new NetClientOptions()
+        .setConnectTimeout((int) patience.toMillis())
+        .setTcpKeepAlive(true)
+        .setReconnectAttempts(0);
+    this.listen = listen;
+    this.client = vertx.createNetClient(options);
+    this.near = listen.inetAddress().isAnyLocalAddress()
+        ? null
+        : vertx.createNetClient(new NetClientOptions(options).setLocalAddress(listen.ip()));
+  }
+
+  /**
+   * Opens one socket.
+   *
+   * @param here whether this machine has that address
+   */
+  public Future<NetSocket> dial(ListenAddress address, boolean here) {
+    boolean sameFamily = address.ipBytes().length == listen.ipBytes().length;
+    if (near == null || !sameFamily || !(here || AddressKind.of(address) == AddressKind.LOOPBACK)) {
+      return dial(client, address);
+    }
+    return dial(near, address)
+        .recover(problem -> isOfOurEnd(problem)
+            ? dial(client, address) // the node there may look for us in vain
+            : Future.failedFuture(problem));
+  }
+
+  /** Whether our own address is the problem: it is gone, leads nowhere, or has no port left. */
+  private static boolean isOfOurEnd(Throwable problem) {
+    return problem instanceof SocketException && !(problem instanceof ConnectException);
+  }
+
+  /**
+   * A link-local address that names no network of this machine may be on any of them, so each is
+   * tried in turn.
+   */
+  private static Future<NetSocket> dial(NetClient client, ListenAddress address) {
+    byte[] ip = address.ipBytes();
+    if (ip.length == 4 || AddressKind.of(address) != AddressKind.LINK_LOCAL) {
+      return client.connect(address.port(), address.ip());
+    }
+    Future<NetSocket> dialled = Future.failedFuture(
+        address.zone().isEmpty()
+            ? "no network here has link-local addresses"
+            : "no network here with link-local addresses is called " + address.zone());
+    for (NetworkInterface link : links(address.zone())) {
+      dialled = dialled.recover(failure -> dial(client, ip, link, address.port()));
+    }
+    return dialled;
+  }
+
+  private static Future<NetSocket> dial(
+      NetClient client, byte[] ip, NetworkInterface link, int port) {
+    try {
+      InetAddress there = Inet6Address.getByAddress(null, ip, link);
+      return client.connect(SocketAddress.inetSocketAddress(new InetSocketAddress(there, port)));
+    } catch (UnknownHostException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  /** The networks with such addresses: the one of this name or number, or all if it is empty. */
+  private static List<NetworkInterface> links(String zone) {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .filter(link -> zone.isEmpty()
+              || link.getName().equals(zone)
+              || String.valueOf(link.getIndex()).equals(zone))
+          .filter(link -> link.inetAddresses()
+              .anyMatch(ip -> ip instanceof Inet6Address && ip.isLinkLocalAddress()))
+          .toList();
+    } catch (SocketException e) {
+      return List.of();
+    }
+  }
+
+  /** Opens no more. */
+  public Future<Void> close() {
+    return near == null
+        ? client.close()
+        : Future.join(client.close(), near.close()).mapEmpty();
+  }
+}

@@ -1,0 +1,445 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.KnownReader;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
+import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
+import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.bus.message.ReaderMessage.Refusal;
+import io.fencewire.peer.Gap;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.OffsetFile;
+import io.fencewire.storage.journal.StorageDirectory;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.shareddata.Shareable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The named readers that this JVM knows, and which of them run. {@link ReaderCommands} executes
+ * commands for them, and {@link ReaderSync} keeps them equal in the JVMs of the node.
+ */
+final class ReaderRegistry implements ReaderOffsets {
+  private static final Logger LOG = LoggerFactory.getLogger(ReaderRegistry.class);
+
+  /** The lag metric is updated so often. */
+  private static final int LAG_SECONDS = 15;
+
+  /** A reader in a JVM without the node counts as running for so long after its last commit. */
+  private static final int REMOTE_LEASE_SECONDS = 5;
+
+  private final Vertx vertx;
+  private final Context context;
+  private final NodeBus bus;
+  private final @Nullable StorageDirectory folder;
+  private final FailureLog failures;
+  private final Function<String, Future<List<Position>>> ends;
+  private final LongSupplier wallMillis;
+  private final Map<Key, ReaderStore> all =
+      new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
+  private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
+  private final ReaderSync sync;
+  private final ReaderCommands commands;
+  private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
+  private final LocalMap<Key, Lease> running; // shared with the next start of the node
+  private volatile boolean isClosed;
+  private volatile long seconds;
+  private volatile long lag;
+
+  private record Key(String topic, String name) implements Shareable {}
+
+  /**
+   * Loads the readers of a folder. Blocks.
+   *
+   * @param folder null for memory
+   * @param ends where the logs of a topic end that this node knows
+   */
+  ReaderRegistry(
+      Vertx vertx,
+      NodeBus bus,
+      @Nullable StorageDirectory folder,
+      FailureLog failures,
+      Function<String, Future<List<Position>>> ends)
+      throws IOException {
+    this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
+    this.bus = bus;
+    this.folder = folder;
+    this.ends = ends;
+    this.failures = failures;
+    this.wallMillis = RuntimeEnvironment.of(vertx).wallMillis();
+    this.sync = new ReaderSync(bus, this, failures, wallMillis);
+    this.commands = new ReaderCommands(vertx, bus, this, sync, ends);
+    this.running =
+        vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
+    try {
+      if (folder != null) {
+        for (String name : folder.names()) {
+          if (name.endsWith(OffsetFile.ENDING)) {
+            load(folder, name);
+          }
+        }
+      }
+      for (Lease lease : running.values()) {
+        lease.moveTo(this);
+      }
+    } catch (IOException problem) {
+      close();
+      throw problem;
+    }
+  }
+
+  /** A read error fails the start: a reader that started over could skip messages. */
+  private void load(StorageDirectory disk, String name) throws IOException {
+    try {
+      ReaderStore store = ReaderStore.load(disk, name, newOrigin(), failures);
+      all.put(new Key(store.topic(), store.name()), store);
+    } catch (WireException damaged) {
+      LOG.warn(
+          "{}: {} is damaged, so its reader starts over: {}", disk, name, damaged.getMessage());
+    }
+  }
+
+  private long newOrigin() {
+    return RuntimeEnvironment.of(vertx).random().nextLong();
+  }
+
+  /** Listens to the other JVMs, until the calling verticle ends. */
+  Future<Void> start() {
+    return bus.listen(bus.addresses().readers(bus.jvm()), this::heard).completion();
+  }
+
+  @Override
+  public Future<@Nullable Bookmark> open(
+      String topic, String name, boolean isFromNow, long timeoutMillis) {
+    return ReaderOffsets.lock(vertx, bus, topic, name, timeoutMillis)
+        .compose(
+            lock -> begin(new Key(topic, name), isFromNow, lock).andThen(opened -> {
+              if (opened.result() == null) {
+                lock.release();
+              }
+            }),
+            busy -> Future.succeededFuture());
+  }
+
+  private Future<@Nullable Bookmark> begin(Key key, boolean isFromNow, Lock lock) {
+    return isClosed // the node has stopped meanwhile; its next start has the offsets
+        ? Future.succeededFuture()
+        : findOrCreate(key.topic, key.name, isFromNow)
+            .map(store -> new Lease(this, key, store, lock));
+  }
+
+  /** A reader, with all that the other JVMs know of it. */
+  Future<ReaderStore> findOrCreate(String topic, String name, boolean isFromNow) {
+    return sync.fetch(topic, name).transform(asked -> {
+      ReaderStore known = find(topic, name);
+      if (known != null) {
+        return Future.succeededFuture(known);
+      }
+      if (asked.failed() && isFromNow) { // a later start than another JVM's would skip messages
+        return Future.failedFuture(new IllegalStateException(
+            "another JVM may know reader '" + name + "', and could not be asked; try again",
+            asked.cause()));
+      }
+      ReaderStart start = isFromNow ? new ReaderStart(wallMillis.getAsLong(), 0) : null;
+      Future<List<Position>> starts =
+          isFromNow ? ends.apply(topic) : Future.succeededFuture(List.of());
+      return starts.compose(some -> merge(ReaderProgress.startingAt(topic, name, 0, start, some)));
+    });
+  }
+
+  @Nullable
+  ReaderStore find(String topic, String name) {
+    return all.get(new Key(topic, name));
+  }
+
+  Collection<ReaderStore> stores() {
+    return all.values();
+  }
+
+  /** Takes in the whole state of a reader. */
+  Future<ReaderStore> merge(ReaderProgress progress) {
+    ReaderStore known = find(progress.topic(), progress.name());
+    Future<ReaderStore> found = known != null
+        ? Future.succeededFuture(known)
+        : vertx.executeBlocking(() -> create(progress));
+    return found.map(store -> {
+      store.merge(progress, wallMillis.getAsLong());
+      changed(store);
+      return store;
+    });
+  }
+
+  /** Tells the reader, if it runs here, that it may have been moved or have a retry. */
+  void changed(ReaderStore store) {
+    Lease lease = running.get(new Key(store.topic(), store.name()));
+    if (lease != null) {
+      lease.listener.run();
+    }
+  }
+
+  /** Creates a reader, unless another thread has just done so. */
+  private synchronized ReaderStore create(ReaderProgress first) throws IOException {
+    Key key = new Key(first.topic(), first.name());
+    ReaderStore store = all.get(key);
+    if (store == null) {
+      if (isClosed) {
+        throw new IllegalStateException("the node has stopped");
+      }
+      store = ReaderStore.create(folder, first, newOrigin(), wallMillis.getAsLong(), failures);
+      all.put(key, store);
+    }
+    return store;
+  }
+
+  /** The hold of a running reader on its name. It may outlive the node, and go on with its next start. */
+  private static final class Lease implements Bookmark, Shareable {
+    private final Key key;
+    private final Lock lock;
+    private final long generation;
+    private volatile Runnable listener = () -> {};
+    private ReaderRegistry readers;
+    private ReaderStore store;
+
+    private Lease(ReaderRegistry readers, Key key, ReaderStore store, Lock lock) {
+      this.readers = readers;
+      this.key = key;
+      this.store = store;
+      this.lock = lock;
+      this.generation = store.query(ReaderState::generation);
+      readers.running.put(key, this);
+    }
+
+    private synchronized void moveTo(ReaderRegistry restarted) throws IOException {
+      long now = restarted.wallMillis.getAsLong();
+      ReaderProgress progress = store.progress(now);
+      store = restarted.create(progress);
+      store.merge(progress, now);
+      readers = restarted;
+    }
+
+    @Override
+    public synchronized ReaderPosition position() {
+      return store.query(state -> state.position(readers.wallMillis.getAsLong()));
+    }
+
+    @Override
+    public synchronized void moveStart(Position start) {
+      store.moveStart(generation, start);
+    }
+
+    @Override
+    public synchronized void put(Position offset) {
+      store.put(generation, offset);
+    }
+
+    @Override
+    public synchronized void skip(Gap gap, @Nullable LogRange batches) {
+      store.skip(generation, List.of(gap), batches == null ? List.of() : List.of(batches));
+      readers.save(store);
+    }
+
+    @Override
+    public synchronized void logSkip(String messages) {
+      readers.logSkip(store, messages);
+    }
+
+    @Override
+    public synchronized Future<ReaderMessage> call(ReaderCommand command) {
+      return Future.succeededFuture(readers.commands.executeRunning(store, command));
+    }
+
+    @Override
+    public synchronized boolean isStale() {
+      return generation != store.query(ReaderState::generation);
+    }
+
+    @Override
+    public void onChange(Runnable changeListener) {
+      listener = changeListener;
+    }
+
+    @Override
+    public synchronized Future<Void> close() {
+      readers.running.remove(key, this);
+      lock.release();
+      return Future.succeededFuture();
+    }
+  }
+
+  void logSkip(ReaderStore store, String messages) {
+    failures.report(
+        "deliver to a reader",
+        new IOException(
+            "reader '" + store.name() + "' of '" + store.topic() + "' skips " + messages));
+  }
+
+  /** A reader in a JVM without the node runs, or has stopped. */
+  void setRunsRemotely(ReaderStore store, boolean isRunning) {
+    remoteUntil.compute(
+        new Key(store.topic(), store.name()),
+        (key, before) -> isRunning ? seconds + REMOTE_LEASE_SECONDS : null);
+  }
+
+  private boolean isRunning(Key key) {
+    return running.containsKey(key) || remoteUntil.containsKey(key);
+  }
+
+  @Override
+  public Future<ReaderMessage> call(ReaderCall call) {
+    return commands.execute(call);
+  }
+
+  Future<List<KnownReader>> list() {
+    return list(key -> true);
+  }
+
+  private Future<List<KnownReader>> list(Predicate<Key> filter) {
+    Map<String, Future<List<Position>>> byTopic = new HashMap<>();
+    List<Future<KnownReader>> known = new ArrayList<>();
+    all.forEach((key, store) -> {
+      if (filter.test(key)) {
+        known.add(byTopic
+            .computeIfAbsent(key.topic, ends)
+            .map(last -> new KnownReader(
+                key.topic, key.name, store.query(state -> state.lag(last)), isRunning(key))));
+      }
+    });
+    return Future.all(known).map(done -> done.list());
+  }
+
+  /** Deletes a reader in this JVM. */
+  Future<Void> delete(String topic, String name) {
+    Key key = new Key(topic, name);
+    if (isRunning(key)) {
+      return Future.failedFuture(new IllegalStateException(
+          "somebody reads '" + key.topic + "' as '" + key.name + "' now; cancel that first"));
+    }
+    ReaderStore store = all.remove(key);
+    return vertx.executeBlocking(() -> {
+      if (store != null) {
+        store.close(false);
+      }
+      if (folder != null) {
+        ReaderStore.delete(folder, key.topic, key.name);
+      }
+      return null;
+    });
+  }
+
+  /** The lag of those that read here now, as counted a little while ago. */
+  long lag() {
+    return lag;
+  }
+
+  /** How many read here now. */
+  long reading() {
+    return (long) running.size() + remoteUntil.size();
+  }
+
+  /** The dead letters of all readers, whether they run or not. */
+  long deadLetters() {
+    return all.values().stream()
+        .mapToLong(store -> store.withLetters(DeadLetterQueue::size))
+        .sum();
+  }
+
+  /** Sends the changes to the other JVMs, and fsyncs them. */
+  void everySecond() {
+    long second = seconds;
+    seconds = second + 1;
+    remoteUntil.values().removeIf(until -> until < second);
+    if (second % LAG_SECONDS == 0) {
+      list(this::isRunning)
+          .onSuccess(known -> lag = known.stream().mapToLong(KnownReader::lag).sum())
+          .onFailure(problem -> failures.report("count the lag of readers", problem));
+    }
+    sync.everySecond(second);
+    all.values().forEach(this::save);
+  }
+
+  /** Completes when all changes of a reader are durable. */
+  Future<Void> flush(ReaderStore store) {
+    return vertx.executeBlocking(
+        () -> {
+          store.save();
+          if (isClosed) {
+            throw new IllegalStateException("the node has stopped");
+          }
+          return null;
+        },
+        false);
+  }
+
+  /** After a failure, the next second retries. */
+  void save(ReaderStore store) {
+    if (store.isDirty() && saving.add(store)) {
+      bus.run(
+          context,
+          () -> vertx
+              .executeBlocking(
+                  () -> {
+                    store.save();
+                    return store;
+                  },
+                  false)
+              .onComplete(saved -> {
+                saving.remove(store);
+                if (saved.failed()) {
+                  failures.report(ReaderStore.SAVE, saved.cause());
+                } else if (store.holdsOffsets()) {
+                  save(store);
+                }
+              }));
+    }
+  }
+
+  private void heard(Message<BusRecord> message) {
+    if (message.body() instanceof ReaderMessage request) {
+      bus.call(() -> request instanceof ReaderCall call ? call(call) : sync.handle(request))
+          .otherwise(problem -> new Refusal(
+              problem instanceof IllegalArgumentException, String.valueOf(problem.getMessage())))
+          .onSuccess(reply -> NodeBus.answer(message, reply));
+    }
+  }
+
+  /** The node ends. Blocks. */
+  synchronized void close() {
+    isClosed = true;
+    for (ReaderStore store : all.values()) {
+      try {
+        store.close(true);
+      } catch (IOException problem) {
+        failures.report(ReaderStore.SAVE, problem);
+      }
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.fencewire.service.history;
+
+/**
+ * Limits the questions that discovery puts to the network. A peer passes on one per second and nine
+ * at once; about half of that is left to the application.
+ */
+final class SearchRateLimiter {
+  private static final long INTERVAL_MILLIS = 2_000;
+  private static final int BURST = 5;
+  private static final int BACKGROUND_BURST = 2;
+
+  private long refilledAt = Long.MIN_VALUE / 2;
+
+  /** When the next question may be asked. */
+  long freeAt(boolean isBackground) {
+    return refilledAt - ((isBackground ? BACKGROUND_BURST : BURST) - 1) * INTERVAL_MILLIS;
+  }
+
+  void take(long now) {
+    refilledAt = Math.max(refilledAt, now) + INTERVAL_MILLIS;
+  }
+}

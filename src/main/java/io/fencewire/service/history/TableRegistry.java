@@ -1,0 +1,280 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.TableService;
+import io.fencewire.bus.message.SyncMessage.PullReply;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.SyncMessage.TableName;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionClass;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
+final class TableRegistry implements TableService {
+  /** The pause after a background save: this, and a second for so many bytes. */
+  private static final long SAVE_PAUSE_SECONDS = 10;
+
+  private static final long SAVE_BYTES_PER_SECOND = 64 * 1024;
+
+  private final Vertx vertx;
+  private final BiConsumer<String, Boolean> onTopic;
+  private final @Nullable TableStore store;
+  private final FailureLog failures;
+  private final JournalOptions options;
+
+  private final Map<Key, Holder> holders = new LinkedHashMap<>();
+  private final Map<Holder, Key> keys = new LinkedHashMap<>(); // also those that share a name
+  // Only the one running background save uses these two.
+  private final Map<Key, JournalTime> pausedUntil = new LinkedHashMap<>();
+  private final Set<Key> failedSaves = new LinkedHashSet<>();
+  private long seconds;
+  private boolean isSaving;
+  private boolean hasEnded;
+
+  /** The seconds since the start, and the bytes that the journal has taken in them. */
+  private record JournalTime(long seconds, long bytes) {}
+
+  private record Key(String topic, String name) {}
+
+  /**
+   * Creates an empty registry.
+   *
+   * @param onTopic told when a topic gets its first table or loses its last; on any thread, in order
+   */
+  TableRegistry(
+      Vertx vertx,
+      @Nullable TableStore store,
+      FailureLog failures,
+      JournalOptions options,
+      BiConsumer<String, Boolean> onTopic) {
+    this.vertx = vertx;
+    this.onTopic = onTopic;
+    this.store = store;
+    this.failures = failures;
+    this.options = options;
+  }
+
+  @Override
+  public long bytesMax() {
+    return options.tableBytes();
+  }
+
+  @Override
+  public Future<@Nullable Saved> open(String topic, String name, Holder holder) {
+    Key key = new Key(topic, name);
+    Holder owner;
+    synchronized (this) {
+      if (!isOpen(topic)) {
+        onTopic.accept(topic, true);
+      }
+      keys.put(holder, key);
+      owner = holders.putIfAbsent(key, holder);
+      if (owner == null && store == null) {
+        return Future.succeededFuture(null);
+      }
+    }
+    return vertx.<@Nullable Saved>executeBlocking(() -> load(key, owner), false).andThen(loaded -> {
+      synchronized (this) {
+        if (loaded.failed()) {
+          remove(key, holder);
+          failures.report("read a table", loaded.cause());
+        }
+      }
+    });
+  }
+
+  /**
+   * An open table of that name is newer than the file, as during a redeploy. Its key
+   * function may have skipped messages.
+   */
+  private @Nullable Saved load(Key key, @Nullable Holder owner) throws IOException {
+    Saved saved = owner != null && owner.isLoaded()
+        ? owner.save()
+        : store == null ? null : store.load(key.topic, key.name);
+    Coverage coverage = saved == null ? null : saved.coverage();
+    return saved == null || coverage == null || owner == null
+        ? saved
+        : new Saved(
+            saved.batches(),
+            coverage.inherited(RuntimeEnvironment.of(vertx).wallMillis().getAsLong()));
+  }
+
+  /** The oldest other table of that name takes over the file. */
+  private synchronized void remove(Key key, Holder holder) {
+    if (keys.remove(holder) != null && !isOpen(key.topic)) {
+      onTopic.accept(key.topic, false);
+    }
+    if (holders.remove(key, holder)) {
+      keys.forEach((other, itsKey) -> holders.putIfAbsent(itsKey, other));
+    }
+  }
+
+  /** Empties the open tables of a topic, and deletes its table files. Blocks. */
+  void forget(String topic) throws IOException {
+    List<Holder> open;
+    synchronized (this) {
+      open = keys.entrySet().stream()
+          .filter(one -> one.getValue().topic.equals(topic))
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+    open.forEach(Holder::forget);
+    if (store != null) {
+      store.delete(topic);
+    }
+  }
+
+  private boolean isOpen(String topic) {
+    return keys.values().stream().anyMatch(key -> key.topic.equals(topic));
+  }
+
+  @Override
+  public Future<Void> save(String topic, String name, Holder holder) {
+    Key key = new Key(topic, name);
+    TableStore files = store;
+    boolean isLoaded = holder.isLoaded();
+    synchronized (this) {
+      if (files == null || holders.get(key) != holder || !isLoaded) {
+        return Future.succeededFuture();
+      }
+    }
+    return vertx
+        .<Void>executeBlocking(
+            () -> {
+              files.save(topic, name, holder::save);
+              return null;
+            },
+            false)
+        .onFailure(problem -> failures.report("save a table", problem));
+  }
+
+  @Override
+  public Future<Void> close(String topic, String name, Holder holder) {
+    return save(topic, name, holder).onComplete(saved -> remove(new Key(topic, name), holder));
+  }
+
+  /** Saves the changed tables, one at a time. After a crash, the journal may lack their messages. */
+  synchronized void everySecond(long journalBytes) {
+    TableStore files = store;
+    JournalTime now = new JournalTime(++seconds, journalBytes);
+    if (files != null && !isSaving && !holders.isEmpty()) {
+      List<Key> all = List.copyOf(holders.keySet());
+      isSaving = true;
+      vertx
+          .executeBlocking(
+              () -> {
+                pausedUntil
+                    .values()
+                    .removeIf(until -> until.seconds <= now.seconds || until.bytes <= now.bytes);
+                all.forEach(key -> saveIfDue(files, key, now));
+                return all;
+              },
+              false)
+          .onFailure(problem -> failures.report("save a table", problem))
+          .onComplete(done -> {
+            synchronized (this) {
+              isSaving = false;
+            }
+          });
+    }
+  }
+
+  private void saveIfDue(TableStore files, Key key, JournalTime now) {
+    synchronized (files) { // so no save follows the table's or the node's last one
+      Holder holder = pausedUntil.containsKey(key) ? null : runningHolder(key);
+      if (holder != null
+          && holder.isLoaded()
+          && (failedSaves.remove(key) || holder.takeChanged())) {
+        long bytes = 0;
+        try {
+          bytes = files.save(key.topic, key.name, holder::save);
+        } catch (IOException problem) {
+          failedSaves.add(key);
+          failures.report("save a table", problem);
+        }
+        pausedUntil.put(key, pauseEnd(key.topic, now, bytes));
+      }
+    }
+  }
+
+  /** A pause ends early, before the journal expires or evicts what came during it. */
+  private JournalTime pauseEnd(String topic, JournalTime now, long fileBytes) {
+    RetentionClass row =
+        Objects.requireNonNullElse(options.rules().row(topic), RetentionClass.WANTED);
+    long pause = SAVE_PAUSE_SECONDS + fileBytes / SAVE_BYTES_PER_SECOND;
+    return new JournalTime(
+        now.seconds + Math.min(pause, options.keepMillis(row) / 2_000),
+        now.bytes + Math.max(fileBytes, options.keepBytes(row) / 4));
+  }
+
+  private synchronized @Nullable Holder runningHolder(Key key) {
+    return hasEnded ? null : holders.get(key);
+  }
+
+  /** The node ends: each table is kept for the next start. */
+  void end() {
+    Map<Key, Holder> all;
+    List<Holder> open;
+    synchronized (this) {
+      hasEnded = true;
+      all = new LinkedHashMap<>(holders);
+      open = List.copyOf(keys.keySet());
+    }
+    open.forEach(Holder::nodeHasEnded);
+    for (Map.Entry<Key, Holder> one : all.entrySet()) {
+      try {
+        if (store != null && one.getValue().isLoaded()) {
+          store.save(one.getKey().topic, one.getKey().name, one.getValue()::save);
+        }
+      } catch (IOException problem) {
+        failures.report("save a table", problem);
+      }
+    }
+  }
+
+  /** How many there are, and which part of them has not found all, or no room for it. */
+  synchronized Map<String, Long> gauges() {
+    long incomplete =
+        holders.values().stream().filter(holder -> !holder.isComplete()).count();
+    return Map.of("tables", (long) holders.size(), "tables_incomplete", incomplete);
+  }
+
+  /** Answers another node's pull from the table that it names. */
+  SyncReply read(PullRequest request) {
+    TableName table = request.table();
+    Holder holder;
+    synchronized (this) {
+      holder = table == null ? null : holders.get(new Key(table.topic(), table.name()));
+    }
+    return holder == null
+        ? new PullReply(List.of(), request.ranges(), List.of(), null)
+        : holder.read(request);
+  }
+
+  /** The batches of a table of this topic, for a released node; null if none may be served. */
+  @Nullable
+  List<Batch> snapshot(String topic) {
+    Holder holder;
+    synchronized (this) {
+      holder = holders.entrySet().stream()
+          .filter(one -> one.getKey().topic.equals(topic))
+          .map(Map.Entry::getValue)
+          .findFirst()
+          .orElse(null);
+    }
+    return holder == null ? null : holder.snapshot();
+  }
+}

@@ -1,0 +1,201 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** The files that are being written, one for each kind. They belong to the thread that writes. */
+final class ActiveSegments {
+  private final StorageDirectory disk;
+  private final SegmentStore store;
+  private final JournalOptions options;
+  private final LongSupplier wallMillis;
+  private final long reserveBytes;
+  private final Map<SegmentKind, Open> open = new LinkedHashMap<>();
+
+  // Open segments without a stored item. A failure deletes them, or each retry would leave one.
+  private final Set<SegmentInfo> empty = new HashSet<>();
+
+  // The items that were fsynced during the current put.
+  private final List<QueuedRecord> stored = new ArrayList<>();
+
+  ActiveSegments(SegmentStore store) {
+    this.disk = store.disk;
+    this.store = store;
+    this.options = store.options;
+    this.wallMillis = store.context.wallMillis();
+    this.reserveBytes =
+        2 * options.rows().stream().mapToLong(options::segmentBytes).sum();
+  }
+
+  private record Open(
+      SegmentInfo info,
+      SegmentIndex entries,
+      SegmentWriter segment,
+      long sizeMax,
+      long begun,
+      long begunUptime,
+      List<QueuedRecord> unforced) {
+    private void put(QueuedRecord item) throws IOException {
+      if (item.batch != null) {
+        item.offset = segment.putBatch(item.batch, item.time, item.order);
+      } else {
+        ByteWriter out = new ByteWriter(item.size());
+        SegmentSummary.encodeNote(item.name, item.note, out);
+        segment.put(SegmentWriter.NOTE, item.time, out.size(), body -> body.put(out.toArray()));
+      }
+      unforced.add(item);
+    }
+  }
+
+  /** Writes and fsyncs these. After a failure, the list holds only those that need a retry. */
+  void put(List<QueuedRecord> group) throws IOException {
+    try {
+      write(group);
+    } catch (IOException | RuntimeException problem) {
+      Set<QueuedRecord> done = Collections.newSetFromMap(new IdentityHashMap<>());
+      done.addAll(stored);
+      group.removeIf(done::contains);
+      throw problem;
+    } finally {
+      stored.clear();
+    }
+  }
+
+  private void write(List<QueuedRecord> group) throws IOException {
+    for (Open file : open.values()) {
+      if (!disk.has(file.info.name())) {
+        throw new IOException("its files were deleted");
+      }
+    }
+    rollOld();
+    for (QueuedRecord item : group) {
+      Open file = open(item.kind);
+      file.put(item);
+      if (file.segment.size() >= file.sizeMax) {
+        roll(file);
+      }
+    }
+    for (Open file : List.copyOf(open.values())) {
+      force(file);
+    }
+  }
+
+  /** Evicts early if the volume lacks space for one segment of each kind. */
+  void reserveSpace() {
+    store.evictIfFreeBelow(reserveBytes);
+  }
+
+  private void rollOld() throws IOException {
+    for (Open file : List.copyOf(open.values())) {
+      if (store.retention.isToRoll(file.info, file.begun, file.begunUptime)) {
+        roll(file);
+      }
+    }
+  }
+
+  /** Deletes expired segments, also while nothing is written. */
+  void expire() throws IOException {
+    rollOld();
+    store.tidy();
+    if (store.notesBlockExpiry()) {
+      roll(open(SegmentKind.WANTED));
+    }
+  }
+
+  /** The file that is being written of a kind. A new one begins with all notes. */
+  private Open open(SegmentKind kind) throws IOException {
+    Open known = open.get(kind);
+    if (known != null) {
+      return known;
+    }
+    SegmentInfo info = new SegmentInfo(store.nextNumber(), kind);
+    SegmentIndex entries = new SegmentIndex();
+    entries.summary.mark = store.newMark();
+    entries.summary.isFetchedOthers = kind.isFetchedOthers();
+    info.openIndex = entries;
+    info.logs = entries.logs();
+    SegmentWriter segment =
+        new SegmentWriter(disk.create(info.name()), info.number, entries.summary.mark);
+    long now = wallMillis.getAsLong();
+    Open file = new Open(
+        info,
+        entries,
+        segment,
+        options.segmentBytes(kind.row()),
+        now,
+        store.retention.uptimeMillis(),
+        new ArrayList<>());
+    open.put(kind, file);
+    empty.add(info);
+    segment.putPreamble(kind, store.context.network().id(), now);
+    if (kind.equals(SegmentKind.WANTED)) {
+      for (Map.Entry<String, Bytes> note : store.notes().entrySet()) {
+        file.put(new QueuedRecord(now, note.getKey(), note.getValue()));
+      }
+    }
+    force(file);
+    disk.forceNames();
+    return file;
+  }
+
+  /** From now on readers find what was put there. */
+  private void force(Open file) throws IOException {
+    if (!file.unforced.isEmpty() || file.info.bytes == 0) {
+      file.segment.force();
+      if (file.info.bytes > 0) {
+        empty.remove(file.info);
+      }
+      store.retention.written(file.info);
+      file.unforced.forEach(item -> store.index.written(file.info, file.entries, item));
+      file.entries.summary.bytes = file.segment.size();
+      store.index.update(file.info, file.entries.summary);
+      stored.addAll(file.unforced);
+      file.unforced.clear();
+    }
+  }
+
+  private void roll(Open file) throws IOException {
+    force(file);
+    open.remove(file.info.kind);
+    empty.remove(file.info);
+    close(file);
+    store.tidy();
+    reserveSpace();
+  }
+
+  /**
+   * Leaves them as they are, also after a failure: then nobody knows what has reached the disk, and
+   * nothing may be written behind it.
+   */
+  void close() {
+    List<Open> all = List.copyOf(open.values());
+    open.clear();
+    all.forEach(this::close);
+  }
+
+  private void close(Open file) {
+    try {
+      file.segment.close();
+    } catch (IOException problem) {
+      file.info.isTorn = true;
+      store.failures.report("close a segment", problem);
+    }
+    if (empty.remove(file.info)) {
+      store.remove(file.info, BatchIndex.Removal.LOST);
+      store.tryDeleteRemoved();
+    } else {
+      file.entries.finish(file.info);
+      store.replaceIndex(file.info, file.entries);
+    }
+  }
+}

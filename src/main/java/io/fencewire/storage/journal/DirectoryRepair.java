@@ -1,0 +1,71 @@
+package io.fencewire.storage.journal;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Repairs the file names that a crash or an earlier version has left, before the journal opens. */
+final class DirectoryRepair {
+  private static final Pattern TEMPORARY = Pattern.compile(
+      "([0-9a-f-]{32,}\\.(reader|cursor|letters|table)|(store|copies)\\.state)\\.(draft|tmp)");
+
+  /** Summaries are what released versions have in place of an index. They rebuild them. */
+  private static final Pattern DERIVED =
+      Pattern.compile("(\\p{Nd}{19}-(?:wanted|others|fetched))\\.(sum|idx)");
+
+  private DirectoryRepair() {}
+
+  private record Found(String name, SegmentInfo segment) {}
+
+  static void run(StorageDirectory disk) throws IOException {
+    List<Found> all = new ArrayList<>();
+    for (String name : disk.names()) {
+      boolean isDraft = name.endsWith(SegmentInfo.DRAFT);
+      String target =
+          isDraft ? name.substring(0, name.length() - SegmentInfo.DRAFT.length()) : name;
+      SegmentInfo segment = SegmentInfo.of(target);
+      if (TEMPORARY.matcher(name).matches() || (segment != null && isDraft && disk.has(target))) {
+        disk.delete(name);
+      } else if (segment != null) {
+        if (isDraft) { // the crash came between unlink and rename
+          disk.rename(name, target);
+        }
+        all.add(new Found(target, segment));
+      }
+    }
+    if (all.stream().anyMatch(one -> !one.name.equals(one.segment.name()))
+        || all.stream().map(one -> one.segment.number).distinct().count() < all.size()) {
+      renumber(disk, all);
+    }
+    for (String name : disk.names()) {
+      Matcher derived = DERIVED.matcher(name);
+      if (derived.matches()
+          && (derived.group(2).equals("sum") || !disk.has(derived.group(1) + ".log"))) {
+        disk.delete(name);
+      }
+    }
+  }
+
+  /** Segments named with a locale's digits began at 1 with each start, so time gives their order. */
+  private static void renumber(StorageDirectory disk, List<Found> all) throws IOException {
+    long highest = 0;
+    for (Found one : all) {
+      highest = Math.max(highest, one.segment.number);
+      try (SegmentReader reader = new SegmentReader(disk.open(one.name))) {
+        if (!one.segment.kind.isFetched() && reader.next()) {
+          one.segment.to = reader.time();
+        }
+      }
+    }
+    all.sort(Comparator.<Found>comparingLong(one -> one.segment.to)
+        .thenComparingLong(one -> one.segment.number));
+    for (int i = all.size() - 1; i >= 0; i--) { // newest first: a crash keeps the order
+      Found one = all.get(i);
+      disk.rename(one.name, new SegmentInfo(highest + 1 + i, one.segment.kind).name());
+    }
+    disk.forceNames();
+  }
+}

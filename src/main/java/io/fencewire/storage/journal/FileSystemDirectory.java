@@ -1,0 +1,287 @@
+package io.fencewire.storage.journal;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import io.fencewire.common.AtomicFiles;
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A folder that belongs to one node of one JVM, with files that only their owner can read. */
+final class FileSystemDirectory implements StorageDirectory {
+  private static final String LOCK = "lock";
+
+  /**
+   * Prefix of a system property for each locked folder. Closing a second channel to the lock file
+   * would release the POSIX lock of the whole process, so none may be opened, by any class loader.
+   */
+  private static final String IN_USE = "fencewire.folder-in-use.";
+
+  /** A larger block size is a transfer size, as on NFS. Each fsync would rewrite that much. */
+  private static final int DIRECT_BLOCK_MAX = 4_096;
+
+  private final Path path;
+  private final String property;
+  private FileChannel lock;
+  private boolean isClosed;
+
+  /** Takes the folder; makes it if there is none. Fails if another node has it. */
+  FileSystemDirectory(Path path) throws IOException {
+    this.path = path;
+    createFolder();
+    this.property = IN_USE + path.toRealPath();
+    if (System.getProperties().putIfAbsent(property, "true") != null) {
+      throw inUse();
+    }
+    try {
+      this.lock = take();
+    } catch (IOException | RuntimeException problem) {
+      System.clearProperty(property);
+      throw problem;
+    }
+  }
+
+  /** An existing folder keeps its mode: it may be shared, or belong to another user. */
+  private void createFolder() throws IOException {
+    if (!Files.isDirectory(path)) {
+      Path parent = Objects.requireNonNullElse(path.toAbsolutePath().getParent(), path);
+      if (!Files.isDirectory(parent)) {
+        Files.createDirectories(parent);
+      }
+      Files.createDirectories(path, AtomicFiles.mode(path, "rwx------"));
+      AtomicFiles.syncDirectory(parent);
+    }
+  }
+
+  private FileChannel take() throws IOException {
+    FileChannel channel = channel(LOCK, CREATE, WRITE);
+    @Nullable FileLock mine = null;
+    try {
+      mine = channel.tryLock();
+    } catch (OverlappingFileLockException here) {
+      // a node of this JVM has it under another path
+    } finally {
+      if (mine == null) {
+        channel.close();
+      }
+    }
+    if (mine == null) {
+      throw inUse();
+    }
+    return channel;
+  }
+
+  private static IOException inUse() {
+    return new IOException("another node that is running has it; each needs a folder of its own");
+  }
+
+  private FileChannel channel(String name, OpenOption... options) throws IOException {
+    return FileChannel.open(
+        path.resolve(name), Set.of(options), AtomicFiles.mode(path, "rw-------"));
+  }
+
+  private synchronized void recreateIfDeleted() throws IOException {
+    if (isClosed) {
+      throw new IOException("the node is closed");
+    }
+    if (!has(LOCK) || !lock.isOpen()) {
+      lock.close();
+      createFolder();
+      lock = take();
+    }
+  }
+
+  @Override
+  public List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  @Override
+  public Output create(String name) throws IOException {
+    recreateIfDeleted();
+    delete(name);
+    try {
+      long block = Files.getFileStore(path).getBlockSize();
+      boolean isWindows = File.separatorChar == '\\'; // its JDK leaks a handle for each direct file
+      if (block > 0 && block <= DIRECT_BLOCK_MAX && !isWindows) {
+        return new Written(channel(name, CREATE, WRITE, directOption()), (int) block);
+      }
+    } catch (UnsupportedOperationException | IOException | LinkageError noDirectIo) {
+      // any other cause fails the next line too
+    }
+    return new Written(channel(name, CREATE, WRITE), 1);
+  }
+
+  /** Throws a LinkageError on a runtime without the module jdk.unsupported. */
+  private static OpenOption directOption() {
+    return ExtendedOpenOption.DIRECT;
+  }
+
+  @Override
+  public void write(String name, byte[] content) throws IOException {
+    try (Output out =
+        new Written(channel(name, CREATE, WRITE, StandardOpenOption.TRUNCATE_EXISTING), 1)) {
+      out.write(ByteBuffer.wrap(content), 0);
+    }
+  }
+
+  @Override
+  public void replace(String name, byte[] content) throws IOException {
+    recreateIfDeleted();
+    AtomicFiles.replace(path.resolve(name), content);
+  }
+
+  @Override
+  public Output update(String name) throws IOException {
+    if (!has(name)) {
+      throw new NoSuchFileException(path.resolve(name).toString());
+    }
+    return new Updated(new RandomAccessFile(path.resolve(name).toFile(), "rw"));
+  }
+
+  @Override
+  public long freeBytes() {
+    try {
+      return Files.getFileStore(path).getUsableSpace();
+    } catch (IOException | UnsupportedOperationException unknown) {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  /** Application threads write it. An interrupt of one of them would close a channel. */
+  private record Updated(RandomAccessFile file) implements Output {
+    @Override
+    public int block() {
+      return 1;
+    }
+
+    @Override
+    public void write(ByteBuffer bytes, long position) throws IOException {
+      byte[] content = new byte[bytes.remaining()];
+      bytes.get(content);
+      file.seek(position);
+      file.write(content);
+    }
+
+    @Override
+    public void truncate(long size) throws IOException {
+      file.setLength(size);
+    }
+
+    @Override
+    public void force() throws IOException {
+      file.getFD().sync();
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
+  }
+
+  /**
+   * A file past the cache of the system, where that is possible: what is written is seldom read
+   * soon, and to put it there would cost more than all else.
+   */
+  private record Written(FileChannel channel, int block) implements Output {
+    @Override
+    public void write(ByteBuffer bytes, long position) throws IOException {
+      long at = position;
+      while (bytes.hasRemaining()) {
+        at += channel.write(bytes, at);
+      }
+    }
+
+    @Override
+    public void truncate(long size) throws IOException {
+      channel.truncate(size);
+    }
+
+    @Override
+    public void force() throws IOException {
+      channel.force(false);
+    }
+
+    @Override
+    public void close() throws IOException {
+      channel.close();
+    }
+  }
+
+  @Override
+  public Input open(String name) throws IOException {
+    FileChannel channel = FileChannel.open(path.resolve(name), READ);
+    return new Input() {
+      @Override
+      public int read(ByteBuffer into, long position) throws IOException {
+        return channel.read(into, position);
+      }
+
+      @Override
+      public long size() throws IOException {
+        return channel.size();
+      }
+
+      @Override
+      public void close() throws IOException {
+        channel.close();
+      }
+    };
+  }
+
+  @Override
+  public void rename(String name, String other) throws IOException {
+    AtomicFiles.rename(path.resolve(name), path.resolve(other));
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Files.deleteIfExists(path.resolve(name));
+  }
+
+  @Override
+  public boolean has(String name) {
+    return !Files.notExists(path.resolve(name));
+  }
+
+  @Override
+  public void forceNames() throws IOException {
+    AtomicFiles.syncDirectory(path);
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    if (!isClosed) {
+      isClosed = true;
+      try {
+        lock.close();
+      } finally {
+        System.clearProperty(property);
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return path.toString();
+  }
+}

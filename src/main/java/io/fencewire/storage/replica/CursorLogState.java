@@ -1,0 +1,58 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.RunNumbers;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/** One cursor's work on one log. It exists while the log has something for that cursor. */
+final class CursorLogState {
+  /** The topic's arrival order. */
+  static final Comparator<CursorLogState> BY_ARRIVAL = Comparator.<CursorLogState>comparingLong(
+          track -> track.order)
+      .thenComparing(track -> track.log.id);
+
+  /** By author, then in the order in which the author wrote them. */
+  static final Comparator<CursorLogState> BY_RUN = Comparator.<CursorLogState, PeerId>comparing(
+          track -> track.log.id.author())
+      .thenComparing(
+          (one, other) -> RunNumbers.compare(one.log.id, one.time, other.log.id, other.time));
+
+  final LogIndex log;
+  private final long time;
+
+  /** The next batch to deliver and its order key, while it is queued. */
+  long number;
+
+  long order;
+
+  /** The batches that it wants from a replica; null if none. */
+  @Nullable
+  LogRange demand;
+
+  /** The first batch of the hole that it waits at, since when, and the round that decides it. */
+  long hole;
+
+  long holeSince;
+
+  @Nullable
+  SyncRound round;
+
+  /** The holes that the log had before that round. It decides them all. */
+  @Nullable
+  RangeSet roundHoles;
+
+  /** The round that looks for the ends of the author's earlier runs. */
+  @Nullable
+  SyncRound orderRound;
+
+  /** Whether its next batch overtakes missing ones. Only a table allows that. */
+  boolean isOvertaking;
+
+  CursorLogState(LogIndex log) {
+    this.log = log;
+    this.time = log.time;
+  }
+}

@@ -1,0 +1,185 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One log of this node, and what other nodes have acknowledged of it. All numbers are messages. */
+final class OwnLogCopies {
+  private static final int PEERS_MAX = 64;
+
+  /** A peer's acknowledgements may have so many holes. */
+  static final int RANGES_MAX = 1_024;
+
+  final LogId id;
+  final String topic;
+  long lastBatch;
+
+  /** What was published, unless it was abandoned. */
+  final RangeSet tracked = new RangeSet();
+
+  /** What a flush has reported as beyond help. */
+  final RangeSet abandoned = new RangeSet();
+
+  /** What had left the store at the last check. */
+  RangeSet evicted = new RangeSet();
+
+  /** What was logged as evicted without a copy. */
+  final RangeSet lost = new RangeSet();
+
+  final Map<PeerId, PeerCopy> copies = new LinkedHashMap<>(2);
+
+  /** What one store of a peer has acknowledged. */
+  static final class PeerCopy {
+    final long store;
+    final RangeSet received = new RangeSet();
+    final RangeSet fsynced = new RangeSet();
+    boolean isRetained;
+
+    /** Whether it was asked as a named node. */
+    boolean wasNamed;
+
+    /** Whether the peer is back, and has not yet said that it still has this store. */
+    boolean isSuspended;
+
+    /** What it will not take. */
+    final RangeSet declined = new RangeSet();
+
+    /** When it last answered. */
+    long answeredAt = TaskScheduler.NEVER;
+
+    PeerCopy(long store) {
+      this.store = store;
+    }
+
+    /** Those that it lacks. A request has few ranges, so declined ones wait for all others. */
+    RangeSet toAskFor(RangeSet wanted) {
+      RangeSet lacking = wanted.minus(fsynced);
+      RangeSet open = lacking.minus(declined);
+      return open.isEmpty() ? lacking : open;
+    }
+  }
+
+  /**
+   * How many copies a caller wants.
+   *
+   * @param replicas the nodes that count; empty for all that retain the topic
+   */
+  record Quorum(int copies, Set<PeerId> replicas) {
+    boolean counts(PeerId peer, PeerCopy copy) {
+      return replicas.isEmpty() ? copy.isRetained : replicas.contains(peer);
+    }
+  }
+
+  OwnLogCopies(LogId id, String topic) {
+    this.id = id;
+    this.topic = topic;
+  }
+
+  /** Takes in a peer's answer. It can't acknowledge what was not published. */
+  PeerCopy acknowledge(PeerId peer, long store, LogAck ack) {
+    PeerCopy copy = copies.get(peer);
+    if (copy == null || copy.store != store) {
+      copy = new PeerCopy(store);
+      copies.remove(peer);
+      if (copies.size() >= PEERS_MAX) {
+        copies.remove(leastUseful());
+      }
+      copies.put(peer, copy);
+    }
+    copy.isRetained = ack.isRetained();
+    add(copy.received, ack.received());
+    add(copy.fsynced, ack.fsynced());
+    return copy;
+  }
+
+  private void add(RangeSet known, List<LogRange> ranges) {
+    for (LogRange range : ranges) {
+      boolean joins = known.next(range.from() - 1) <= range.to() + 1;
+      if (range.from() <= tracked.last() && (joins || known.rangeCount() < RANGES_MAX)) {
+        known.add(range.from(), Math.min(range.to(), tracked.last()));
+      }
+    }
+  }
+
+  private PeerId leastUseful() {
+    return Collections.min(
+            copies.entrySet(),
+            Map.Entry.comparingByValue(Comparator.comparing((PeerCopy one) -> one.wasNamed)
+                .thenComparing(one -> one.isRetained)
+                .thenComparingLong(one -> one.answeredAt)))
+        .getKey();
+  }
+
+  /** The fsynced messages of each peer that counts. */
+  List<RangeSet> fsynced(Quorum quorum) {
+    return fsynced(quorum, false);
+  }
+
+  /** The messages that have enough copies, unless a suspended peer has lost its store. */
+  RangeSet lastKnownReplicated(Quorum quorum) {
+    return inAtLeast(quorum.copies, fsynced(quorum, true));
+  }
+
+  private List<RangeSet> fsynced(Quorum quorum, boolean withSuspended) {
+    return copies.entrySet().stream()
+        .filter(one -> withSuspended || !one.getValue().isSuspended)
+        .filter(one -> quorum.counts(one.getKey(), one.getValue()))
+        .map(one -> one.getValue().fsynced)
+        .toList();
+  }
+
+  /** The messages that have enough copies. */
+  RangeSet replicated(Quorum quorum) {
+    return inAtLeast(quorum.copies, fsynced(quorum));
+  }
+
+  /** The numbers that at least so many of the sets have. */
+  static RangeSet inAtLeast(int count, List<RangeSet> sets) {
+    List<RangeSet> levels = Stream.generate(RangeSet::new).limit(count).toList();
+    for (RangeSet set : sets) {
+      for (int level = count - 1; level > 0; level--) {
+        levels.get(level).addAll(levels.get(level - 1).intersect(set));
+      }
+      levels.get(0).addAll(set);
+    }
+    return levels.get(count - 1);
+  }
+
+  /** The messages without any copy. */
+  RangeSet uncopied() {
+    RangeSet rest = tracked.copy();
+    copies.values().stream()
+        .filter(one -> one.isRetained || one.wasNamed)
+        .forEach(one -> rest.removeAll(one.fsynced));
+    return rest;
+  }
+
+  /** The messages that no peer has confirmed. */
+  RangeSet unreceived() {
+    RangeSet rest = tracked.copy();
+    copies.values().forEach(one -> rest.removeAll(one.received));
+    return rest;
+  }
+
+  /** Some of its messages for a log line, with the ids that applications know. */
+  String describe(RangeSet numbers) {
+    return numbers.all().entrySet().stream()
+            .map(range -> range.getKey().equals(range.getValue())
+                ? range.getKey().toString()
+                : range.getKey() + " to " + range.getValue())
+            .collect(Collectors.joining(", ", "", " of '" + topic + "'"))
+        + " (first id " + new MessageId(id, numbers.next(0)) + ")";
+  }
+}

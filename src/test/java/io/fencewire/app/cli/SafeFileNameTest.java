@@ -1,0 +1,60 @@
+package io.fencewire.app.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SafeFileNameTest {
+  @TempDir
+  private Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "a.iso                     | a.iso",
+        "two words.txt             | two words.txt",
+        "../../etc/passwd          | passwd",
+        "/etc/passwd               | passwd",
+        "C:\\Windows\\a.dll        | a.dll",
+        "..                        | _..",
+        "a/..                      | _..",
+        ".bashrc                   | _.bashrc",
+        "`a/`                      | _",
+        "``                        | _",
+        "`\u001b[2Ja\nb`           | _[2Ja_b",
+        "a:b*c                     | a_b_c",
+      })
+  void whatAPeerCallsAFileIsNoPathAndNotHidden(String told, String name) {
+    assertThat(SafeFileName.plain(told)).isEqualTo(name);
+  }
+
+  @Test
+  void aLongNameKeepsItsEnd() {
+    assertThat(SafeFileName.plain("a".repeat(250) + ".iso")).hasSize(60).endsWith("a.iso");
+  }
+
+  @Test
+  void aNameThatIsTakenGetsANumber() throws IOException {
+    Files.writeString(folder.resolve("a.tar"), "old");
+    Files.createDirectory(folder.resolve("a (2).tar"));
+    Files.createSymbolicLink(folder.resolve("a (3).tar"), Path.of("nowhere"));
+
+    assertThat(give("a.tar")).isEqualTo(folder.resolve("a (4).tar")).hasContent("new");
+    assertThat(folder.resolve("a.tar")).hasContent("old");
+    assertThat(give("plain")).isEqualTo(folder.resolve("plain"));
+    assertThat(give("plain")).isEqualTo(folder.resolve("plain (2)"));
+    assertThat(folder.resolve("nowhere")).doesNotExist();
+  }
+
+  private Path give(String name) throws IOException {
+    return SafeFileName.give(Files.writeString(folder.resolve("part"), "new"), name);
+  }
+}

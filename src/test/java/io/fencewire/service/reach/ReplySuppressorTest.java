@@ -1,0 +1,112 @@
+package io.fencewire.service.reach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.bus.message.DirectMessage.FindProviders;
+import io.fencewire.gossip.Crowd;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which nodes answer when the whole network is asked who provides a service. */
+class ReplySuppressorTest {
+  private static final Service RESIZE = new Service("resize", false);
+  private static final ProviderQuery A_FEW = new ProviderQuery(RESIZE, FindProviders.FEW);
+  private static final ProviderQuery OTHERS = new ProviderQuery(RESIZE, FindProviders.OTHERS);
+
+  @Test
+  void ofAHundredNodesThatProvideItAFewAnswer() {
+    assertThat(answers(100)).isBetween(3, 15);
+  }
+
+  @Test
+  @Tag("storm")
+  void ofAThousandNodesNotManyMoreAnswer() {
+    assertThat(answers(1_000)).isBetween(3, 30);
+  }
+
+  /** How many nodes answer a question to all, when all provide the service; with the real gossip. */
+  private static int answers(int count) {
+    List<ReplySuppressor> nodes = new ArrayList<>();
+    List<PeerId> answered = new ArrayList<>();
+    Random random = new Random(3);
+    Crowd[] crowd = new Crowd[1];
+    crowd[0] = new Crowd(3, TopicMessage.OF_NODES + "cards", (node, author, body) -> {
+      ReplySuppressor offers = nodes.get(node);
+      if (body[0] == ProviderQuery.OFFER) {
+        offers.heard(RESIZE);
+        return;
+      }
+      long before = offers.heardOf(RESIZE);
+      crowd[0].after(ReplySuppressor.pause(random.nextDouble()), () -> {
+        if (offers.answers(A_FEW, before, crowd[0].now())) {
+          answered.add(author);
+          crowd[0].publish(node, ProviderQuery.offer(RESIZE, new PeerRecord(List.of())));
+        }
+      });
+    });
+    for (int node = 0; node < count; node++) {
+      crowd[0].join();
+      nodes.add(new ReplySuppressor());
+      for (int peer = 0; peer < Math.min(node, 8); peer++) {
+        crowd[0].connect(node, node <= 8 ? peer : node * peer / 8);
+      }
+    }
+    crowd[0].run(5_000);
+    crowd[0].publish(0, A_FEW.encode());
+    crowd[0].run(5_000);
+    System.out.println(answered.size() + " of " + count + " nodes answered");
+    return answered.size();
+  }
+
+  @Test
+  void aNodeIsSilentOnceThreeOthersHaveAnswered() {
+    ReplySuppressor offers = new ReplySuppressor();
+    offers.heard(RESIZE);
+    long before = offers.heardOf(RESIZE);
+    offers.heard(RESIZE);
+    offers.heard(RESIZE);
+    assertThat(new ReplySuppressor().answers(A_FEW, 0, 0)).isTrue();
+    offers.heard(RESIZE);
+
+    assertThat(offers.answers(A_FEW, before, 0)).isFalse();
+    assertThat(offers.answers(new ProviderQuery(RESIZE, 0), before, 0))
+        .as("all are wanted")
+        .isTrue();
+  }
+
+  @Test
+  void aNodeThatHasAnsweredIsSilentForAWhileIfOthersAreWanted() {
+    ReplySuppressor offers = new ReplySuppressor();
+    assertThat(offers.answers(OTHERS, 0, 0)).isTrue();
+
+    assertThat(offers.answers(OTHERS, 0, ReplySuppressor.AGAIN_NANOS - 1)).isFalse();
+    assertThat(offers.answers(OTHERS, 0, ReplySuppressor.AGAIN_NANOS)).isTrue();
+    assertThat(offers.answers(A_FEW, 0, ReplySuppressor.AGAIN_NANOS + 1))
+        .as("the asker knows none")
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 4096, 4096", "2, 900, 1150", "5, 90, 170", "8, 4, 32"})
+  void aQuestionDrawsItsShareOfTheNodes(int odds, int least, int most) {
+    Random random = new Random(1);
+    long drawn = IntStream.range(0, 4_096)
+        .filter(node -> {
+          byte[] id = new byte[PeerId.SIZE];
+          random.nextBytes(id);
+          return ReplySuppressor.isDrawn(PeerId.of(id), "question", odds);
+        })
+        .count();
+
+    assertThat(drawn).isBetween((long) least, (long) most);
+  }
+}
