@@ -27,6 +27,7 @@ import java.net.BindException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ import picocli.CommandLine.ExitCode;
  * The program: a subcommand if the first word is one, else the Vert.x launcher with all its options
  * and a node as the main verticle, after a check of everything it was given.
  */
-public final class ProgramLauncher extends VertxApplication implements VertxApplicationHooks {
+public abstract class ProgramLauncher extends VertxApplication implements VertxApplicationHooks {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramLauncher.class);
 
   /** No exit code: the node runs, and the process ends by a signal. */
@@ -48,18 +49,32 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   private int failure = ExitCode.SOFTWARE;
   private volatile @Nullable Vertx vertx;
 
-  private ProgramLauncher(Launch launch, OutputBuffer log) {
-    super(launch.rest().toArray(String[]::new), null, false, false);
-    this.launch = launch;
-    this.log = log;
+  /** A checked command line, which the main class hands back to the constructor. */
+  protected static final class Arguments {
+    private final Launch launch;
+    private final OutputBuffer log;
+
+    private Arguments(Launch launch, OutputBuffer log) {
+      this.launch = launch;
+      this.log = log;
+    }
   }
 
-  /** Starts it. Exit codes: 0 done, 1 it failed, 2 it was asked for wrongly. */
-  public static void main(String[] args) {
+  /** Vert.x reads the manifest whose main class is the class of this object. */
+  protected ProgramLauncher(Arguments arguments) {
+    super(arguments.launch.rest().toArray(String[]::new), null, false, false);
+    this.launch = arguments.launch;
+    this.log = arguments.log;
+  }
+
+  /** Runs the program. The manifest that names this main class may name the main verticle. */
+  protected static void run(
+      Class<?> mainClass, Function<Arguments, ProgramLauncher> factory, String[] args) {
     OutputBuffer log = OutputBuffer.ofErrors();
     OutputBuffer output = OutputBuffer.ofOutput();
-    Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle());
-    int code = CommandParser.run(args, around, launch -> new ProgramLauncher(launch, log).start());
+    Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle(mainClass));
+    int code = CommandParser.run(
+        args, around, launch -> factory.apply(new Arguments(launch, log)).start());
     if (code != RUNS) {
       output.drain();
       System.exit(code);
@@ -177,8 +192,8 @@ public final class ProgramLauncher extends VertxApplication implements VertxAppl
   }
 
   /** The manifest's, so that an application may put its own verticle into a jar of its own. */
-  private static String mainVerticle() {
-    String named = Utils.computeVerticleName(ProgramLauncher.class, null);
+  private static String mainVerticle(Class<?> mainClass) {
+    String named = Utils.computeVerticleName(mainClass, null);
     return Objects.requireNonNullElse(named, NodeVerticle.class.getName());
   }
 
