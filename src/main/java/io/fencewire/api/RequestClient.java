@@ -11,7 +11,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
-import io.fencewire.server.exchange.ConnectionRequests;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -139,7 +138,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       throw new IllegalArgumentException("a handler works on 1 or more at once, not " + atOnce);
     }
     HandlerLimiter places = new HandlerLimiter(atOnce, nanoTime);
-    if (!ConnectionRequests.isInternal(topic)) {
+    if (!TopicMessage.isInternal(topic)) {
       return new HandlerRegistration(
               vertx, bus, topic, places, message -> answer(message, places, handler))
           .start();
@@ -179,9 +178,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     if (problem instanceof NotDelivered undelivered) {
       return undelivered.code;
     }
-    return ConnectionRequests.isInternal(topic) && NodeBus.isAbsence(problem)
-        ? NodeBus.ABSENT
-        : 500;
+    return TopicMessage.isInternal(topic) && NodeBus.isAbsence(problem) ? NodeBus.ABSENT : 500;
   }
 
   /** The JSON gateway could not give a job to its consumer. */

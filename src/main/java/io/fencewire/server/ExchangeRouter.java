@@ -15,10 +15,10 @@ import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.exchange.ConnectionDrain;
-import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -89,7 +89,7 @@ final class ExchangeRouter {
       asker.accept(Answer.failed(refusal == null ? Failure.NOT_CONNECTED : refusal, ""));
       return;
     }
-    connection.exchanged(now, ConnectionRequests.isInternal(ask.topic()));
+    connection.exchanged(now, TopicMessage.isInternal(ask.topic()));
     if (connection.requests().ask(ask, asker)) {
       writeRequests(connection, now);
       arm(connection);
@@ -212,7 +212,7 @@ final class ExchangeRouter {
   }
 
   private void refuse(ServerConnection connection, Request request) {
-    Reply refusal = stopping && !ConnectionRequests.isInternal(request.topic())
+    Reply refusal = stopping && !TopicMessage.isInternal(request.topic())
         ? connection.requests().drain().handBack(request)
         : new Reply(request.id(), Failure.BUSY, Bytes.EMPTY);
     if (!isWritten(connection, refusal)) {

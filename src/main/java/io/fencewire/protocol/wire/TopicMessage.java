@@ -25,6 +25,11 @@ public final class TopicMessage {
 
   private TopicMessage() {}
 
+  /** Whether nodes make such requests by themselves. They retry them, so nothing waits for one. */
+  public static boolean isInternal(String topic) {
+    return topic.startsWith(OF_NODES);
+  }
+
   /** Whether messages of this topic are known by what is in them. */
   public static boolean isItem(String topic) {
     return topic.equals(TRANSACTIONS) || topic.equals(SOLUTIONS);

@@ -4,6 +4,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
+import io.fencewire.protocol.wire.TopicMessage;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -29,7 +30,7 @@ public final class ConnectionDrain {
   /** A request has arrived, whether or not it is begun. */
   public void received(Request request, long now) {
     lastId = request.id();
-    if (!ConnectionRequests.isInternal(request.topic())) {
+    if (!TopicMessage.isInternal(request.topic())) {
       isCaller = true;
       isQuiet = false;
       activeAt = now;

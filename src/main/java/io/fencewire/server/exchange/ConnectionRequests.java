@@ -70,7 +70,7 @@ public final class ConnectionRequests {
     }
 
     private boolean isOfApplication() {
-      return !isInternal(ask.topic());
+      return !TopicMessage.isInternal(ask.topic());
     }
 
     private boolean isLate(long now) {
@@ -89,7 +89,7 @@ public final class ConnectionRequests {
    * @param asker is told of its end, once
    */
   public boolean ask(Ask ask, Consumer<Answer> asker) {
-    if (isPeerDraining && !isInternal(ask.topic())) {
+    if (isPeerDraining && !TopicMessage.isInternal(ask.topic())) {
       asker.accept(handedBack());
       return true;
     }
@@ -251,19 +251,15 @@ public final class ConnectionRequests {
 
   /** Whether an application at either end waits for an answer. */
   public boolean isOpenByApplication() {
-    return isOpenByUs() || handled.values().stream().anyMatch(one -> !isInternal(one.topic()));
-  }
-
-  /** Whether nodes make such requests by themselves. They retry them, so nothing waits for one. */
-  public static boolean isInternal(String topic) {
-    return topic.startsWith(TopicMessage.OF_NODES);
+    return isOpenByUs()
+        || handled.values().stream().anyMatch(one -> !TopicMessage.isInternal(one.topic()));
   }
 
   /** Whether this is such a request, or the answer to one. */
   public boolean isInternal(WireMessage message) {
     Asked open = message instanceof Reply reply ? asked.get(reply.id()) : null;
     return message instanceof Request request
-        ? isInternal(request.topic())
+        ? TopicMessage.isInternal(request.topic())
         : open != null && !open.what.isOfApplication();
   }
 
