@@ -1,4 +1,4 @@
-# A hub in one container. Edit hub.json first; docs/HUB.md explains it.
+# A hub in one container. Edit hub.json first; docs/PERSISTENCE.md explains it.
 #
 #   mvn -q -DskipTests package && docker compose -f deploy/hub/compose.yaml up --build -d
 #

@@ -1,4 +1,4 @@
-# A hub in one pod. Edit hub.json first; docs/HUB.md explains it.
+# A hub in one pod. Edit hub.json first; docs/PERSISTENCE.md explains it.
 #
 #   kubectl create configmap fencewire-hub --from-file=deploy/hub/hub.json
 #   kubectl apply -f deploy/hub/kubernetes.yaml

@@ -27,11 +27,10 @@ class PagesTest {
       strings = {
         "README.md",
         "docs/GUIDE.md",
-        "docs/COPIES.md",
+        "docs/PERSISTENCE.md",
         "docs/PEERS.md",
         "docs/BUILD.md",
         "docs/JSON.md",
-        "docs/READERS.md",
         "junit5/README.md"
       })
   void codeOnAPageIsCompiled(String page) throws IOException {

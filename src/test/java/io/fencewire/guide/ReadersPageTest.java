@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The code of docs/READERS.md. */
+/** The code of the section on readers in docs/PERSISTENCE.md. */
 class ReadersPageTest {
   private final Vertx vertx = Vertx.vertx().exceptionHandler(problem -> {});
   private final PeerNetwork network = await(Fencewire.start(vertx)).network();
