@@ -68,7 +68,7 @@ public final class BusCodec implements MessageCodec<BusRecord, BusRecord> {
     int there = buffer.length() - position - Integer.BYTES;
     int length = there < 0 ? -1 : buffer.getInt(position);
     if (length < 0 || length > there) {
-      return new Undecodable("a record was cut short on its way");
+      return new Undecodable("the bus record is truncated");
     }
     int start = position + Integer.BYTES;
     try {

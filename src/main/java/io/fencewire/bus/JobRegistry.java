@@ -180,7 +180,7 @@ public final class JobRegistry implements Shareable, Closeable {
           List<Job> late = running.stream().filter(Job::end).toList();
           if (!late.isEmpty()) {
             LOG.warn(
-                "{}: the drain ends with {} jobs on {} still running after {} ms (work.drain)",
+                "{}: the drain timed out with {} jobs on {} still running after {} ms (work.drain)",
                 node,
                 late.size(),
                 late.stream().map(job -> job.topic).distinct().toList(),

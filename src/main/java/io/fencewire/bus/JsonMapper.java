@@ -79,7 +79,8 @@ public final class JsonMapper {
       }
     }
     throw new IllegalArgumentException(
-        "a validator answers {\"judgement\": \"accept\"}, \"ignore\" or \"reject\", not " + answer);
+        "a validator must reply {\"judgement\": \"accept\"}, \"ignore\" or \"reject\", not "
+            + answer);
   }
 
   /**
@@ -99,7 +100,7 @@ public final class JsonMapper {
       }
     }
     throw new IllegalArgumentException(
-        "a handler answers {\"body\": \"<base64>\"}, {\"text\": \"...\"}"
+        "a handler must reply {\"body\": \"<base64>\"}, {\"text\": \"...\"}"
             + " or {\"error\": \"...\"}, and nothing else");
   }
 

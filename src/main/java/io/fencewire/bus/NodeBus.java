@@ -176,7 +176,8 @@ public final class NodeBus {
         .request(address, message, new DeliveryOptions().setSendTimeout(DONE_MILLIS))
         .compose(answer -> answer.body() instanceof JsonObject json && json.isEmpty()
             ? Future.succeededFuture()
-            : Future.failedFuture("it is not done: " + answer.body()));
+            : Future.failedFuture("the reader did not acknowledge the message with {}; it replied: "
+                + answer.body()));
   }
 
   /**
@@ -268,7 +269,8 @@ public final class NodeBus {
         .recover(problem -> consumer
             .unregister()
             .transform(over -> Future.failedFuture(new IllegalStateException(
-                "a JVM of the cluster does not answer, and has to know of this; try again",
+                "failed to announce " + consumer.address()
+                    + ": a JVM of the cluster did not reply within " + KNOWN_MILLIS + " ms; retry",
                 problem))));
   }
 
@@ -330,7 +332,7 @@ public final class NodeBus {
       Supplier<DirectMessage.@Nullable Asked> asked,
       Function<DirectMessage.Asked, Future<T>> question) {
     DirectMessage.Asked one = asked.get();
-    return one == null ? Future.failedFuture("the request is over") : question.apply(one);
+    return one == null ? Future.failedFuture("the request has already ended") : question.apply(one);
   }
 
   /** How the failure of a handler's answer is told to the peer that asks. */

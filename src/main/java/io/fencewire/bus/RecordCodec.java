@@ -89,7 +89,7 @@ final class RecordCodec {
     ByteReader in = new ByteReader(bytes, 0, bytes.length);
     int version = in.u8("version");
     if (version != VERSION) {
-      throw new WireException("a record of version " + version + " of the bus; this JVM reads"
+      throw new WireException("unsupported bus record version " + version + "; this JVM reads"
           + " version " + VERSION + " only");
     }
     return (BusRecord) formOf(BusRecord.class).read(in);
@@ -170,7 +170,7 @@ final class RecordCodec {
     if (plain.isRecord()) {
       return new RecordForm(plain);
     }
-    throw new IllegalStateException("there is no way to write a " + plain);
+    throw new IllegalStateException("no bus encoding for " + plain);
   }
 
   private static Form list(Form element) {
@@ -253,7 +253,7 @@ final class RecordCodec {
   }
 
   private static WireException unknown(String what, String name) {
-    return new WireException("there is no " + what + " '" + name.replaceAll("[^\\w.]", "?")
+    return new WireException("unknown " + what + " '" + name.replaceAll("[^\\w.]", "?")
         + "' in this JVM; a newer Fencewire may have sent it");
   }
 
@@ -272,11 +272,11 @@ final class RecordCodec {
   }
 
   private static String readText(ByteReader in) throws WireException {
-    byte[] utf8 = in.array(in.u32("length of a text"), "text");
+    byte[] utf8 = in.array(in.u32("length of a string"), "string");
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
     } catch (CharacterCodingException e) {
-      throw new WireException("a text is not well-formed UTF-8");
+      throw new WireException("a string is not well-formed UTF-8");
     }
   }
 
@@ -344,7 +344,7 @@ final class RecordCodec {
       } catch (WireException | InvocationTargetException e) {
         // what the record itself refuses can't have been meant either
         Throwable why = e.getCause() == null ? e : e.getCause();
-        throw new WireException("no " + type.getSimpleName() + ": " + why.getMessage());
+        throw new WireException("invalid " + type.getSimpleName() + ": " + why.getMessage());
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException(e);
       }

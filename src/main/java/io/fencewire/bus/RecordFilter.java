@@ -62,7 +62,7 @@ final class RecordFilter {
       body = message.body();
     } catch (RuntimeException problem) {
       // of a serialised object whose class is not allowed, for example
-      return readable("a body that can't be read: " + problem.getMessage());
+      return readable("failed to decode the body: " + problem.getMessage());
     }
     if (body instanceof Undecodable undecodable) {
       return readable(undecodable.what());
@@ -71,8 +71,8 @@ final class RecordFilter {
       return null;
     }
     String found = body == null ? "nothing" : body.getClass().getSimpleName();
-    return found + " was sent; " + expected.getSimpleName()
-        + ", by the codec of Fencewire, would be right";
+    return "received " + found + ", expected " + expected.getSimpleName()
+        + " in the Fencewire codec";
   }
 
   private static String readable(String reason) {
@@ -85,7 +85,8 @@ final class RecordFilter {
     long now = System.nanoTime();
     long quiet = quietUntil.get();
     if (now - quiet >= 0 && quietUntil.compareAndSet(quiet, now + LOG_NANOS)) {
-      LOG.warn("refused at {}: {} ({} refused so far)", address, fault, count);
+      LOG.warn(
+          "Rejected an event-bus message at {}: {} ({} rejected so far)", address, fault, count);
     }
   }
 }

@@ -101,7 +101,7 @@ final class RegistrationRepair implements Shareable {
         LOOK_MILLIS,
         fired -> look(ear.completion().succeeded()).onComplete(looked -> {
           if (!lost.isEmpty()) {
-            LOG.warn("the cluster had lost what listens in this JVM, and was told again: {}", lost);
+            LOG.warn("Restored lost event-bus registrations: {}", lost);
             lost.clear();
           }
           lookLater(ear);
@@ -203,7 +203,7 @@ final class RegistrationRepair implements Shareable {
       if (!(problem instanceof VertxException)) {
         return Future.failedFuture(problem); // it can't be asked now
       }
-      lost.add("itself");
+      lost.add("the node info of this JVM");
       Promise<Void> done = context.promise();
       cluster.setNodeInfo(cluster.getNodeInfo(), done);
       return done.future();

@@ -187,7 +187,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
 
   private void failed(Throwable problem) {
     LOG.warn(
-        "a reader has lost the JVM of node '{}' that stores its offsets, and starts again: {}",
+        "Restarting a reader: the request to the JVM of node '{}' that stores its offsets failed: {}",
         bus.addresses().node(),
         problem.toString());
     isStale = true;

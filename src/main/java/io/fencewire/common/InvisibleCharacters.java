@@ -14,7 +14,7 @@ public final class InvisibleCharacters {
   private static final String BLANKS = "\u034f\u115f\u1160\u2800\u3164\uffa0";
 
   /** What is wrong with a text that {@link #areLost}, and what to do. */
-  public static final String LOST = "has letters that the JVM could not read in this locale;"
+  public static final String LOST = "has characters that the JVM could not decode in this locale;"
       + " set LC_ALL=C.UTF-8, or another locale with the encoding in which they are written";
 
   private static final char REPLACED = '\ufffd';

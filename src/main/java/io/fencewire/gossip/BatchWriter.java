@@ -209,7 +209,7 @@ final class BatchWriter {
         numbers.add(pen.messages + good.size());
       } else {
         numbers.add(0L);
-        problem = "the validator of topic '" + topic + "' says " + draft.rulings[i];
+        problem = "publish on topic '" + topic + "' failed validation: " + draft.rulings[i];
       }
     }
     List<Batch> batches = write(topic, good, draft.time);

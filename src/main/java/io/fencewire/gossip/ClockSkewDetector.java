@@ -26,6 +26,6 @@ final class ClockSkewDetector {
     }
     toldAt = wallMillis;
     return "the clock of " + batch.log().author() + " is " + ahead / 1_000
-        + " s ahead of this machine's; set the wrong one, because tables believe the later time";
+        + " s ahead of this machine's; synchronize the clocks, because the later timestamp wins in tables";
   }
 }

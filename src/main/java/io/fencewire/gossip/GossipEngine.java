@@ -612,8 +612,7 @@ final class GossipEngine {
    * @param time the wall clock, in milliseconds since 1970
    */
   void publish(Publish command, long time, Consumer<Published> answer) {
-    String obstacle =
-        parting && instances.isEmpty() ? "the node is closing: no peer would get it" : "";
+    String obstacle = parting && instances.isEmpty() ? "can't publish: the node is closing" : "";
     publishing.publish(command, obstacle, time, answer);
   }
 

@@ -311,14 +311,17 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   private void saveStart(long number) {
     LOG.info(
-        "{}: start number {} becomes {}, which this node has used elsewhere", node, start, number);
+        "{}: raised the start number from {} to {}, to match another JVM or run of this node",
+        node,
+        start,
+        number);
     start = number;
     vertx
         .executeBlocking(() -> {
           startSaver.accept(number);
           return number;
         })
-        .onFailure(problem -> LOG.warn("{}: the start number was not saved", node, problem));
+        .onFailure(problem -> LOG.warn("{}: failed to save the start number", node, problem));
   }
 
   // What is heard.
@@ -339,7 +342,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       return null;
     }
     if (record instanceof HistoryMessage.AskKept asked) {
-      DiskJournal disk = Objects.requireNonNull(journal, "nothing is kept");
+      DiskJournal disk = Objects.requireNonNull(journal, "gossip.folder is not set");
       disk.whenStored(asked.first(), failure -> {
         if (failure.isEmpty() || !disk.options().requireDisk()) {
           NodeBus.answer(message, new RoleAnswer.Taken());
@@ -357,7 +360,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       return new NodeStatus(bus.jvm(), gossip.replication().status());
     }
     if (record instanceof AwaitCopies && !options.signs()) {
-      return new CopyResult("nodes of an Aleo network acknowledge nothing", 0, 0, 0, List.of());
+      return new CopyResult(
+          "nodes of an Aleo network send no acknowledgements", 0, 0, 0, List.of());
     }
     if (record instanceof SyncMessage sync) {
       gossip.replication().handle(sync, reply -> NodeBus.answer(message, reply));
@@ -366,7 +370,11 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     if (record instanceof Subscribe asked) {
       String problem = options.form().problem(asked.topic(), List.of());
       if (!problem.isEmpty()) {
-        LOG.warn("{}: a subscriber to '{}' hears nothing: {}", node, asked.topic(), problem);
+        LOG.warn(
+            "{}: the subscription to topic '{}' will receive no messages: {}",
+            node,
+            asked.topic(),
+            problem);
       }
       gossip.subscribe(asked, now);
       return new RoleAnswer.Here(presence.instance(), now);
@@ -509,7 +517,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           Bytes.wrap(new ByteWriter(Long.BYTES).u64(wallMillis.getAsLong()).toArray()));
       vertx
           .executeBlocking(() -> disk.want(topic), false)
-          .onFailure(problem -> disk.failures().report("copy a topic that came into use", problem));
+          .onFailure(
+              problem -> disk.failures().report("move a topic to reserved storage", problem));
     }
   }
 

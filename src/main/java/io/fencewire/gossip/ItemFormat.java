@@ -29,8 +29,8 @@ public enum ItemFormat {
       }
       return longest(messages) <= WireLimits.PRIVATE_BODY_MAX
           ? ""
-          : "a message has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not "
-              + longest(messages);
+          : "a message of " + longest(messages) + " bytes exceeds the limit of "
+              + WireLimits.PRIVATE_BODY_MAX + " bytes";
     }
 
     @Override
@@ -73,7 +73,7 @@ public enum ItemFormat {
     @Override
     String problem(String topic, List<Bytes> messages) {
       if (!isItem(topic)) {
-        return "in an Aleo network there are the topics '" + TopicMessage.TRANSACTIONS + "' and '"
+        return "an Aleo network has only the topics '" + TopicMessage.TRANSACTIONS + "' and '"
             + TopicMessage.SOLUTIONS + "'";
       }
       try {
@@ -158,14 +158,14 @@ public enum ItemFormat {
           : new UnconfirmedSolution(in.u64("solution id"), rest(in, WireLimits.ALEO_SOLUTION_MAX));
     } catch (WireException e) {
       throw new IllegalArgumentException(
-          "in an Aleo network an item begins with its id: " + e.getMessage(), e);
+          "in an Aleo network a message must start with its id: " + e.getMessage(), e);
     }
   }
 
   private static Bytes rest(ByteReader in, int max) throws WireException {
     if (in.remaining() > max) {
-      throw new IllegalArgumentException("behind its id an item of this topic has at most " + max
-          + " bytes, not " + in.remaining());
+      throw new IllegalArgumentException("a message on this topic may have at most " + max
+          + " bytes after its id, not " + in.remaining());
     }
     return in.bytes(in.remaining(), "item");
   }

@@ -110,7 +110,7 @@ final class LingerTimer {
     List<String> logs = gossip.replication().copies().unreceived();
     for (int from = 0; from < logs.size(); from += LOGS_PER_LINE) {
       LOG.warn(
-          "{}: closing, and no other node has confirmed messages {}. {}",
+          "{}: closing, and no other node has acknowledged messages {}. {}",
           node,
           String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
           hasFolder

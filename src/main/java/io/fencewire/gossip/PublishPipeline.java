@@ -87,7 +87,8 @@ final class PublishPipeline {
           new LogId(author.self(), 0),
           Collections.nCopies(all, 0L),
           problem.isEmpty()
-              ? "no peer takes messages fast enough; publish again when others are done"
+              ? "the publish queue is full (" + (BatchWriter.WAITING_MAX >> 20)
+                  + " MiB); retry when earlier publishes have completed"
               : problem,
           null));
       return;

@@ -141,7 +141,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void reportLoss(String messages) {
-    LOG.warn("{}: evicted before they had a copy: messages {}", bus.addresses().node(), messages);
+    LOG.warn("{}: evicted before replication: messages {}", bus.addresses().node(), messages);
   }
 
   @Override

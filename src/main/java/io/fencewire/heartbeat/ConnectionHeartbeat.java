@@ -148,7 +148,7 @@ public final class ConnectionHeartbeat {
       end(now, "stale");
     } else if (unknownInRow >= UNKNOWN_MAX) {
       counts.add(HeartbeatCounter.ABANDONED);
-      end(now, "its server says nothing");
+      end(now, "no reply from its server");
     } else if (pingNonce == nonce && (state == State.ASKED || state == State.PONG_FIRST)) {
       if (outcome == Outcome.WRITTEN) {
         written(answerReading, now);
@@ -167,7 +167,7 @@ public final class ConnectionHeartbeat {
       pong(pongReading - reading, now);
     } else {
       reading = pongReading;
-      become(State.PONG_FIRST, now, "pong before the server's answer");
+      become(State.PONG_FIRST, now, "pong before the server's reply");
     }
   }
 

@@ -95,7 +95,9 @@ public final class HeartbeatVerticle extends VerticleBase {
     } else if (record instanceof AskRtts) {
       NodeBus.answer(message, new RttsAnswer(heartbeats.rtts()));
     } else {
-      LOG.warn("the heartbeat has no use for a {}", record.getClass().getSimpleName());
+      LOG.warn(
+          "the heartbeat ignored an unexpected bus record: {}",
+          record.getClass().getSimpleName());
     }
   }
 

@@ -57,7 +57,8 @@ final class AddressBookFile {
       return new Loaded(read(), "");
     } catch (IOException | IllegalArgumentException | DecodeException e) {
       String reason = e.toString().lines().findFirst().orElse("");
-      return new Loaded(List.of(), path + " is no address book: " + reason + "; " + setAside());
+      return new Loaded(
+          List.of(), path + " is not a valid address book: " + reason + "; " + setAside());
     }
   }
 
@@ -75,7 +76,7 @@ final class AddressBookFile {
 
   private List<KnownAddress> read() throws IOException {
     if (Files.size(path) > BYTES_MAX) {
-      throw new IllegalArgumentException("it has more than " + BYTES_MAX + " bytes");
+      throw new IllegalArgumentException("the file exceeds the limit of " + BYTES_MAX + " bytes");
     }
     return decode(TextFileDecoder.of(Files.readAllBytes(path)));
   }
@@ -88,9 +89,9 @@ final class AddressBookFile {
     }
     try {
       AtomicFiles.rename(path, corrupt(number));
-      return "set aside as " + corrupt(number);
+      return "renamed to " + corrupt(number);
     } catch (IOException e) {
-      return "it could not be set aside: " + e;
+      return "failed to rename it: " + e;
     }
   }
 

@@ -81,7 +81,7 @@ final class AddressBookSaver {
         })
         .<Void>map(written -> {
           if (failing) {
-            LOG.info("The address book is written again");
+            LOG.info("Saved the address book after earlier failures");
           }
           failing = false;
           return null;
@@ -91,7 +91,7 @@ final class AddressBookSaver {
           writeFailures++;
           if (!failing) {
             LOG.warn(
-                "The address book can't be written; it is tried again, and peers.book can name"
+                "Failed to save the address book, retrying; peers.book can name"
                     + " another file: {}",
                 failure.toString());
           }

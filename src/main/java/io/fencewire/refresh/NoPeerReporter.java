@@ -53,7 +53,7 @@ final class NoPeerReporter {
     }
     told = true;
     if (failures.isEmpty()) {
-      return "no peer yet, and no address to dial: name one in peers.bootstrap, or let others dial"
+      return "no peer yet, and no address to dial: set one in peers.bootstrap, or let others dial"
           + " this node";
     }
     String since = hadPeers ? "no peer any more. " : "no peer yet. ";
@@ -65,16 +65,16 @@ final class NoPeerReporter {
       case SELF_CONNECTION ->
         "it is this node itself, or another one with the same key; each needs a key of its own";
       case ALREADY_CONNECTED ->
-        "somebody with our key is connected there: another JVM of this node, or a node that needs a"
+        "a node with our key is already connected there: another JVM of this node, or a node that needs a"
             + " key of its own";
       case HANDSHAKE_TIMEOUT ->
-        "it accepts connections and does not finish the handshake in time; it may be too busy, or no"
-            + " node at all, or large packets get lost on the way: then a smaller MTU helps";
+        "connected, but the handshake timed out; the peer may be overloaded or not a"
+            + " node, or the path drops large packets: try a smaller MTU";
       case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED ->
-        "it accepts connections and then fails the handshake; it may have another"
-            + " listen.transport, or be no node at all";
-      case DIAL_TIMEOUT -> "it does not answer; it may be down, or behind a firewall";
-      case DIAL_FAILED -> "nobody can be reached there: " + detail;
+        "connected, but the handshake failed; the peer may use another"
+            + " listen.transport, or not be a node";
+      case DIAL_TIMEOUT -> "connect timed out; the peer may be down, or behind a firewall";
+      case DIAL_FAILED -> "connect failed: " + detail;
       default -> reason.meaning();
     };
   }

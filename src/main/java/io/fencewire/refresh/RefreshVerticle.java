@@ -241,7 +241,7 @@ public final class RefreshVerticle extends VerticleBase {
       } else if (inspection.outcome() == Outcome.STALE) {
         servers.forget(server);
       } else {
-        return Future.failedFuture("no answer from server " + server);
+        return Future.failedFuture("no reply from server " + server);
       }
       return Future.succeededFuture();
     });
@@ -281,7 +281,8 @@ public final class RefreshVerticle extends VerticleBase {
           refresh.discovered(found);
           tickSoon();
         })
-        .onFailure(problem -> LOG.warn("{}: discovery has failed: {}", node, problem.getMessage()));
+        .onFailure(
+            problem -> LOG.warn("{}: peer discovery failed: {}", node, problem.getMessage()));
   }
 
   private void dial(DialTarget target) {
@@ -325,20 +326,24 @@ public final class RefreshVerticle extends VerticleBase {
   private final class ThisRefresher implements RefresherFailover.Refresher {
     @Override
     public Future<?> lead() {
-      LOG.info("{}: this JVM refreshes the peers from now on", node);
+      LOG.info("{}: this JVM is now the leader for peer selection", node);
       return begin()
           .onFailure(problem -> LOG.warn(
-              "{}: the refresher could not register, and retries: {}", node, problem.toString()));
+              "{}: the refresher failed to register on the event bus, retrying: {}",
+              node,
+              problem.toString()));
     }
 
     @Override
     public void standBy() {
-      LOG.info("{}: another JVM refreshes the peers from now on", node);
+      LOG.info("{}: another JVM is now the leader for peer selection", node);
       stopTicks();
       presence
           .end()
-          .onFailure(problem ->
-              LOG.warn("{}: the refresher could not unregister: {}", node, problem.toString()));
+          .onFailure(problem -> LOG.warn(
+              "{}: the refresher failed to unregister from the event bus: {}",
+              node,
+              problem.toString()));
     }
 
     @Override

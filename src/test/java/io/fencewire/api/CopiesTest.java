@@ -183,7 +183,8 @@ class CopiesTest {
     await(hub.close());
     await(till.network().publish("orders", ORDER));
     await(till.close());
-    assertThat(warnings()).anyMatch(line -> line.contains("has confirmed messages 2 of 'orders'"));
+    assertThat(warnings())
+        .anyMatch(line -> line.contains("has acknowledged messages 2 of 'orders'"));
 
     till = start("till");
     assertThat(unreplicated(till)).isEqualTo(1);
@@ -225,8 +226,7 @@ class CopiesTest {
       await(till.network().publish("orders", Buffer.buffer(new byte[100_000])));
     }
     Patience.until(
-        () -> warnings().stream()
-            .anyMatch(line -> line.contains("before they had a copy: messages 1")),
+        () -> warnings().stream().anyMatch(line -> line.contains("before replication: messages 1")),
         () -> warnings().toString());
     awaitUnreplicated(till, count -> count <= 10);
     connect(till, using(start("hub")));
@@ -269,7 +269,7 @@ class CopiesTest {
     Future<Void> flush = job.network().flush(named);
     await(job.close());
     assertThat(warnings())
-        .anyMatch(line -> line.contains("has confirmed messages 2 of 'orders' ("));
+        .anyMatch(line -> line.contains("has acknowledged messages 2 of 'orders' ("));
     assertThat(notReplicated(flush)).hasMessageContaining("the node has closed");
   }
 
@@ -283,7 +283,8 @@ class CopiesTest {
     Node job = connect(start("job", "gossip.linger", linger), server);
     await(job.network().publish("orders", ORDER));
     await(job.close());
-    assertThat(warnings()).anyMatch(line -> line.contains("has confirmed messages 1 of 'orders'"));
+    assertThat(warnings())
+        .anyMatch(line -> line.contains("has acknowledged messages 1 of 'orders'"));
   }
 
   @Test

@@ -179,7 +179,7 @@ class JsonGatewayTest {
     assertThat(heard).isEmpty();
     assertThat(reported)
         .extracting(Throwable::getMessage)
-        .containsExactly("fencewire.beta.json.validate.prices: a validator answers"
+        .containsExactly("fencewire.beta.json.validate.prices: a validator must reply"
             + " {\"judgement\": \"accept\"}, \"ignore\" or \"reject\", not [\"what?\"]");
   }
 
@@ -271,8 +271,8 @@ class JsonGatewayTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{}                      | a handler answers {\"body\": \"<base64>\"}, {\"text\":",
-        "{'text':7}              | a handler answers",
+        "{}                      | a handler must reply {\"body\": \"<base64>\"}, {\"text\":",
+        "{'text':7}              | a handler must reply",
         "{'text':'a','body':''}  | and nothing else",
         "{'body':'*'}            | body is not base64",
         "{'text':'%s'}           | an answer has at most 131072 bytes, not 131073",

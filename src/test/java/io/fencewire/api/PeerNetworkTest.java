@@ -291,7 +291,7 @@ class PeerNetworkTest {
     Future<MessageId> better = alpha.publish("prices", Buffer.buffer("better"));
 
     assertThat(await(good).number()).isEqualTo(1);
-    assertThat(failure(bad)).hasMessage("the validator of topic 'prices' says REJECT");
+    assertThat(failure(bad)).hasMessage("publish on topic 'prices' failed validation: REJECT");
     assertThat(await(better).number()).isEqualTo(2);
   }
 
@@ -302,7 +302,8 @@ class PeerNetworkTest {
     Future<MessageId> better = alpha.publish("prices", Buffer.buffer("better"));
 
     assertThat(await(good).number()).isEqualTo(1);
-    assertThat(failure(tooLong)).hasMessage("a message has at most 131072 bytes, not 131073");
+    assertThat(failure(tooLong))
+        .hasMessage("a message of 131073 bytes exceeds the limit of 131072 bytes");
     assertThat(await(better).number()).isEqualTo(2);
   }
 

@@ -122,9 +122,10 @@ class TopicTest {
         message.body().containsKey("EUR") ? Judgement.ACCEPT : Judgement.IGNORE)));
 
     await(prices.publish(new JsonObject().put("EUR", 42)));
-    assertThat(failure(prices.publish(new JsonObject()))).hasMessageEndingWith("says IGNORE");
+    assertThat(failure(prices.publish(new JsonObject())))
+        .hasMessageEndingWith("failed validation: IGNORE");
     assertThat(failure(node.network().publish("prices", Buffer.buffer("{"))))
-        .hasMessageEndingWith("says REJECT");
+        .hasMessageEndingWith("failed validation: REJECT");
   }
 
   @Test

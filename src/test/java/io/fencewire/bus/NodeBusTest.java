@@ -62,7 +62,7 @@ class NodeBusTest {
     listenForQuestions();
     assertThatThrownBy(() -> await(vertx.eventBus().request(HERE, body)))
         .hasMessageContaining("(RECIPIENT_FAILURE,400)")
-        .hasMessageContaining(" was sent; Judge, by the codec of Fencewire, would be right");
+        .hasMessageContaining(", expected Judge in the Fencewire codec");
     assertThat(heard).isEmpty();
     assertThat(bus.refusedCount()).isEqualTo(1);
   }
@@ -70,7 +70,7 @@ class NodeBusTest {
   @Test
   void aRecordOfAnotherTypeIsRefusedAndTheNextOneIsHeard() throws Exception {
     listenForQuestions();
-    assertThatThrownBy(() -> ask(new Unsubscribe(1))).hasMessageContaining("Unsubscribe was sent");
+    assertThatThrownBy(() -> ask(new Unsubscribe(1))).hasMessageContaining("received Unsubscribe");
     assertThat(ask(QUESTION)).isEqualTo(new RoleAnswer.Taken());
     assertThat(heard).containsExactly(QUESTION);
   }
@@ -90,7 +90,7 @@ class NodeBusTest {
     await(
         vertx.eventBus().localConsumer(HERE, message -> message.reply("a text")).completion());
     assertThatThrownBy(() -> ask(QUESTION))
-        .hasMessageContaining("String was sent; Taken, by the codec");
+        .hasMessageContaining("received String, expected Taken in the Fencewire codec");
     assertThat(bus.refusedCount()).isEqualTo(1);
   }
 

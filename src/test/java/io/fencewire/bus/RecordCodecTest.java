@@ -122,7 +122,7 @@ class RecordCodecTest {
     bytes[0] = 1;
     assertThatThrownBy(() -> RecordCodec.decode(bytes))
         .isInstanceOf(WireException.class)
-        .hasMessage("a record of version 1 of the bus; this JVM reads version 2 only");
+        .hasMessage("unsupported bus record version 1; this JVM reads version 2 only");
   }
 
   @Test
@@ -131,7 +131,7 @@ class RecordCodecTest {
     bytes[bytes.length - 5] = 'X';
     assertThatThrownBy(() -> RecordCodec.decode(bytes))
         .isInstanceOf(WireException.class)
-        .hasMessage("there is no record 'ServerCommand.DraiX' in this JVM; a newer Fencewire may"
+        .hasMessage("unknown record 'ServerCommand.DraiX' in this JVM; a newer Fencewire may"
             + " have sent it");
   }
 

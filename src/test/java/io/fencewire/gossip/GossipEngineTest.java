@@ -731,7 +731,8 @@ class GossipEngineTest {
 
     assertThat(answers).hasSize(1);
     assertThat(answers.get(0).numbers()).containsExactly(1L, 0L, 2L);
-    assertThat(answers.get(0).problem()).isEqualTo("the validator of topic 'news' says REJECT");
+    assertThat(answers.get(0).problem())
+        .isEqualTo("publish on topic 'news' failed validation: REJECT");
     assertThat(reader.texts).containsExactly("good", "good again");
   }
 

@@ -142,7 +142,7 @@ class AddressBookFileTest {
       Files.write(path, torn);
       Loaded loaded = file.load();
       assertThat(loaded.entries()).as("torn at %d", length).isEmpty();
-      assertThat(loaded.problem()).as("torn at %d", length).contains("set aside as");
+      assertThat(loaded.problem()).as("torn at %d", length).contains("renamed to");
       Path aside = directory.resolve("book.json.corrupt-1");
       assertThat(aside).hasBinaryContent(torn);
       assertThat(path).doesNotExist();
@@ -184,7 +184,9 @@ class AddressBookFileTest {
     Files.writeString(path, text);
     Loaded loaded = file.load();
     assertThat(loaded.entries()).isEmpty();
-    assertThat(loaded.problem()).contains(path + " is no address book").contains("corrupt-1");
+    assertThat(loaded.problem())
+        .contains(path + " is not a valid address book")
+        .contains("corrupt-1");
     assertThat(directory.resolve("book.json.corrupt-1")).hasContent(text);
   }
 
@@ -208,13 +210,13 @@ class AddressBookFileTest {
     String good = Files.readString(path);
     String bad = ",{" + fields.replace('\'', '"') + "}]";
     Files.writeString(path, good.replace("]}", bad + "}"));
-    assertThat(file.load().problem()).contains("set aside as");
+    assertThat(file.load().problem()).contains("renamed to");
   }
 
   @Test
   void bytesThatAreNoTextAreSetAside() throws IOException {
     Files.write(path, new byte[] {(byte) 0xff, (byte) 0xfe, 0, 1});
-    assertThat(file.load().problem()).contains("set aside as");
+    assertThat(file.load().problem()).contains("renamed to");
   }
 
   @Test

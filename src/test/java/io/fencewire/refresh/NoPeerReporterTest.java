@@ -31,7 +31,7 @@ class NoPeerReporterTest {
     assertThat(isolation.explain(0, 100)).isNull();
     assertThat(isolation.explain(0, 100 + NoPeerReporter.PATIENCE_NANOS - 1)).isNull();
     assertThat(isolation.explain(0, 100 + NoPeerReporter.PATIENCE_NANOS))
-        .isEqualTo("no peer yet, and no address to dial: name one in peers.bootstrap, or let others"
+        .isEqualTo("no peer yet, and no address to dial: set one in peers.bootstrap, or let others"
             + " dial this node");
     assertThat(isolation.explain(0, 2 * NoPeerReporter.PATIENCE_NANOS)).isNull();
   }
@@ -46,8 +46,9 @@ class NoPeerReporterTest {
       isolation.failed(peer, CloseReason.DIAL_TIMEOUT, "");
       assertThat(isolation.explain(0, now + NoPeerReporter.PATIENCE_NANOS - 1)).isNull();
       assertThat(isolation.explain(0, now + NoPeerReporter.PATIENCE_NANOS))
-          .isEqualTo("no peer any more. peer.example.org:4130: it does not answer; it may be down,"
-              + " or behind a firewall");
+          .isEqualTo(
+              "no peer any more. peer.example.org:4130: connect timed out; the peer may be down,"
+                  + " or behind a firewall");
       assertThat(isolation.explain(0, now + 2 * NoPeerReporter.PATIENCE_NANOS)).isNull();
     }
   }
@@ -67,8 +68,8 @@ class NoPeerReporterTest {
   @Test
   void anotherTransport() {
     assertThat(why(new FencewireOptions().set("listen.transport", "plain")))
-        .endsWith(": it accepts connections and then fails the handshake; it may have another"
-            + " listen.transport, or be no node at all");
+        .endsWith(": connected, but the handshake failed; the peer may use another"
+            + " listen.transport, or not be a node");
   }
 
   @Test
@@ -77,13 +78,13 @@ class NoPeerReporterTest {
     isolation.failed(DialTarget.parse("192.0.2.7:4130"), CloseReason.HANDSHAKE_TIMEOUT, "");
     assertThat(isolation.explain(0, NoPeerReporter.PATIENCE_NANOS))
         .startsWith(NO_PEER + "192.0.2.7:4130: it accepts connections and does not finish the")
-        .endsWith("large packets get lost on the way: then a smaller MTU helps");
+        .endsWith("the path drops large packets: try a smaller MTU");
   }
 
   @Test
   void nobodyThere() {
     assertThat(tried(await(Fencewire.start(vertx)), "127.0.0.1:1"))
-        .startsWith(NO_PEER + "127.0.0.1:1: nobody can be reached there: ")
+        .startsWith(NO_PEER + "127.0.0.1:1: connect failed: ")
         .contains("Connection refused");
   }
 
@@ -100,8 +101,9 @@ class NoPeerReporterTest {
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse("peer.example.org:4130"), CloseReason.ALREADY_CONNECTED, "");
     assertThat(isolation.explain(0, NoPeerReporter.PATIENCE_NANOS))
-        .isEqualTo(NO_PEER + "peer.example.org:4130: somebody with our key is connected there:"
-            + " another JVM of this node, or a node that needs a key of its own");
+        .isEqualTo(
+            NO_PEER + "peer.example.org:4130: a node with our key is already connected there:"
+                + " another JVM of this node, or a node that needs a key of its own");
   }
 
   @Test
