@@ -743,7 +743,7 @@
 
     <!--
       The long proof: every mutant is hunted, the product runs through thousands of schedules. The
-      sizes are for an hour on 2 cores; docs/PROOF.md tells what is run, and what came of it.
+      sizes are for an hour on 2 cores; docs/TESTING.md tells what is run, and what came of it.
     -->
     <profile>
       <id>proof</id>
@@ -837,7 +837,7 @@
 
     <!--
       Replication on real processes that are killed, stopped and partitioned:
-      mvn -Pblackbox -DskipTests verify. docs/PROOF.md explains the properties.
+      mvn -Pblackbox -DskipTests verify. docs/TESTING.md explains the properties.
     -->
     <profile>
       <id>blackbox</id>
@@ -891,7 +891,7 @@
 
     <!--
       Real threads and sockets at full size: mvn -Pstorm verify, some 10 minutes. Sizes are
-      properties, as in -Dstorm.cycles=10000; docs/PROOF.md names them all.
+      properties, as in -Dstorm.cycles=10000; docs/TESTING.md names them all.
     -->
     <profile>
       <id>storm</id>

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes with folders, replays, readers and tables. They publish more than memory holds while
- * faults strike, and then have to converge. docs/PROOF.md states the rules, D1 to D5.
+ * faults strike, and then have to converge. docs/TESTING.md states the rules, D1 to D5.
  */
 public final class ReplicaSchedule implements Schedule {
   private static final int FAULT_MILLIS = 40_000;
