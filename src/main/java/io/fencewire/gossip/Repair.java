@@ -50,6 +50,12 @@ final class Repair {
   /** How long a new link's backlog may pause. A request can't be cancelled, so a second one doubles it. */
   private static final long BACKLOG_NANOS = 10_000_000_000L;
 
+  /**
+   * After such a pause the same link is asked once more: the request or its answer may have been shed.
+   * It does not repeat what is queued or in flight.
+   */
+  private static final long BACKLOG_RETRY_NANOS = 1_000_000_000L;
+
   private final Missing missing;
   private final Collection<Link> links;
   private final Tally tally;
@@ -105,8 +111,11 @@ final class Repair {
     private final long begunAt;
     private final Set<Link> tried = new HashSet<>();
     private @Nullable Link asked;
+    private long askedFrom;
     private long askedTo;
+    private long askedAt;
     private boolean isBacklog;
+    private boolean isRetried;
     private long resumedAt = 1;
     private long progressAt;
     private long lookAt;
@@ -170,6 +179,7 @@ final class Repair {
     boolean all = number == search.askedTo;
     if (answers) {
       link.repaired(now);
+      search.isRetried = false;
     }
     search.progressAt = now;
     search.tried.remove(link); // a link that was asked in vain is not asked again before the others
@@ -221,8 +231,27 @@ final class Repair {
         && now - search.progressAt < LOST_NANOS;
   }
 
+  /** Requests the rest of a paused backlog again, once for each pause. */
+  private void retryBacklog(Search search, long now) {
+    Link link = search.asked;
+    if (link == null
+        || !search.isBacklog
+        || search.isRetried
+        || now - link.repairedAt() < BACKLOG_RETRY_NANOS
+        || now - search.askedAt < BACKLOG_RETRY_NANOS) {
+      return;
+    }
+    search.isRetried = true;
+    LogRange rest = link.offers(search.log, search.askedFrom, missing);
+    if (rest != null && rest.from() <= search.askedTo) {
+      long to = Math.min(rest.to(), search.askedTo);
+      ask(link, new LogRange(search.log, rest.from(), to), search, now);
+    }
+  }
+
   private void look(Search search, long now) {
     if (isUnderWay(search, now)) {
+      retryBacklog(search, now);
       lookAt(search, now + ANSWER_NANOS);
       return;
     }
@@ -306,7 +335,9 @@ final class Repair {
     search.isBacklog &= to > all.from();
     search.tried.add(link);
     search.asked = link;
+    search.askedFrom = all.from();
     search.askedTo = to;
+    search.askedAt = now;
     lookAt(search, now + ANSWER_NANOS);
   }
 

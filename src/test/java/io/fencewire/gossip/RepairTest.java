@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** For how long what an author has said before a restart is waited for. */
+/** For how long missing batches are waited for. */
 class RepairTest {
   private static final Identity AUTHOR = RawPeer.identity(1);
   private static final long SECOND = 1_000_000_000L;
@@ -69,5 +69,29 @@ class RepairTest {
     assertThat(earlier.settled()).isLessThan(earlier.seen());
     assertThat(repair.isAwaited(earlier, later, 2 * SECOND)).isTrue();
     assertThat(repair.isAwaited(earlier, later, 7 * SECOND)).isFalse();
+  }
+
+  @Test
+  void aBacklogWhoseTailWasShedIsRequestedAgainSoon() {
+    GossipWorld world = new GossipWorld(1);
+    world.nanosPerByte = 500;
+    GossipWorld.Node author = world.node();
+    GossipWorld.Node hub = world.node();
+    for (int i = 0; i < 3_000; i++) {
+      author.publish("news", "message " + i);
+      world.run(5);
+    }
+    world.connect(author, hub);
+    for (int i = 0; i < 10_000 && hub.count(Count.RECEIVED) == 0; i++) {
+      world.run(1);
+    }
+    hub.losesInput = true;
+    world.run(300);
+    hub.losesInput = false;
+    assertThat(hub.count(Count.RECEIVED)).isBetween(1L, Repair.ASKED_MAX - 1L);
+
+    world.run(3_000);
+    assertThat(hub.count(Count.RECEIVED)).isEqualTo(3_000);
+    assertThat(hub.count(Count.DUPLICATES)).isZero();
   }
 }
