@@ -11,10 +11,11 @@ import java.util.stream.Stream;
 
 /** The gaps that a reader has passed, oldest first. Adjacent gaps of one reason are merged. */
 final class SkippedRanges {
-  /** Beyond this many, the oldest is dropped. */
+  /** Beyond this many, the oldest is dropped. Unreadable ones go first: they can't arrive late. */
   static final int MAX = 10_000;
 
   private final Set<Gap> byAge = new LinkedHashSet<>();
+  private final Set<Gap> unreadableByAge = new LinkedHashSet<>();
   private final TreeSet<Gap> byLog = new TreeSet<>(
       Comparator.comparing(Gap::log).thenComparing(Gap::reason).thenComparingLong(Gap::from));
 
@@ -35,8 +36,11 @@ final class SkippedRanges {
     }
     byLog.add(merged);
     byAge.add(merged);
+    if (merged.reason() == Gap.Reason.UNREADABLE) {
+      unreadableByAge.add(merged);
+    }
     if (byAge.size() > MAX) {
-      remove(byAge.iterator().next());
+      remove((unreadableByAge.isEmpty() ? byAge : unreadableByAge).iterator().next());
     }
     return true;
   }
@@ -59,6 +63,7 @@ final class SkippedRanges {
   private void remove(Gap gap) {
     byLog.remove(gap);
     byAge.remove(gap);
+    unreadableByAge.remove(gap);
   }
 
   /** Whether a message was in a gap because it was missing. */

@@ -269,4 +269,16 @@ class ReaderStoreTest {
     }
     assertThat(skipped.all()).hasSize(SkippedRanges.MAX).startsWith(lost(10, 10));
   }
+
+  @Test
+  void unreadableGapsAreEvictedBeforeALostOne() {
+    SkippedRanges skipped = new SkippedRanges();
+    skipped.add(lost(1, 2));
+    for (long i = 1; i <= SkippedRanges.MAX + 1; i++) {
+      skipped.add(new Gap(LOG, 10 * i, 10 * i, Gap.Reason.UNREADABLE));
+    }
+    assertThat(skipped.all())
+        .hasSize(SkippedRanges.MAX)
+        .startsWith(lost(1, 2), new Gap(LOG, 30, 30, Gap.Reason.UNREADABLE));
+  }
 }
