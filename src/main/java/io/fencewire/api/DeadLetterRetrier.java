@@ -10,6 +10,7 @@ import io.fencewire.peer.PeerId;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +27,21 @@ final class DeadLetterRetrier {
   private final ReaderHandler<?> handler;
   private final AuthorGate gate;
   private boolean isBusy;
+  private boolean isAttempting;
   private boolean isPolledAgain;
   private boolean isPollScheduled;
   private volatile boolean isStopped;
 
   /** Keeps the handler from getting two messages of one author at a time. */
   interface AuthorGate {
-    /** Reserves an author, or with null none, in place of the last. Returns whether it is idle. */
+    /**
+     * Reserves an author, or with null none. Returns whether it is idle. Unless it is busy, the other
+     * idle authors are released.
+     */
     boolean reserve(@Nullable PeerId author);
+
+    /** The reserved authors whose handler call has not ended. */
+    List<PeerId> busyAuthors();
   }
 
   DeadLetterRetrier(
@@ -49,20 +57,21 @@ final class DeadLetterRetrier {
     isPolledAgain = isBusy;
     if (!isBusy && !isStopped) {
       isBusy = true;
-      then(bookmark.call(new NextRetry()), reply -> {
+      then(bookmark.call(new NextRetry(gate.busyAuthors())), reply -> {
         if (reply.result() instanceof Done) {
           schedulePoll();
         }
         Letter next = reply.result() instanceof LetterList due && !due.letters().isEmpty()
             ? due.letters().get(0)
             : null;
-        if (gate.reserve(next == null ? null : next.id().log().author()) && next != null) {
+        if (next != null && gate.reserve(next.id().log().author())) {
           attempt(next);
+        } else if (next != null || isPolledAgain) {
+          isBusy = false;
+          context.runOnContext(turn -> poll());
         } else {
           isBusy = false;
-          if (isPolledAgain) {
-            poll();
-          }
+          gate.reserve(null);
         }
       });
     }
@@ -82,8 +91,15 @@ final class DeadLetterRetrier {
     }
   }
 
+  /** Whether the handler has a dead letter now. */
+  boolean isAttempting() {
+    return isAttempting;
+  }
+
   private void attempt(Letter letter) {
+    isAttempting = true;
     then(handler.attempt(context, new DeadLetter(handler.topic(), letter).message()), end -> {
+      isAttempting = false;
       if (isStopped && end.failed()) {
         return; // it stays marked, for the next reader
       }

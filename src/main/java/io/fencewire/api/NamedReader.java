@@ -21,8 +21,11 @@ import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +60,7 @@ final class NamedReader<T> {
   private final LateFeed late;
   private final LongSupplier nanoTime;
   private final Map<PeerId, Author> authors = new LinkedHashMap<>();
-  private @Nullable PeerId retriedAuthor;
+  private final Set<PeerId> reserved = new LinkedHashSet<>();
   private long held;
   private long failedBytes;
   private int failedCount;
@@ -117,7 +120,7 @@ final class NamedReader<T> {
     this.stream = stream;
     this.bookmark = bookmark;
     this.handler = handler;
-    this.retrier = new DeadLetterRetrier(context, bookmark, handler, this::reserve);
+    this.retrier = new DeadLetterRetrier(context, bookmark, handler, new RetryGate());
     this.late = new LateFeed(context, bus, bookmark, position.generation(), handler, retrier::poll);
     stream.goTo(position.offsets());
     stream.startAt(position.start(), bookmark::moveStart);
@@ -159,7 +162,7 @@ final class NamedReader<T> {
         && !author.isBusy
         && !author.isResting
         && !author.waiting.isEmpty()
-        && !peer.equals(retriedAuthor)) {
+        && !reserved.contains(peer)) {
       Item item = author.waiting.element();
       author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
       author.busySince = nanoTime.getAsLong();
@@ -212,7 +215,9 @@ final class NamedReader<T> {
     } else {
       failed(peer, author, item, step.cause());
     }
-    if (peer.equals(retriedAuthor)) {
+    if (retrier.isAttempting()) {
+      reserved.remove(peer); // the retry of another author must not hold it up
+    } else if (reserved.contains(peer)) {
       retrier.poll();
     }
   }
@@ -303,19 +308,37 @@ final class NamedReader<T> {
     }
   }
 
-  /**
-   * Holds an author's messages back for the retry of a dead letter, and lets the author before
-   * continue. Returns whether the retry may begin now; else the retrier is polled when it may.
-   */
-  private boolean reserve(@Nullable PeerId peer) {
-    PeerId before = retriedAuthor;
-    retriedAuthor = peer;
-    Author released = before == null || before.equals(peer) ? null : authors.get(before);
-    if (before != null && released != null) {
-      handle(before, released);
+  /** Holds authors' messages back for their retries. The retrier is polled when one becomes idle. */
+  private final class RetryGate implements DeadLetterRetrier.AuthorGate {
+    @Override
+    public boolean reserve(@Nullable PeerId peer) {
+      if (peer != null) {
+        reserved.add(peer);
+        if (isBusy(peer)) {
+          return false;
+        }
+      }
+      for (PeerId other : List.copyOf(reserved)) {
+        if (!other.equals(peer) && !isBusy(other)) {
+          reserved.remove(other);
+          Author released = authors.get(other);
+          if (released != null) {
+            handle(other, released);
+          }
+        }
+      }
+      return !isStopped;
     }
-    Author author = peer == null ? null : authors.get(peer);
-    return !isStopped && (author == null || !author.isBusy);
+
+    @Override
+    public List<PeerId> busyAuthors() {
+      return reserved.stream().filter(this::isBusy).toList();
+    }
+
+    private boolean isBusy(PeerId peer) {
+      Author author = authors.get(peer);
+      return author != null && author.isBusy;
+    }
   }
 
   /** Looks for dead letters that are to be retried. May be called on any thread. */
@@ -326,9 +349,13 @@ final class NamedReader<T> {
   /** What waits for a message that has failed goes first; else the application is slow. */
   private void makeRoom() {
     while (held > HELD_MAX) {
-      Author retried = retriedAuthor == null ? null : authors.get(retriedAuthor);
+      List<Author> retried = reserved.stream()
+          .map(authors::get)
+          .filter(one -> one != null && !one.isBusy)
+          .toList();
       Author most = authors.values().stream()
-          .filter(one -> (one.isResting || one == retried || isSlow(one)) && one.waiting.size() > 1)
+          .filter(one -> one.waiting.size() > 1)
+          .filter(one -> one.isResting || retried.contains(one) || isSlow(one))
           .max(Comparator.comparingInt(one -> one.waiting.size()))
           .orElse(null);
       if (most == null) {

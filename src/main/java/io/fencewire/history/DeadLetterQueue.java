@@ -5,6 +5,7 @@ import io.fencewire.message.Letter.Changes;
 import io.fencewire.message.Letter.KeyRange;
 import io.fencewire.message.Letter.Status;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,9 +98,21 @@ final class DeadLetterQueue {
   /** The next letter whose retry is due, or null. */
   @Nullable
   Letter nextRetry(long nowMillis) {
-    return retries.isEmpty() || retries.first().dueMillis > nowMillis
-        ? null
-        : retries.first().letter;
+    return nextRetry(nowMillis, Set.of());
+  }
+
+  /** The same among the letters of all other authors. */
+  @Nullable
+  Letter nextRetry(long nowMillis, Set<PeerId> busyAuthors) {
+    for (Entry entry : retries) {
+      if (entry.dueMillis > nowMillis) {
+        break;
+      }
+      if (!busyAuthors.contains(entry.letter.id().log().author())) {
+        return entry.letter;
+      }
+    }
+    return null;
   }
 
   /** Ends an attempt; without a failure it has succeeded. A letter that was discarded meanwhile stays so. */

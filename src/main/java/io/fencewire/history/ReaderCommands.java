@@ -33,11 +33,13 @@ import io.fencewire.message.SyncMessage.AskOffsets;
 import io.fencewire.message.SyncMessage.LogEnds;
 import io.fencewire.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -108,8 +110,8 @@ final class ReaderCommands {
     if (command instanceof ListGaps) {
       return store.query(ReaderState::gaps);
     }
-    if (command instanceof NextRetry) {
-      Letter next = nextRetry(store);
+    if (command instanceof NextRetry retry) {
+      Letter next = nextRetry(store, Set.copyOf(retry.busyAuthors()));
       if (next == null && store.withLetters(letters -> letters.nextRetry(Long.MAX_VALUE) != null)) {
         return new Done(0);
       }
@@ -134,8 +136,9 @@ final class ReaderCommands {
     return reply;
   }
 
-  private @Nullable Letter nextRetry(ReaderStore store) {
-    return store.<@Nullable Letter>withLetters(letters -> letters.nextRetry(monotonicMillis()));
+  private @Nullable Letter nextRetry(ReaderStore store, Set<PeerId> busyAuthors) {
+    return store.<@Nullable Letter>withLetters(
+        letters -> letters.nextRetry(monotonicMillis(), busyAuthors));
   }
 
   private Committed commit(ReaderStore store, Commit commit) {
@@ -144,7 +147,7 @@ final class ReaderCommands {
     store.skip(commit.generation(), commit.gaps(), commit.missed());
     commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
     commit.skips().forEach(messages -> readers.logSkip(store, messages));
-    return new Committed(store.query(ReaderState::generation), nextRetry(store) != null);
+    return new Committed(store.query(ReaderState::generation), nextRetry(store, Set.of()) != null);
   }
 
   private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {

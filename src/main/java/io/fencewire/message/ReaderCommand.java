@@ -3,6 +3,7 @@ package io.fencewire.message;
 import io.fencewire.message.Delivery.Position;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.wire.Batch;
 import io.fencewire.wire.Bytes;
 import io.fencewire.wire.LogRange;
@@ -68,9 +69,9 @@ public sealed interface ReaderCommand {
 
   /**
    * Asks for the next dead letter whose retry is due. The reply is a {@code LetterList} of one or none,
-   * or {@code Done} if all marked letters are in their backoff.
+   * or {@code Done} if all marked letters are in their backoff or of busy authors.
    */
-  record NextRetry() implements ReaderCommand {}
+  record NextRetry(List<PeerId> busyAuthors) implements ReaderCommand {}
 
   /**
    * Ends one attempt of a retry.

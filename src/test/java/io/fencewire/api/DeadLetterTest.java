@@ -199,6 +199,31 @@ class DeadLetterTest {
   }
 
   @Test
+  void aRetryThatWaitsForItsAuthorBlocksNoOtherRetry() {
+    Node node = start("shop");
+    Node till = start("till");
+    await(till.network().connect(node.address()));
+    AtomicBoolean isFixed = new AtomicBoolean();
+    Promise<Void> hanging = Promise.promise();
+    read(node, TEXT, new Reading().setMaxAttempts(1), order -> {
+      Future<Void> done = isFixed.get() ? book(order) : bookUnlessBad(order);
+      return order.body().equals("hangs") ? hanging.future() : done;
+    });
+    MessageId own = publish(node, "bad shop", "hangs", "next").get(0);
+    MessageId other = publish(till, "bad till").get(0);
+    awaitHandled("hangs");
+    awaitLetters(node, 2);
+
+    isFixed.set(true);
+    await(billing(node).retry(own));
+    await(billing(node).retry(other));
+    awaitHandled("bad till");
+    awaitLetters(node, 1);
+    hanging.complete();
+    awaitHandled("bad shop", "next");
+  }
+
+  @Test
   void largeMessagesThatFailHoldUpOnlyTheirAuthors() {
     Node node = start("shop");
     read(node, TEXT, new Reading(), this::bookUnlessBad);
