@@ -39,6 +39,9 @@ public final class CopyFile {
         write(out, copy.fsynced);
       });
     }
+    if (logs.stream().anyMatch(log -> !log.lost.isEmpty())) {
+      logs.forEach(log -> write(out, log.lost));
+    }
     byte[] content = out.toArray();
     return out.u32(checksum(content, content.length)).toArray();
   }
@@ -74,6 +77,11 @@ public final class CopyFile {
         log.copies.put(peer, copy);
       }
       logs.add(log);
+    }
+    if (in.remaining() > 0) {
+      for (OwnLog log : logs) {
+        read(in, log.lost);
+      }
     }
     return logs;
   }

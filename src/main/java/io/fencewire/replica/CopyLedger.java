@@ -83,7 +83,10 @@ final class CopyLedger {
     }
     for (OwnLog log : logs.values()) {
       log.evicted = log.tracked.minus(store.messages(log.id));
-      log.lost.addAll(log.evicted.intersect(log.uncopied()));
+      Ranges lost = log.evicted.intersect(log.uncopied()).minus(log.lost);
+      if (!lost.isEmpty()) {
+        recordLoss(log, lost);
+      }
       update(log);
     }
   }
@@ -217,18 +220,22 @@ final class CopyLedger {
         evicting.remove(log);
       }
       if (!lost.isEmpty()) {
-        log.lost.addAll(lost);
-        lostCount += lost.count();
-        changed(log);
-        if (expectsCopies) {
-          unlogged.computeIfAbsent(log, none -> new Ranges()).addAll(lost);
-          lossLog.at(loggedAt + LOG_MILLIS);
-        }
+        recordLoss(log, lost);
         onLoss.accept(log);
       }
     }
     if (!evicting.isEmpty()) {
       scheduleCheck();
+    }
+  }
+
+  private void recordLoss(OwnLog log, Ranges lost) {
+    log.lost.addAll(lost);
+    lostCount += lost.count();
+    changed(log);
+    if (expectsCopies) {
+      unlogged.computeIfAbsent(log, none -> new Ranges()).addAll(lost);
+      lossLog.at(loggedAt + LOG_MILLIS);
     }
   }
 

@@ -40,6 +40,7 @@ class CopyTrackerTest {
 
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
   private final List<CopyResult> results = new ArrayList<>();
+  private final List<String> losses = new ArrayList<>();
   private final ReplicationEngine engine =
       new ReplicationEngine(SELF, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), 0);
   private long millis;
@@ -89,6 +90,17 @@ class CopyTrackerTest {
     assertThat(bytesAllocatedByPublishes(500)).isLessThan(3 * first);
     acknowledgeAll();
     assertThat(results).hasSize(3_000).allMatch(result -> result.problem().isEmpty());
+  }
+
+  @Test
+  void messagesEvictedDuringTheStartAreLoggedByOneRunOnly() {
+    OwnLog log = new OwnLog(new LogId(SELF, 1), "orders");
+    log.tracked.add(1, 5);
+    log.lost.add(1, 2);
+    engine.copies().open(CopyFile.encode(List.of(log)));
+    pass(1);
+    assertThat(losses).singleElement().asString().startsWith("3 to 5 of 'orders'");
+    assertThat(engine.copies().lostCount()).isEqualTo(3);
   }
 
   private long bytesAllocatedByPublishes(int count) {
@@ -142,13 +154,16 @@ class CopyTrackerTest {
     engine.run();
   }
 
-  /** It records requests for acknowledgements, and answers all else with nothing. */
+  /** It records requests for acknowledgements and losses, and answers all else with nothing. */
   @SuppressWarnings("unchecked")
   private <T> T fake(Class<T> type) {
     InvocationHandler handler = (proxy, method, arguments) -> {
       if (method.getName().equals("send")
           && ((SendRequest) arguments[0]).request() instanceof AckRequest request) {
         calls.add(new Call(request, (Consumer<SyncReply>) arguments[1]));
+      }
+      if (method.getName().equals("reportLoss")) {
+        losses.add((String) arguments[0]);
       }
       Class<?> result = method.getReturnType();
       return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
