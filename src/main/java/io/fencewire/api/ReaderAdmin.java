@@ -85,7 +85,8 @@ public final class ReaderAdmin {
   }
 
   /**
-   * Moves the reader to this message, and to all that has come to this node after it.
+   * Moves the reader to this message, and to what has come to this node after it, except its author's
+   * earlier messages.
    *
    * @return fails with an {@link IllegalArgumentException} if the node does not store the message
    */
