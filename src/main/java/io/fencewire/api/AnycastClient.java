@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.WorkerSelector;
 import io.fencewire.bus.WorkerSelector.Choice;
 import io.fencewire.bus.message.DirectMessage.Asked;
@@ -18,7 +19,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -63,7 +63,7 @@ record AnycastClient(
     if (here == null) {
       return chooseElsewhere(new Choose(service, without, tries, age, millis * 1_000_000), millis);
     }
-    Promise<Choice> chosen = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<Choice> chosen = VertxInternals.promise(vertx.getOrCreateContext());
     here.choose(service, without, tries, age, millis * 1_000_000, chosen::complete);
     return chosen.future();
   }

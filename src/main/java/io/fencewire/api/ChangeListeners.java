@@ -1,8 +1,10 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,17 +14,17 @@ import java.util.function.Supplier;
 /** The listeners of a table. Each runs on the context that added it, and ends with its verticle. */
 final class ChangeListeners<C> {
   private final NodeBus bus;
-  private final ContextInternal tableContext;
+  private final Context tableContext;
   private final List<Listener> all = new CopyOnWriteArrayList<>();
 
-  ChangeListeners(NodeBus bus, ContextInternal tableContext) {
+  ChangeListeners(NodeBus bus, Context tableContext) {
     this.bus = bus;
     this.tableContext = tableContext;
   }
 
   /** Adds a listener, which first gets the present values. */
   void add(Consumer<C> consumer, Supplier<List<C>> present) {
-    ContextInternal caller = ContextInternal.current();
+    Context caller = Vertx.currentContext();
     Listener listener = new Listener(caller == null ? tableContext : caller, consumer);
     listener.hook.add();
     bus.run(tableContext, () -> {
@@ -40,14 +42,14 @@ final class ChangeListeners<C> {
   }
 
   private final class Listener {
-    private final ContextInternal context;
+    private final Context context;
     private final Consumer<C> consumer;
     private final UndeployHook hook;
     private final ArrayDeque<C> pending = new ArrayDeque<>();
     private boolean isDispatching;
     private volatile boolean over;
 
-    private Listener(ContextInternal context, Consumer<C> consumer) {
+    private Listener(Context context, Consumer<C> consumer) {
       this.context = context;
       this.consumer = consumer;
       this.hook = new UndeployHook(context, () -> {
@@ -60,7 +62,7 @@ final class ChangeListeners<C> {
     private void send(List<C> changes) {
       if (over) {
         all.remove(this);
-      } else if (context.inThread()) {
+      } else if (VertxInternals.inThread(context)) {
         dispatch(changes);
       } else {
         bus.run(context, () -> dispatch(changes));
@@ -73,7 +75,7 @@ final class ChangeListeners<C> {
       if (!isDispatching) {
         isDispatching = true;
         while (!over && !pending.isEmpty()) {
-          context.dispatch(pending.remove(), consumer::accept);
+          VertxInternals.dispatch(context, pending.remove(), consumer::accept);
         }
         isDispatching = false;
       }

@@ -8,8 +8,8 @@ import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.LetterList;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class DeadLetterRetrier {
   /** A backoff may have begun under an earlier reader, whose timer is gone. */
   private static final long BACKOFF_POLL_MILLIS = 1_000;
 
-  private final ContextInternal context;
+  private final Context context;
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final AuthorGate gate;
@@ -44,8 +44,7 @@ final class DeadLetterRetrier {
     List<PeerId> busyAuthors();
   }
 
-  DeadLetterRetrier(
-      ContextInternal context, Bookmark bookmark, ReaderHandler<?> handler, AuthorGate gate) {
+  DeadLetterRetrier(Context context, Bookmark bookmark, ReaderHandler<?> handler, AuthorGate gate) {
     this.context = context;
     this.bookmark = bookmark;
     this.handler = handler;

@@ -15,9 +15,9 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -52,7 +52,7 @@ final class DurableReader<T> {
   /** An application that takes so long for one message holds up no other author. */
   private static final long SLOW_NANOS = 5_000_000_000L;
 
-  private final ContextInternal context;
+  private final Context context;
   private final MessageStream<Buffer> stream;
   private final ReaderHandler<T> handler;
   private final Bookmark bookmark;
@@ -109,7 +109,7 @@ final class DurableReader<T> {
 
   /** Begins where the bookmark is. To be called on the context on which the handlers are to run. */
   DurableReader(
-      ContextInternal context,
+      Context context,
       NodeBus bus,
       MessageStream<Buffer> stream,
       Bookmark bookmark,

@@ -4,6 +4,7 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.vertx.core.Context;
@@ -11,7 +12,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -59,12 +59,11 @@ final class HandlerRegistration implements Subscription {
   }
 
   private Future<String> drainOnUndeploy() {
-    ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
-    if (!context.isDeployment()) {
+    Context context = vertx.getOrCreateContext();
+    if (!VertxInternals.isDeployment(context)) {
       return Future.succeededFuture();
     }
-    VerticleHandlers all = (VerticleHandlers) context
-        .contextData()
+    VerticleHandlers all = (VerticleHandlers) VertxInternals.contextData(context)
         .computeIfAbsent(VerticleHandlers.class, none -> new VerticleHandlers(vertx));
     all.add(this);
     jobs.whenRemoved().onComplete(removed -> all.remove(this));

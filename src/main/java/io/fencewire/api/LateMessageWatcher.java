@@ -13,8 +13,8 @@ import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class LateMessageWatcher {
   /** Gaps come in bursts, and one new subscription covers them. */
   private static final long REFRESH_MILLIS = 1_000;
 
-  private final ContextInternal context;
+  private final Context context;
   private final NodeBus bus;
   private final Bookmark bookmark;
   private final long generation;
@@ -43,7 +43,7 @@ final class LateMessageWatcher {
   private volatile boolean over;
 
   LateMessageWatcher(
-      ContextInternal context,
+      Context context,
       NodeBus bus,
       Bookmark bookmark,
       long generation,

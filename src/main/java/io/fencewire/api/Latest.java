@@ -6,6 +6,7 @@ import io.fencewire.bus.TableService;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;
 import io.fencewire.bus.TableService.Saved;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.CursorOptions.TableState;
@@ -17,10 +18,10 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.Batch;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,7 +76,7 @@ public final class Latest<T> {
   private static final long CLOCK_POLL_MILLIS = 1_000;
 
   private final NodeBus bus;
-  private final ContextInternal context;
+  private final Context context;
 
   private final String topic;
   private final String name;
@@ -125,7 +126,7 @@ public final class Latest<T> {
 
   Latest(
       NodeBus bus,
-      ContextInternal context,
+      Context context,
       String topic,
       String name,
       Codec<T> codec,
@@ -242,7 +243,7 @@ public final class Latest<T> {
     attached.tryFail(problem);
     readable.tryFail(problem);
     if (!complete.tryFail(problem)) {
-      context.reportException(problem);
+      VertxInternals.reportException(context, problem);
     }
   }
 

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.CursorEvent.BatchesMissed;
 import io.fencewire.bus.message.CursorEvent.PublishTime;
 import io.fencewire.bus.message.CursorEvent.StartMoved;
@@ -20,11 +21,11 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.time.Instant;
@@ -58,7 +59,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private static final int REMEMBERED_MAX = 65_536;
 
   private final NodeBus bus;
-  private final ContextInternal context;
+  private final Context context;
   private final String topic;
   private final @Nullable From from;
   private final Codec<T> codec;
@@ -121,7 +122,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.id = id;
     this.begun = nanoTime.getAsLong();
     this.bus = bus;
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
     this.topic = topic;
     this.from = from;
     this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
@@ -198,7 +199,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
     // Without a handler, the node's own log line and counter report an error.
     if (part.error() != null && exceptionHandler != null) {
-      context.dispatch(
+      VertxInternals.dispatch(
+          context,
           new IOException("stored messages of '" + topic + "' could not be read: " + part.error()),
           exceptionHandler);
     }
@@ -215,7 +217,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (!next.equals(status) && !over) {
       status = next;
       if (statusHandler != null) {
-        context.dispatch(next, statusHandler);
+        VertxInternals.dispatch(context, next, statusHandler);
       }
     }
   }
@@ -355,7 +357,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         } else if (next instanceof WaitingGap lost && gapHandler != null) {
           batch = lost.batch;
           gapBatches = lost.batches;
-          context.dispatch(lost.gap, gapHandler);
+          VertxInternals.dispatch(context, lost.gap, gapHandler);
         }
       }
     } finally {
@@ -368,7 +370,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (!hasCaughtUp) {
       hasCaughtUp = true;
       if (caughtUpHandler != null) {
-        context.dispatch(null, caughtUpHandler);
+        VertxInternals.dispatch(context, null, caughtUpHandler);
       }
     }
   }
@@ -386,13 +388,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If it throws, that is logged, and the next one comes.
-    context.dispatch(new Message<>(next.name, topic, next.time, body), taker);
+    VertxInternals.dispatch(context, new Message<>(next.name, topic, next.time, body), taker);
   }
 
   private void giveUp(MessageId name, Throwable problem) {
     if (gapHandler != null) {
       long number = name.number();
-      context.dispatch(new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
+      VertxInternals.dispatch(
+          context, new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
     } else {
       unreadable.accept(name.log().author(), problem);
     }
@@ -421,7 +424,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return inTurn(() -> {
       caughtUpHandler = taker;
       if (hasCaughtUp && taker != null) {
-        context.dispatch(null, taker);
+        VertxInternals.dispatch(context, null, taker);
       }
     });
   }
@@ -446,7 +449,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     bus.run(context, () -> {
       statusHandler = over ? null : taker;
       if (statusHandler != null) {
-        context.dispatch(status, statusHandler);
+        VertxInternals.dispatch(context, status, statusHandler);
       }
     });
     return this;
@@ -496,7 +499,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       waiting.clear();
       feed.end();
       if (endHandler != null) {
-        context.dispatch(endHandler);
+        VertxInternals.dispatch(context, null, endHandler);
       }
       handler = null; // a stream that is kept does not keep these
       gapHandler = null;
@@ -513,7 +516,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
    * may be another one: each delivery of the bus has its own.
    */
   private MessageStream<T> inTurn(Runnable change) {
-    if (context.inThread()) {
+    if (VertxInternals.inThread(context)) {
       change.run();
       scheduleDrain();
     } else {

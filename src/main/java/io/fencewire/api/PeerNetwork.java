@@ -25,7 +25,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -202,7 +201,7 @@ public final class PeerNetwork {
       @Nullable Comparator<Message<T>> rule) {
     Latest<T> table = new Latest<>(
         bus,
-        (ContextInternal) vertx.getOrCreateContext(),
+        vertx.getOrCreateContext(),
         topic,
         name,
         codec,
@@ -244,9 +243,7 @@ public final class PeerNetwork {
    * changes. May be called before the node starts.
    */
   public Subscription onSyncStatus(Consumer<SyncStatus> listener) {
-    return new StatusListener(
-            bus, (ContextInternal) vertx.getOrCreateContext(), given(listener, "listener"))
-        .start();
+    return new StatusListener(bus, vertx.getOrCreateContext(), given(listener, "listener")).start();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Ended;
 import io.fencewire.bus.message.DirectMessage.Said;
@@ -17,14 +18,13 @@ import io.fencewire.protocol.wire.StreamReset;
 import io.fencewire.protocol.wire.StreamWindow;
 import io.fencewire.protocol.wire.WireMessage;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.util.ArrayDeque;
@@ -52,7 +52,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final ContextInternal context;
+  private final Context context;
   private final LongSupplier nanoTime;
   private final AtomicLong spare;
   private final PeerId peer;
@@ -106,7 +106,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     this.nanoTime = nanoTime;
     this.number = RuntimeEnvironment.of(vertx).random().nextLong();
     this.spare = spare;
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
     this.peer = peer;
     this.topic = topic;
     // A turn of its own each: a handler may wait, on a virtual thread, and has to hear of credit.
@@ -260,7 +260,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   /** Small pieces that wait share a buffer: alone, each would take much more than its size. */
   private void arrived(Bytes piece) {
     if (piece.size() > SMALL) {
-      arrived.add(BufferInternal.buffer(Unpooled.wrappedBuffer(piece.unwrap())));
+      arrived.add(VertxInternals.buffer(Unpooled.wrappedBuffer(piece.unwrap())));
       return;
     }
     if (small.length() >= StreamData.BODY_MAX || arrived.peekLast() != small) {
@@ -306,7 +306,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   /** If a handler fails, its context is told so, and the stream goes on. */
   private <T> void call(@Nullable Handler<T> called, @Nullable T event) {
     if (called != null) {
-      context.dispatch(event, called);
+      VertxInternals.dispatch(context, event, called);
     }
   }
 
@@ -510,7 +510,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
    * it.
    */
   private PeerStream inTurn(Runnable change) {
-    if (context.inThread()) {
+    if (VertxInternals.inThread(context)) {
       change.run();
       push();
       scheduleDrain();

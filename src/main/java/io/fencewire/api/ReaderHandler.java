@@ -1,15 +1,16 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -45,7 +46,7 @@ record ReaderHandler<T>(
   }
 
   /** Decodes a message and handles it. It throws nothing. */
-  Future<Void> attempt(ContextInternal context, Message<Buffer> message) {
+  Future<Void> attempt(Context context, Message<Buffer> message) {
     T body;
     try {
       // A handler may change its buffer, and a dead letter needs the original.
@@ -68,7 +69,7 @@ record ReaderHandler<T>(
     }
   }
 
-  private Future<Void> withTimeout(ContextInternal context, Future<Void> done, MessageId id) {
+  private Future<Void> withTimeout(Context context, Future<Void> done, MessageId id) {
     Promise<Void> attempt = Promise.promise();
     long timer = context
         .owner()
@@ -116,9 +117,9 @@ record ReaderHandler<T>(
   }
 
   /** Tells the context's exception handler. If that throws, the reader still continues. */
-  void reportFailure(ContextInternal context, Throwable problem) {
+  void reportFailure(Context context, Throwable problem) {
     try {
-      context.reportException(problem);
+      VertxInternals.reportException(context, problem);
     } catch (Throwable thrown) {
       LOG.warn(
           "reader '{}' of '{}' could not report {}: the exception handler has failed",

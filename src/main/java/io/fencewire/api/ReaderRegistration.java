@@ -2,11 +2,11 @@ package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.VertxInternals;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +24,10 @@ final class ReaderRegistration implements Subscription {
   private static final long ERROR_RETRY_MILLIS = 5_000;
 
   private final Vertx vertx;
-  private final ContextInternal context;
-  private final ContextInternal lockContext;
+  private final Context context;
+  private final Context lockContext;
   private final LongFunction<Future<@Nullable Bookmark>> open;
-  private final BiFunction<ContextInternal, Bookmark, DurableReader<?>> factory;
+  private final BiFunction<Context, Bookmark, DurableReader<?>> factory;
   private final UndeployHook hook;
   private final Promise<Subscription> registered = Promise.promise();
   private @Nullable Bookmark bookmark;
@@ -43,9 +43,9 @@ final class ReaderRegistration implements Subscription {
   ReaderRegistration(
       Vertx vertx,
       LongFunction<Future<@Nullable Bookmark>> open,
-      BiFunction<ContextInternal, Bookmark, DurableReader<?>> factory) {
+      BiFunction<Context, Bookmark, DurableReader<?>> factory) {
     this.vertx = vertx;
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
     this.open = open;
     this.factory = factory;
     this.hook = new UndeployHook(context, () -> {
@@ -53,7 +53,7 @@ final class ReaderRegistration implements Subscription {
       return release();
     });
     // Not the verticle's context: a lock granted to an undeployed one would never be released.
-    this.lockContext = ((VertxInternal) vertx).createEventLoopContext();
+    this.lockContext = VertxInternals.createEventLoopContext(vertx);
   }
 
   /** Succeeds when the reader runs or is a standby. Fails if its offsets can't be opened. */
@@ -76,7 +76,7 @@ final class ReaderRegistration implements Subscription {
       } else if (registered.tryFail(opened.cause())) {
         hook.remove();
       } else if (retry(ERROR_RETRY_MILLIS)) {
-        context.reportException(opened.cause());
+        VertxInternals.reportException(context, opened.cause());
       }
     });
   }
@@ -90,7 +90,7 @@ final class ReaderRegistration implements Subscription {
 
   private synchronized void acquired(Bookmark taken) {
     if (over) {
-      taken.close().onFailure(context::reportException);
+      taken.close().onFailure(VertxInternals.exceptionReporter(context));
     } else {
       bookmark = taken;
       context.runOnContext(turn -> read(taken));
@@ -118,7 +118,7 @@ final class ReaderRegistration implements Subscription {
     running
         .cancel()
         .eventually(this::release)
-        .onFailure(context::reportException)
+        .onFailure(VertxInternals.exceptionReporter(context))
         .onComplete(ended -> lockContext.runOnContext(turn -> retry(1)));
   }
 

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerCommand.Bye;
 import io.fencewire.bus.message.ServerCommand.Hello;
@@ -9,9 +10,9 @@ import io.fencewire.bus.message.SyncMessage.AskStatus;
 import io.fencewire.bus.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.SyncStatus;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ final class StatusListener implements Subscription {
   private static final long TIMEOUT_MILLIS = 5_000;
 
   private final NodeBus bus;
-  private final ContextInternal context;
+  private final Context context;
   private final Consumer<SyncStatus> listener;
   private final UndeployHook hook;
   private final MessageConsumer<NodeStatus> changes;
@@ -29,7 +30,7 @@ final class StatusListener implements Subscription {
   private @Nullable SyncStatus last;
   private volatile boolean over;
 
-  StatusListener(NodeBus bus, ContextInternal context, Consumer<SyncStatus> listener) {
+  StatusListener(NodeBus bus, Context context, Consumer<SyncStatus> listener) {
     this.bus = bus;
     this.context = context;
     this.listener = listener;
@@ -59,7 +60,7 @@ final class StatusListener implements Subscription {
           if (registered.succeeded()) {
             findStore();
           } else if (!over) {
-            context.reportException(registered.cause());
+            VertxInternals.reportException(context, registered.cause());
           }
         }));
     return this;
@@ -102,7 +103,7 @@ final class StatusListener implements Subscription {
   private void report(SyncStatus status) {
     if (!over && !status.equals(last)) {
       last = status;
-      context.dispatch(status, listener::accept);
+      VertxInternals.dispatch(context, status, listener::accept);
     }
   }
 

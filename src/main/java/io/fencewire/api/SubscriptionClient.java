@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -14,9 +15,9 @@ import io.fencewire.bus.message.ServerCommand.Hello;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.SyncStatus;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -47,7 +48,7 @@ final class SubscriptionClient {
   private static final int TOLD_BYTES = 256 * 1024;
 
   private final NodeBus bus;
-  private final ContextInternal context;
+  private final Context context;
   private final long id;
   private final LongFunction<Subscribe> wish;
   private final Consumer<List<Delivery.Part>> taker;
@@ -74,7 +75,7 @@ final class SubscriptionClient {
    */
   SubscriptionClient(
       NodeBus bus,
-      ContextInternal context,
+      Context context,
       long id,
       LongFunction<Subscribe> wish,
       Consumer<List<Delivery.Part>> taker,
@@ -111,7 +112,7 @@ final class SubscriptionClient {
   /** A cancel fails a registration that is still in flight. That is no error. */
   private void registrationFailed(Throwable problem) {
     if (!over) {
-      context.reportException(problem);
+      VertxInternals.reportException(context, problem);
     }
   }
 

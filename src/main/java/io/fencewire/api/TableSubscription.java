@@ -2,11 +2,12 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 /** One table cursor. It hands on the parts one at a time, also if the taker waits on a virtual thread. */
 final class TableSubscription {
   private final SubscriptionClient feed;
-  private final ContextInternal context;
+  private final Context context;
   private final Consumer<Delivery.Part> taker;
   private final ArrayDeque<Delivery.Part> waiting = new ArrayDeque<>();
   private boolean isDraining;
@@ -24,7 +25,7 @@ final class TableSubscription {
   /** Subscribes. To be called on the context. */
   TableSubscription(
       NodeBus bus,
-      ContextInternal context,
+      Context context,
       String topic,
       Supplier<TableState> state,
       Consumer<Delivery.Part> taker,
@@ -83,7 +84,7 @@ final class TableSubscription {
   void stop() {
     over = true;
     feed.end();
-    feed.stop().onFailure(context::reportException);
+    feed.stop().onFailure(VertxInternals.exceptionReporter(context));
   }
 
   /** Its verticle is undeployed. */

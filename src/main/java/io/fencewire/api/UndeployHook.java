@@ -1,9 +1,10 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.function.Supplier;
 
 /**
@@ -11,26 +12,25 @@ import java.util.function.Supplier;
  * so the registration must keep this in a field.
  */
 final class UndeployHook implements Closeable {
-  private final ContextInternal context;
+  private final Context context;
   private final Supplier<Future<Void>> end;
 
   /** The undeployment waits for {@code end}, which may be called on any thread. */
-  UndeployHook(ContextInternal context, Supplier<Future<Void>> end) {
+  UndeployHook(Context context, Supplier<Future<Void>> end) {
     this.context = context;
     this.end = end;
   }
 
   /** Does nothing outside a verticle. */
-  @SuppressWarnings("deprecation") // its replacement is missing in Vert.x 5.0, which we support
   void add() {
-    if (context.isDeployment()) {
-      context.addCloseHook(this);
+    if (VertxInternals.isDeployment(context)) {
+      VertxInternals.addCloseHook(context, this);
     }
   }
 
   void remove() {
-    if (context.isDeployment()) {
-      context.removeCloseHook(this);
+    if (VertxInternals.isDeployment(context)) {
+      VertxInternals.removeCloseHook(context, this);
     }
   }
 
@@ -38,7 +38,7 @@ final class UndeployHook implements Closeable {
   public void close(Completable<Void> completion) {
     Future.succeededFuture()
         .compose(now -> end.get())
-        .onFailure(context::reportException)
+        .onFailure(VertxInternals.exceptionReporter(context))
         .onComplete(ended -> completion.succeed());
   }
 }

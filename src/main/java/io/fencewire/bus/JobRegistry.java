@@ -6,8 +6,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
@@ -56,7 +54,7 @@ public final class JobRegistry implements Shareable, Closeable {
       JobRegistry registry = all.get(node);
       if (registry == null) {
         registry = new JobRegistry(vertx, node);
-        ((VertxInternal) vertx).addCloseHook(registry);
+        VertxInternals.addCloseHook(vertx, registry);
         all.put(node, registry);
       }
       registry.users++;
@@ -79,7 +77,7 @@ public final class JobRegistry implements Shareable, Closeable {
     synchronized (all) {
       if (--users == 0) {
         all.remove(node);
-        ((VertxInternal) vertx).removeCloseHook(this);
+        VertxInternals.removeCloseHook(vertx, this);
       }
     }
   }
@@ -171,7 +169,7 @@ public final class JobRegistry implements Shareable, Closeable {
     synchronized (this) {
       millis = limit.toMillis();
     }
-    Promise<Void> ended = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<Void> ended = VertxInternals.promise(vertx.getOrCreateContext());
     Future.join(running.stream().map(job -> job.ended.future()).toList())
         .onComplete(all -> ended.complete());
     return StopWaitTracker.record(

@@ -25,8 +25,6 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -97,7 +95,7 @@ public final class NodeBus {
 
   /** Which JVM this is, for the other JVMs of the cluster; without a cluster always the same. */
   public String jvm() {
-    return vertx.isClustered() ? ((VertxInternal) vertx).clusterManager().getNodeId() : "";
+    return vertx.isClustered() ? VertxInternals.clusterManager(vertx).getNodeId() : "";
   }
 
   /** The JVMs of the cluster, as far as this one knows now. */
@@ -107,7 +105,7 @@ public final class NodeBus {
     }
     try {
       members = Collections.unmodifiableSet(
-          new TreeSet<>(((VertxInternal) vertx).clusterManager().getNodes()));
+          new TreeSet<>(VertxInternals.clusterManager(vertx).getNodes()));
     } catch (IllegalStateException thisOneIsLeaving) {
       return members; // as they were: nobody else has gone for that
     }
@@ -383,7 +381,7 @@ public final class NodeBus {
   }
 
   private <T> Future<T> unlessItLeaves(String jvm, Supplier<Future<T>> question) {
-    Promise<T> promise = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Promise<T> promise = VertxInternals.promise(vertx.getOrCreateContext());
     departures.watch(jvm, promise);
     // An answer may still come when its JVM was taken for gone: then it is too late.
     question
@@ -526,8 +524,8 @@ public final class NodeBus {
   }
 
   private static Handler<Throwable> reporter(Vertx vertx) {
-    ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
-    return context::reportException;
+    Context context = vertx.getOrCreateContext();
+    return VertxInternals.exceptionReporter(context);
   }
 
   /**
@@ -538,7 +536,7 @@ public final class NodeBus {
   public <T> Future<T> call(Supplier<Future<T>> call) {
     try {
       mustRun(vertx);
-      Promise<T> answer = ((ContextInternal) vertx.getOrCreateContext()).promise();
+      Promise<T> answer = VertxInternals.promise(vertx.getOrCreateContext());
       begin(call).onComplete(answer);
       return answer.future();
     } catch (RejectedExecutionException closed) {
@@ -571,10 +569,10 @@ public final class NodeBus {
    * that finds nobody.
    */
   public Future<Void> whenAllIsHeard() {
-    ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
+    Context context = vertx.getOrCreateContext();
     List<Future<Void>> turns = new ArrayList<>();
-    for (EventExecutor loop : ((VertxInternal) vertx).nettyEventLoopGroup()) {
-      Promise<Void> turn = context.promise();
+    for (EventExecutor loop : VertxInternals.eventLoops(vertx)) {
+      Promise<Void> turn = VertxInternals.promise(context);
       loop.execute(() -> loop.execute(turn::complete));
       turns.add(turn.future());
     }
@@ -583,7 +581,7 @@ public final class NodeBus {
 
   /** Listens no more; where Vert.x is closed, that is so already. */
   public Future<Void> stop(MessageConsumer<?>... consumers) {
-    return ((VertxInternal) vertx).nettyEventLoopGroup().isShuttingDown()
+    return VertxInternals.eventLoops(vertx).isShuttingDown()
         ? Future.succeededFuture()
         : Future.join(Stream.of(consumers).map(MessageConsumer::unregister).toList())
             .mapEmpty();
@@ -591,7 +589,7 @@ public final class NodeBus {
 
   /** Once its event loops have ended, Vert.x throws this wherever it is asked for anything. */
   private static void mustRun(Vertx vertx) {
-    if (((VertxInternal) vertx).nettyEventLoopGroup().isShuttingDown()) {
+    if (VertxInternals.eventLoops(vertx).isShuttingDown()) {
       throw new RejectedExecutionException("its event loops have ended");
     }
   }

@@ -1,12 +1,11 @@
 package io.fencewire.bus;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Shareable;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -44,9 +43,9 @@ final class RegistrationRepair implements Shareable {
   private static final Logger LOG = LoggerFactory.getLogger(RegistrationRepair.class);
   private static final String NAME = "io.fencewire.enrolment";
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final ClusterManager cluster;
-  private final ContextInternal context;
+  private final Context context;
   private final NoHandlerCache vacancies = new NoHandlerCache();
   private final Set<MessageConsumer<?>> consumers = new LinkedHashSet<>();
 
@@ -57,10 +56,10 @@ final class RegistrationRepair implements Shareable {
   private final Set<String> putBack = new HashSet<>();
   private final Set<String> lost = new TreeSet<>();
 
-  private RegistrationRepair(VertxInternal vertx) {
+  private RegistrationRepair(Vertx vertx) {
     this.vertx = vertx;
-    this.cluster = vertx.clusterManager();
-    this.context = vertx.createEventLoopContext();
+    this.cluster = VertxInternals.clusterManager(vertx);
+    this.context = VertxInternals.createEventLoopContext(vertx);
     // On a context of its own it goes on when who called this has been undeployed.
     context.runOnContext(turn -> lookLater(keep(hearWhoListens())));
   }
@@ -70,7 +69,7 @@ final class RegistrationRepair implements Shareable {
     return vertx
         .sharedData()
         .<String, RegistrationRepair>getLocalMap(NAME)
-        .computeIfAbsent(NAME, any -> new RegistrationRepair((VertxInternal) vertx));
+        .computeIfAbsent(NAME, any -> new RegistrationRepair(vertx));
   }
 
   /** Looks after this listener's entry until it is unregistered. */
@@ -97,7 +96,8 @@ final class RegistrationRepair implements Shareable {
   }
 
   private void lookLater(MessageConsumer<?> ear) {
-    context.setTimer(
+    VertxInternals.setTimer(
+        context,
         LOOK_MILLIS,
         fired -> look(ear.completion().succeeded()).onComplete(looked -> {
           if (!lost.isEmpty()) {
@@ -133,7 +133,7 @@ final class RegistrationRepair implements Shareable {
     }
     String address = addresses.next();
     long taken = vacancies.taken();
-    Promise<List<RegistrationInfo>> found = context.promise();
+    Promise<List<RegistrationInfo>> found = VertxInternals.promise(context);
     cluster.getRegistrations(address, found);
     return found
         .future()
@@ -168,13 +168,13 @@ final class RegistrationRepair implements Shareable {
   }
 
   private Future<Void> look(String address, boolean listening, boolean reminds) {
-    Promise<List<RegistrationInfo>> found = context.promise();
+    Promise<List<RegistrationInfo>> found = VertxInternals.promise(context);
     cluster.getRegistrations(address, found);
     return found.future().compose(entries -> {
       RegistrationInfo ours = new RegistrationInfo(cluster.getNodeId(), PUT_BACK, false);
       boolean knownToVertx = entries.stream()
           .anyMatch(entry -> entry.nodeId().equals(ours.nodeId()) && entry.seq() != PUT_BACK);
-      Promise<Void> done = context.promise();
+      Promise<Void> done = VertxInternals.promise(context);
       boolean there = entries.contains(ours);
       boolean missing = listening && !there && (!knownToVertx || reminds);
       if (missing && listening().contains(address)) { // else he has gone since the look began
@@ -197,14 +197,14 @@ final class RegistrationRepair implements Shareable {
 
   /** Where this JVM is to be reached is kept in such a map, too. */
   private Future<Void> lookForThisJvm() {
-    Promise<NodeInfo> found = context.promise();
+    Promise<NodeInfo> found = VertxInternals.promise(context);
     cluster.getNodeInfo(cluster.getNodeId(), found);
     return found.future().<Void>mapEmpty().recover(problem -> {
       if (!(problem instanceof VertxException)) {
         return Future.failedFuture(problem); // it can't be asked now
       }
       lost.add("the node info of this JVM");
-      Promise<Void> done = context.promise();
+      Promise<Void> done = VertxInternals.promise(context);
       cluster.setNodeInfo(cluster.getNodeInfo(), done);
       return done.future();
     });

@@ -10,10 +10,10 @@ import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.shareddata.Lock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +38,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final ContextInternal context;
+  private final Context context;
   private final Function<ReaderCommand, Future<ReaderMessage>> node;
   private final ReaderPosition opened;
   private final long askedAt;
@@ -69,7 +69,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
       Lock lock) {
     this.vertx = vertx;
     this.bus = bus;
-    this.context = (ContextInternal) vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
     this.node = node;
     this.opened = opened;
     this.askedAt = askedAt;
@@ -176,7 +176,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   }
 
   private Future<ReaderMessage> queue(Supplier<ReaderCommand> command) {
-    Promise<ReaderMessage> reply = context.promise();
+    Promise<ReaderMessage> reply = VertxInternals.promise(context);
     bus.run(
         context,
         () -> lastRequest = lastRequest

@@ -1,6 +1,7 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.server.net.PortListener;
@@ -11,7 +12,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.util.List;
@@ -123,7 +123,7 @@ final class PeerSocket implements SocketPort {
   public void write(List<byte[]> frames) {
     NetSocket open = Objects.requireNonNull(socket, "nothing is written before the socket is open");
     ByteBuf joined = Unpooled.wrappedBuffer(frames.size(), frames.toArray(byte[][]::new));
-    open.write(BufferInternal.buffer(joined)).onComplete(done -> {
+    open.write(VertxInternals.buffer(joined)).onComplete(done -> {
       if (done.succeeded()) {
         context.runOnContext(later -> events.written(owner()));
       } else {

@@ -26,7 +26,6 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -86,7 +85,7 @@ class MessageStreamTest {
     List<Long> attempts = Collections.synchronizedList(new ArrayList<>());
     SubscriptionClient feed = new SubscriptionClient(
         bus,
-        (ContextInternal) vertx.getOrCreateContext(),
+        vertx.getOrCreateContext(),
         7,
         attempt -> {
           attempts.add(attempt);

@@ -33,6 +33,7 @@ class ArchitectureTest {
       HouseRules.BUS_STAYS_WITH_SHELLS,
       HouseRules.ALL_LISTEN_IN_ONE_PLACE,
       HouseRules.SOCKETS_STAY_WITH_THE_SERVER,
+      HouseRules.VERTX_INTERNALS_ARE_CONFINED,
       HouseRules.NO_CYCLES,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
@@ -163,6 +164,10 @@ class ArchitectureTest {
             HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET,
             List.of("package io.fencewire.api; public class Told { public"
                 + " java.util.List<io.fencewire.bus.message.BusRecord> all() { return null; } }")),
+        breach(
+            HouseRules.VERTX_INTERNALS_ARE_CONFINED,
+            "api",
+            "boolean f(Object c) { return ((io.vertx.core.internal.ContextInternal) c).inThread(); }"),
         breach(HouseRules.ATTACKERS_ARE_STRANGERS, "attack", "io.fencewire.peer.PeerId x;"),
         breach(
             HouseRules.NOBODY_SLEEPS, "app.cli", "void f() throws Exception { Thread.sleep(1); }"),

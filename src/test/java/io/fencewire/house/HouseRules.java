@@ -193,7 +193,7 @@ final class HouseRules {
           "BusCodec JobRegistry JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec RecordFilter RegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient StopWaitTracker TableService"
-              + " TimerSet WorkerSelector"),
+              + " TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
           "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
@@ -269,6 +269,16 @@ final class HouseRules {
       .should()
       .dependOnClassesThat(describe("are sockets", HouseRules::isSocket))
       .because("the fence holds only if the server alone touches a socket");
+
+  static final ArchRule VERTX_INTERNALS_ARE_CONFINED = noClasses()
+      .that(describe(
+          "are not VertxInternals or NettyChannels",
+          type -> !isNamed(type, "io.fencewire.bus.VertxInternals")
+              && !isNamed(type, "io.fencewire.server.net.NettyChannels")))
+      .should()
+      .dependOnClassesThat()
+      .resideInAPackage("io.vertx.core.internal..")
+      .because("that API may change in any Vert.x release");
 
   /** Whatever is below src/main. */
   static final DescribedPredicate<JavaClass> PRODUCT = describe(

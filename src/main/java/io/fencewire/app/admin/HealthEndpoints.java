@@ -1,10 +1,10 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Role;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.ext.healthchecks.CheckResult;
@@ -32,7 +32,7 @@ final class HealthEndpoints {
     live.register("event-loop", status -> status.tryComplete(Status.OK()));
     ready = HealthChecks.create(vertx);
     if (vertx.isClustered()) {
-      ClusterManager manager = ((VertxInternal) vertx).clusterManager();
+      ClusterManager manager = VertxInternals.clusterManager(vertx);
       ready.register("cluster/membership", status -> membership(manager, status));
       if (manager.getClass().getName().equals(HazelcastHealth.MANAGER)) {
         ready.register("cluster/hazelcast", PATIENCE_MILLIS, HazelcastHealth.check(vertx));

@@ -3,8 +3,8 @@ package io.fencewire.app.cli;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.InvisibleCharacters;
-import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
 import io.vertx.launcher.application.impl.VertxApplicationCommand;
@@ -167,7 +167,7 @@ public final class CommandParser implements Callable<Integer> {
     CommandSpec launcher = CommandSpec.forAnnotatedObject(new VertxApplicationCommand(
         new VertxApplication(new String[0]),
         VertxApplicationHooks.DEFAULT,
-        LoggerFactory.getLogger(CommandParser.class)));
+        VertxInternals.logger(CommandParser.class)));
     return launcher.options().stream().map(CommandParser::labelled).toList();
   }
 

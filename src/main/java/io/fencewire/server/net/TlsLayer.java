@@ -16,7 +16,6 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -151,7 +150,7 @@ public final class TlsLayer {
      * if it comes soon.
      */
     public void refuse(NetSocket socket) {
-      ChannelHandlerContext top = ((NetSocketInternal) socket).channelHandlerContext();
+      ChannelHandlerContext top = NettyChannels.context(socket);
       if (refused.get() >= REFUSED_MAX) {
         cut(socket);
         return;
@@ -184,8 +183,7 @@ public final class TlsLayer {
           end.accept(problem);
         }
       });
-      ChannelPipeline pipeline =
-          ((NetSocketInternal) socket).channelHandlerContext().pipeline();
+      ChannelPipeline pipeline = NettyChannels.context(socket).pipeline();
       pipeline.addFirst("records", handler.above());
       pipeline.addFirst("tls", handler);
       pipeline.addFirst("first byte", new TransportDetector(end));
@@ -281,7 +279,7 @@ public final class TlsLayer {
    * that does not read, or does not finish its TLS handshake, can make last for ever.
    */
   public static void cut(NetSocket socket) {
-    ChannelHandlerContext top = ((NetSocketInternal) socket).channelHandlerContext();
+    ChannelHandlerContext top = NettyChannels.context(socket);
     SslHandler tls = top.pipeline().get(SslHandler.class);
     boolean halfOpen = tls != null && !tls.handshakeFuture().isDone();
     var unused = (halfOpen ? top.pipeline().context(tls) : top).close();
@@ -292,12 +290,12 @@ public final class TlsLayer {
    * wait, which is a megabyte for each peer.
    */
   public static void read(NetSocket socket, boolean on) {
-    ((NetSocketInternal) socket).channelHandlerContext().channel().config().setAutoRead(on);
+    NettyChannels.context(socket).channel().config().setAutoRead(on);
   }
 
   /** By default Netty closes a channel when a write fails, which discards its unread input. */
   public static void keepInputAfterWriteError(NetSocket socket) {
-    ((NetSocketInternal) socket).channelHandlerContext().channel().config().setAutoClose(false);
+    NettyChannels.context(socket).channel().config().setAutoClose(false);
   }
 
   private @Nullable Throwable learnPeer() {

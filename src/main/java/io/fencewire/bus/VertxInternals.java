@@ -1,0 +1,110 @@
+package io.fencewire.bus;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoopGroup;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.internal.logging.Logger;
+import io.vertx.core.internal.logging.LoggerFactory;
+import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Our calls of {@code io.vertx.core.internal}, except for sockets. That API may change in any
+ * Vert.x release, so use only what every 5.x has.
+ */
+public final class VertxInternals {
+  private VertxInternals() {}
+
+  /** A promise whose listeners run on this context. */
+  public static <T> Promise<T> promise(Context context) {
+    return ((ContextInternal) context).promise();
+  }
+
+  /** Whether the calling thread is the context's thread. */
+  public static boolean inThread(Context context) {
+    return ((ContextInternal) context).inThread();
+  }
+
+  /** Calls a handler now, with this as the current context, and reports what it throws. */
+  public static <T> void dispatch(Context context, @Nullable T event, Handler<T> handler) {
+    ((ContextInternal) context).dispatch(event, handler);
+  }
+
+  /** Passes a failure to the context's exception handler, or logs it if there is none. */
+  public static void reportException(Context context, Throwable problem) {
+    ((ContextInternal) context).reportException(problem);
+  }
+
+  /** {@link #reportException} as a handler. */
+  public static Handler<Throwable> exceptionReporter(Context context) {
+    return problem -> reportException(context, problem);
+  }
+
+  /** Sets a timer on this context, whichever context the caller is on. */
+  static long setTimer(Context context, long millis, Handler<Long> handler) {
+    return ((ContextInternal) context).setTimer(millis, handler);
+  }
+
+  /** Whether the context belongs to a verticle. */
+  public static boolean isDeployment(Context context) {
+    return ((ContextInternal) context).isDeployment();
+  }
+
+  /** The map behind {@link Context#get}, for atomic updates. */
+  public static ConcurrentMap<Object, Object> contextData(Context context) {
+    return ((ContextInternal) context).contextData();
+  }
+
+  /** Runs a hook when the context's verticle is undeployed. Vert.x holds the hook weakly. */
+  @SuppressWarnings("deprecation") // its replacement is missing in Vert.x 5.0, which we support
+  public static void addCloseHook(Context context, Closeable hook) {
+    ((ContextInternal) context).addCloseHook(hook);
+  }
+
+  /** Runs a hook when Vert.x is closed. Vert.x holds the hook weakly. */
+  static void addCloseHook(Vertx vertx, Closeable hook) {
+    ((VertxInternal) vertx).addCloseHook(hook);
+  }
+
+  /** Removes a hook from a context. */
+  public static void removeCloseHook(Context context, Closeable hook) {
+    ((ContextInternal) context).removeCloseHook(hook);
+  }
+
+  static void removeCloseHook(Vertx vertx, Closeable hook) {
+    ((VertxInternal) vertx).removeCloseHook(hook);
+  }
+
+  /** A context that belongs to no verticle, and so outlives the caller's. */
+  public static Context createEventLoopContext(Vertx vertx) {
+    return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  static EventLoopGroup eventLoops(Vertx vertx) {
+    return ((VertxInternal) vertx).nettyEventLoopGroup();
+  }
+
+  /** The cluster manager of a clustered Vert.x. */
+  public static ClusterManager clusterManager(Vertx vertx) {
+    return ((VertxInternal) vertx).clusterManager();
+  }
+
+  /** Wraps bytes without copying them. */
+  public static Buffer buffer(ByteBuf bytes) {
+    return BufferInternal.buffer(bytes);
+  }
+
+  /** A logger of the type that the Vert.x launcher takes. */
+  public static Logger logger(Class<?> owner) {
+    return LoggerFactory.getLogger(owner);
+  }
+}
