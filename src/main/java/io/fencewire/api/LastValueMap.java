@@ -4,6 +4,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.RunNumbers;
 import java.util.BitSet;
@@ -53,8 +54,7 @@ final class LastValueMap {
       new TreeSet<>(LATER.thenComparingLong(Version::number).thenComparing(Version::key));
   private final Comparator<Version> rule;
   private final Map<String, Map<PeerId, Authored>> keys = new LinkedHashMap<>();
-  private final TreeMap<Place, Held> batches =
-      new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::number));
+  private final TreeMap<BatchId, Held> batches = new TreeMap<>();
   private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
   private long bytes;
@@ -94,8 +94,6 @@ final class LastValueMap {
     private @Nullable Version now;
     private @Nullable Version ahead;
   }
-
-  private record Place(LogId log, long number) {}
 
   /** A batch with something that counts. */
   private static final class Held {
@@ -205,8 +203,8 @@ final class LastValueMap {
   }
 
   private long bytesWith(Version version, @Nullable Version replaced) {
-    Held added = batches.get(place(version));
-    Held freed = replaced == null ? null : batches.get(place(replaced));
+    Held added = batches.get(BatchId.of(version.batch));
+    Held freed = replaced == null ? null : batches.get(BatchId.of(replaced.batch));
     return bytes
         + (added == null ? version.batch.size() : 0)
         - (freed != null && freed != added && freed.uses == 1 ? freed.batch.size() : 0);
@@ -260,16 +258,12 @@ final class LastValueMap {
     return version == null || version.isRemoved ? 0 : version.body().length;
   }
 
-  private static Place place(Version version) {
-    return new Place(version.batch.log(), version.batch.number());
-  }
-
   private static boolean isThere(@Nullable Version version) {
     return version != null && !version.isRemoved;
   }
 
   private void hold(Version version) {
-    Held held = batches.computeIfAbsent(place(version), none -> new Held(version.batch));
+    Held held = batches.computeIfAbsent(BatchId.of(version.batch), none -> new Held(version.batch));
     held.messages.set(version.index);
     if (held.uses++ == 0) {
       bytes += held.batch.size();
@@ -278,13 +272,13 @@ final class LastValueMap {
 
   private void release(@Nullable Version version) {
     if (version != null) {
-      Place place = place(version);
-      Held held = batches.get(place);
+      BatchId id = BatchId.of(version.batch);
+      Held held = batches.get(id);
       if (held != null) {
         held.messages.clear(version.index);
       }
       if (held != null && --held.uses == 0) {
-        batches.remove(place);
+        batches.remove(id);
         bytes -= held.batch.size();
       }
     }
@@ -377,13 +371,13 @@ final class LastValueMap {
   /** The first batch of a log, from this number on, of which it holds a message. */
   @Nullable
   Batch nextBatch(LogId log, long from) {
-    Map.Entry<Place, Held> next = batches.ceilingEntry(new Place(log, from));
-    return next == null || !next.getKey().log.equals(log) ? null : next.getValue().batch;
+    Map.Entry<BatchId, Held> next = batches.ceilingEntry(new BatchId(log, from));
+    return next == null || !next.getKey().log().equals(log) ? null : next.getValue().batch;
   }
 
   /** A bit for each message of this batch that it holds. */
   Bytes mask(Batch batch) {
-    Held held = batches.get(new Place(batch.log(), batch.number()));
+    Held held = batches.get(BatchId.of(batch));
     return held == null ? Bytes.EMPTY : Bytes.wrap(held.messages.toByteArray());
   }
 }

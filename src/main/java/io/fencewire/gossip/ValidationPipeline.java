@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ final class ValidationPipeline {
   private final GossipCounters tally;
   private final SignatureQueue unchecked = new SignatureQueue();
 
-  // Anybody can write a batch in another's name. So one place may have several, and the true one
+  // Anybody can write a batch in another's name. So one id may have several, and the true one
   // does not have to wait for the others.
-  private final TreeMap<Place, List<Candidate>> candidates = new TreeMap<>();
+  private final TreeMap<BatchId, List<Candidate>> candidates = new TreeMap<>();
 
   ValidationPipeline(
       ItemFormat form,
@@ -41,19 +42,10 @@ final class ValidationPipeline {
     this.tally = tally;
   }
 
-  /** Where a batch belongs. */
-  private record Place(LogId log, long number) implements Comparable<Place> {
-    @Override
-    public int compareTo(Place other) {
-      int byLog = log.compareTo(other.log);
-      return byLog != 0 ? byLog : Long.compare(number, other.number);
-    }
-  }
-
   /** A batch that is being judged, and the links that have sent it. */
   private record Candidate(Batch batch, List<GossipLink> holders) {
-    private Place place() {
-      return new Place(batch.log(), batch.number());
+    private BatchId id() {
+      return BatchId.of(batch);
     }
 
     private GossipLink first() {
@@ -89,7 +81,7 @@ final class ValidationPipeline {
       return true;
     }
     Candidate candidate = new Candidate(batch, new ArrayList<>(List.of(link)));
-    candidates.computeIfAbsent(candidate.place(), none -> new ArrayList<>(1)).add(candidate);
+    candidates.computeIfAbsent(candidate.id(), none -> new ArrayList<>(1)).add(candidate);
     link.judging(batch.size());
     if (link.isOurs()) {
       judge(candidate, arrivals, now);
@@ -100,8 +92,7 @@ final class ValidationPipeline {
   }
 
   private @Nullable Candidate known(Batch batch) {
-    for (Candidate one :
-        candidates.getOrDefault(new Place(batch.log(), batch.number()), List.of())) {
+    for (Candidate one : candidates.getOrDefault(BatchId.of(batch), List.of())) {
       if (one.batch.equals(batch)) {
         return one;
       }
@@ -186,7 +177,7 @@ final class ValidationPipeline {
 
   private void withdraw(Candidate candidate) {
     candidates.computeIfPresent(
-        candidate.place(), (same, all) -> all.remove(candidate) && all.isEmpty() ? null : all);
+        candidate.id(), (same, all) -> all.remove(candidate) && all.isEmpty() ? null : all);
     candidate.first().judging(-candidate.batch.size());
   }
 
@@ -197,14 +188,14 @@ final class ValidationPipeline {
 
   /** Whether a batch of this log and number is being judged. */
   boolean isJudged(LogId log, long number) {
-    return candidates.containsKey(new Place(log, number));
+    return candidates.containsKey(new BatchId(log, number));
   }
 
   /** The number of the first batch from this one on that is being judged, or null. */
   @Nullable
   Long firstJudged(LogId log, long from) {
-    Map.Entry<Place, List<Candidate>> next = candidates.ceilingEntry(new Place(log, from));
-    return next == null || !next.getKey().log.equals(log) ? null : next.getKey().number;
+    Map.Entry<BatchId, List<Candidate>> next = candidates.ceilingEntry(new BatchId(log, from));
+    return next == null || !next.getKey().log().equals(log) ? null : next.getKey().number();
   }
 
   int size() {

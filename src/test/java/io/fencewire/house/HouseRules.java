@@ -116,7 +116,7 @@ final class HouseRules {
           "bus protocol.identity storage.journal bus.message peer storage.replica protocol.wire"),
       room("storage.replica", "storage.journal bus.message peer protocol.wire"),
       room("refresh", "bus bus.message peer protocol.wire"),
-      room("storage.journal", "peer protocol.wire"),
+      room("storage.journal", "bus.message peer protocol.wire"),
       room(
           "service.history",
           "api bus protocol.identity storage.journal bus.message peer protocol.wire"),

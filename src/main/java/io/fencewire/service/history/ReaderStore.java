@@ -17,11 +17,11 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.OffsetFile;
-import io.fencewire.storage.journal.OffsetFile.Place;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -114,9 +114,7 @@ final class ReaderStore {
       ReaderState state =
           loadState(disk, fileName.replace(OffsetFile.ENDING, STATE_ENDING), file.generation());
       if (state.generation() == file.generation()) {
-        file.places()
-            .forEach(
-                (log, place) -> state.advance(new Position(log, place.batch(), place.message())));
+        file.offsets().forEach(state::advance);
       }
       ReaderStore store = new ReaderStore(file.topic(), file.name(), disk, state, origin, failures);
       store.file = file;
@@ -204,7 +202,7 @@ final class ReaderStore {
   private void write(Position offset) {
     try {
       if (file != null && file.generation() == state.generation()) {
-        file.put(offset.log(), new Place(offset.batch(), offset.message()));
+        file.put(offset);
       }
     } catch (IOException problem) {
       failures.report(SAVE, problem);
@@ -436,15 +434,14 @@ final class ReaderStore {
 
   private void replaceOffsetFile(StorageDirectory folder, long generation, List<Position> offsets)
       throws IOException {
-    Map<LogId, Place> places = new LinkedHashMap<>();
-    offsets.forEach(one -> places.put(one.log(), new Place(one.batch(), one.message())));
+    Set<Position> written = new HashSet<>(offsets);
     OffsetFile next = new OffsetFile(
-        folder, stem(topic, name) + OffsetFile.ENDING, topic, name, generation, places);
+        folder, stem(topic, name) + OffsetFile.ENDING, topic, name, generation, offsets);
     OffsetFile old = file;
     synchronized (this) {
       file = next;
       for (Position offset : state.offsets()) { // those that were put meanwhile
-        if (!new Place(offset.batch(), offset.message()).equals(places.get(offset.log()))) {
+        if (!written.contains(offset)) {
           deferred.put(offset.log(), offset);
         }
       }

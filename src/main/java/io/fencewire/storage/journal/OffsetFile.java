@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -40,7 +42,7 @@ public final class OffsetFile implements Closeable {
 
   // Held during an fsync, which must not block put.
   private final Object forcing = new Object();
-  private final Map<LogId, Place> places = new LinkedHashMap<>();
+  private final Map<LogId, Position> places = new LinkedHashMap<>();
   private final Map<LogId, Integer> slots = new HashMap<>();
   private final ByteBuffer place = ByteBuffer.allocate(PLACE_SIZE).order(ByteOrder.LITTLE_ENDIAN);
   private final CRC32C sum = new CRC32C();
@@ -53,14 +55,6 @@ public final class OffsetFile implements Closeable {
   private boolean hasFailed;
   private boolean isClosed;
 
-  /**
-   * A place in a log.
-   *
-   * @param batch the batch that has the last message that was read, or the next one
-   * @param message the number of the next message
-   */
-  public record Place(long batch, long message) {}
-
   /** Creates the file of a new reader atomically, with the offsets at which it begins. */
   public OffsetFile(
       StorageDirectory disk,
@@ -68,7 +62,7 @@ public final class OffsetFile implements Closeable {
       String topic,
       String name,
       long generation,
-      Map<LogId, Place> start)
+      List<Position> start)
       throws IOException {
     this.disk = disk;
     this.fileName = fileName;
@@ -87,7 +81,7 @@ public final class OffsetFile implements Closeable {
         .u64(generation)
         .toArray();
     this.content = Arrays.copyOf(head, position(2 * LOGS_MIN));
-    places.putAll(start);
+    start.forEach(offset -> places.put(offset.log(), offset));
     start.forEach(this::encode);
     disk.replace(fileName, content);
     this.file = disk.update(fileName);
@@ -139,8 +133,8 @@ public final class OffsetFile implements Closeable {
    * Where the reader was in each log when this was opened. Of a log whose places are both damaged
    * nothing is known: it is read from its begin.
    */
-  public Map<LogId, Place> places() {
-    return new LinkedHashMap<>(places);
+  public List<Position> offsets() {
+    return List.copyOf(places.values());
   }
 
   private void readPlaces() {
@@ -150,10 +144,12 @@ public final class OffsetFile implements Closeable {
         byte[] author = new byte[PeerId.SIZE];
         place.get(0, author);
         LogId log = new LogId(PeerId.of(author), place.getLong(PeerId.SIZE));
-        Place here = new Place(
-            place.getLong(PeerId.SIZE + Long.BYTES), place.getLong(PeerId.SIZE + 2 * Long.BYTES));
-        Place other = places.get(log);
-        if (other == null || other.message < here.message) {
+        Position here = new Position(
+            log,
+            place.getLong(PeerId.SIZE + Long.BYTES),
+            place.getLong(PeerId.SIZE + 2 * Long.BYTES));
+        Position other = places.get(log);
+        if (other == null || other.message() < here.message()) {
           places.put(log, here);
           slots.put(log, slot);
         }
@@ -169,8 +165,8 @@ public final class OffsetFile implements Closeable {
   }
 
   /** Saves an offset. If that fails, {@link #force} retries it. */
-  public synchronized void put(LogId log, Place next) throws IOException {
-    int at = encode(log, next);
+  public synchronized void put(Position next) throws IOException {
+    int at = encode(next);
     ByteBuffer bytes = ByteBuffer.wrap(content, at, PLACE_SIZE);
     isForced = false;
     try {
@@ -188,7 +184,8 @@ public final class OffsetFile implements Closeable {
   }
 
   /** Puts an offset into the content, and returns its position. */
-  private int encode(LogId log, Place next) {
+  private int encode(Position next) {
+    LogId log = next.log();
     Integer last = slots.get(log);
     int slot = last == null ? 2 * logs++ : last ^ 1;
     if (position(slot + 1) > content.length) {
@@ -197,8 +194,8 @@ public final class OffsetFile implements Closeable {
     place
         .put(0, log.author().toBytes())
         .putLong(PeerId.SIZE, log.run())
-        .putLong(PeerId.SIZE + Long.BYTES, next.batch)
-        .putLong(PeerId.SIZE + 2 * Long.BYTES, next.message);
+        .putLong(PeerId.SIZE + Long.BYTES, next.batch())
+        .putLong(PeerId.SIZE + 2 * Long.BYTES, next.message());
     place.putInt(SUM_AT, sum());
     place.get(0, content, position(slot), PLACE_SIZE);
     slots.put(log, slot);

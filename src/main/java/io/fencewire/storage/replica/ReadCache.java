@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ final class ReadCache {
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task expiry;
   private final ArrayDeque<QueuedRead> queue = new ArrayDeque<>();
-  private final Map<BatchKey, CachedBatch> cached = new LinkedHashMap<>();
+  private final Map<BatchId, CachedBatch> cached = new LinkedHashMap<>();
   private long bytes;
   private boolean isReading;
 
@@ -36,8 +37,6 @@ final class ReadCache {
       int bytesMax,
       Consumer<List<StoredBatch>> result,
       Consumer<String> failure) {}
-
-  private record BatchKey(LogId log, long number) {}
 
   private record CachedBatch(StoredBatch stored, long since) {}
 
@@ -117,7 +116,7 @@ final class ReadCache {
   }
 
   private @Nullable StoredBatch find(LogId log, long number) {
-    CachedBatch hit = cached.get(new BatchKey(log, number));
+    CachedBatch hit = cached.get(new BatchId(log, number));
     return hit == null || store.nextOnDisk(log, number) != number
         ? null
         : new StoredBatch(
@@ -126,9 +125,7 @@ final class ReadCache {
 
   private void put(StoredBatch stored) {
     Batch batch = stored.batch();
-    if (cached.putIfAbsent(
-            new BatchKey(batch.log(), batch.number()), new CachedBatch(stored, clock.now()))
-        == null) {
+    if (cached.putIfAbsent(BatchId.of(batch), new CachedBatch(stored, clock.now())) == null) {
       bytes += OVERHEAD + batch.size();
     }
     for (Iterator<CachedBatch> oldest = cached.values().iterator(); bytes > BYTES_MAX; ) {

@@ -2,13 +2,13 @@ package io.fencewire.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.storage.journal.OffsetFile.Place;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,10 +29,10 @@ class OffsetFileTest {
   private Path written() throws Exception {
     Path path = folder.resolve("one.reader");
     try (StorageDirectory disk = StorageDirectory.folder(folder);
-        OffsetFile file = new OffsetFile(disk, "one.reader", "orders", "billing", 0, Map.of())) {
+        OffsetFile file = new OffsetFile(disk, "one.reader", "orders", "billing", 0, List.of())) {
       for (int message = 1; message <= 3; message++) {
         for (int number = 0; number < LOGS; number++) {
-          file.put(log(number), new Place(message, message));
+          file.put(new Position(log(number), message, message));
         }
       }
     }
@@ -46,14 +46,14 @@ class OffsetFileTest {
         OffsetFile file = new OffsetFile(disk, "one.reader")) {
       assertThat(file.topic()).isEqualTo("orders");
       assertThat(file.name()).isEqualTo("billing");
-      assertThat(file.places())
+      assertThat(file.offsets())
           .hasSize(LOGS)
-          .allSatisfy((log, place) -> assertThat(place).isEqualTo(new Place(3, 3)));
-      file.put(log(LOGS), new Place(7, 7));
+          .allSatisfy(offset -> assertThat(offset).isEqualTo(new Position(offset.log(), 3, 3)));
+      file.put(new Position(log(LOGS), 7, 7));
     }
     try (StorageDirectory disk = StorageDirectory.folder(folder);
         OffsetFile file = new OffsetFile(disk, "one.reader")) {
-      assertThat(file.places()).hasSize(LOGS + 1).containsEntry(log(LOGS), new Place(7, 7));
+      assertThat(file.offsets()).hasSize(LOGS + 1).contains(new Position(log(LOGS), 7, 7));
     }
   }
 
@@ -61,16 +61,17 @@ class OffsetFileTest {
   void ofADamagedPlaceTheOneBeforeItCounts() throws Exception {
     Path path = written();
     byte[] bytes = Files.readAllBytes(path);
-    Map<LogId, Place> expected = new HashMap<>();
+    List<Position> expected = new ArrayList<>();
     for (int number = 0; number < LOGS; number++) {
       boolean isDamaged = number % 3 == 0;
       bytes[1024 + number * 128 + 50] ^= (byte) (isDamaged ? 1 : 0);
-      expected.put(log(number), isDamaged ? new Place(2, 2) : new Place(3, 3));
+      long saved = isDamaged ? 2 : 3;
+      expected.add(new Position(log(number), saved, saved));
     }
     Files.write(path, bytes);
     try (StorageDirectory disk = StorageDirectory.folder(folder);
         OffsetFile file = new OffsetFile(disk, "one.reader")) {
-      assertThat(file.places()).isEqualTo(expected);
+      assertThat(file.offsets()).containsExactlyInAnyOrderElementsOf(expected);
     }
   }
 }
