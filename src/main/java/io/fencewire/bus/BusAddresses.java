@@ -6,8 +6,8 @@ import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.TopicMessage;
 
 /**
- * The addresses of one logical node on the event bus. All begin with {@code fencewire.<node>.}, so
- * that several nodes in one Vert.x never meet by accident. Every ordered stream has one address.
+ * The event-bus addresses of one logical node. All start with {@code fencewire.<node>.}, so that
+ * nodes in one Vert.x never collide. Every ordered stream has one address.
  *
  * @param node the logical node's name
  */
@@ -17,30 +17,27 @@ public record BusAddresses(String node) {
     return prefix() + "server." + server;
   }
 
-  /**
-   * What every server of the node hears: which instances of roles there are, what the other servers
-   * hold.
-   */
+  /** Broadcasts to all servers: the instances of roles, and the other servers' connections. */
   public String servers() {
     return prefix() + "servers";
   }
 
-  /** Questions and orders that any instance of a role can answer. */
+  /** Requests that any instance of a role can handle. */
   public String role(Role role) {
     return prefix() + role.word();
   }
 
-  /** What servers say to one instance of a role: an ordered stream. */
+  /** The ordered stream from the servers to one instance of a role. */
   public String instance(RoleInstance instance) {
     return prefix() + instance;
   }
 
-  /** What the refreshers of the node tell each other. */
+  /** Messages between the node's refreshers. */
   public String refreshers() {
     return prefix() + "refreshers";
   }
 
-  /** Where a JVM of the node says which key it has. */
+  /** Requests for the identity of a JVM of the node. */
   public String identity() {
     return prefix() + "identity";
   }
@@ -50,32 +47,32 @@ public record BusAddresses(String node) {
     return prefix() + "events";
   }
 
-  /** Where a way to a peer is looked for that is not connected. */
+  /** Route lookups for peers that are not connected. */
   public String reach() {
     return prefix() + "reach";
   }
 
-  /** Where one JVM says what it has counted about that, and which servers it has for it. */
+  /** One JVM's metrics and servers for those routes. */
   public String reach(String jvm) {
     return reach() + "." + jvm;
   }
 
-  /** Where it is chosen who gets a request that any node may answer. */
+  /** Worker selection for load-balanced requests. */
   public String work() {
     return prefix() + "work";
   }
 
-  /** Where one JVM says what it has counted about that. */
+  /** One JVM's metrics of worker selection. */
   public String work(String jvm) {
     return work() + "." + jvm;
   }
 
-  /** Where one JVM brings old messages from its disk and from other nodes. */
+  /** One JVM's history service. */
   public String history(String jvm) {
     return prefix() + "history." + jvm;
   }
 
-  /** Where one JVM hears of the named readers of the others. */
+  /** One JVM's updates about the named readers of the others. */
   public String readers(String jvm) {
     return prefix() + "readers." + jvm;
   }
@@ -85,12 +82,12 @@ public record BusAddresses(String node) {
     return prefix() + "sync-status";
   }
 
-  /** Where an application hears what peers ask for that it alone can have. */
+  /** Peers' requests that only an application can serve. */
   public String requests() {
     return prefix() + "requests";
   }
 
-  /** Where one subscriber gets his messages. */
+  /** Deliveries to one subscriber. */
   public String subscriber(long id) {
     return prefix() + "subscriber." + Long.toHexString(id);
   }
@@ -127,22 +124,22 @@ public record BusAddresses(String node) {
     return json() + ".events";
   }
 
-  /** Where messages of a topic are announced in JSON, if somebody has asked for that. */
+  /** The messages of a topic in JSON, if they were requested. */
   public String jsonTopic(String topic) {
     return json() + ".topic." + topic;
   }
 
-  /** Where a validator of a topic that speaks JSON answers. */
+  /** The JSON validator of a topic. */
   public String jsonValidator(String topic) {
     return json() + ".validate." + topic;
   }
 
-  /** Where a handler of a topic that speaks JSON answers peers' requests. */
+  /** The JSON handler of a topic. */
   public String jsonHandler(String topic) {
     return json() + ".handle." + topic;
   }
 
-  /** Where a reader with a name listens that speaks JSON. */
+  /** The JSON consumer of a named reader. */
   public String jsonReader(String topic, String name) {
     return json() + ".continue." + topic + "." + name;
   }

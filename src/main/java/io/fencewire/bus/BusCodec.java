@@ -8,9 +8,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 
 /**
- * Carries records from role to role. Inside one JVM they are handed over as they are: they are
- * immutable, so that nothing is copied. To another JVM of the cluster they go as bytes: their
- * number (u32, the high byte first, as Vert.x writes its own), then those of {@link RecordCodec}.
+ * The event-bus codec of records. They are immutable, so within one JVM they pass by reference. To
+ * another JVM they go as a length (u32, big-endian, as Vert.x writes its own) and the bytes of
+ * {@link RecordCodec}.
  */
 public final class BusCodec implements MessageCodec<BusRecord, BusRecord> {
   /** The codec's name in delivery options. */
@@ -19,7 +19,7 @@ public final class BusCodec implements MessageCodec<BusRecord, BusRecord> {
   /** One for every Vert.x. */
   BusCodec() {}
 
-  /** Makes the codecs known to this Vert.x; once is enough, more often does no harm. */
+  /** Registers the codecs with this Vert.x. Idempotent. */
   public static void register(Vertx vertx) {
     register(vertx, new BusCodec());
     JsonCodec json = new JsonCodec();

@@ -18,7 +18,7 @@ public final class DrainVerticle extends VerticleBase {
     this.drain = drain;
   }
 
-  /** One that drains all jobs of a node in this JVM. */
+  /** A verticle that drains all jobs of a node in this JVM. */
   public static DrainVerticle ofNode(Context context, String node) {
     return new DrainVerticle(() -> {
       JobRegistry registry = JobRegistry.find(context.owner(), node);

@@ -6,11 +6,11 @@ import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.json.JsonObject;
 
 /**
- * Hands items and events over as JSON. The event bus asks it once per listener in this JVM and once
- * per other JVM with listeners, so that where nobody listens no JSON is made.
+ * The event-bus codec that delivers records as JSON. The bus calls it once per local consumer and
+ * once per other JVM with consumers, so no JSON is made without a consumer.
  *
- * <p>On the wire it passes itself off as Vert.x's own codec for a {@link JsonObject}, so that a JVM
- * that knows nothing of Fencewire, or a bridge, can read what is announced.
+ * <p>On the wire it poses as Vert.x's own codec for a {@link JsonObject}, so that a bridge, or a
+ * JVM without Fencewire, can read it.
  */
 final class JsonCodec implements MessageCodec<BusRecord, JsonObject> {
   /** The codec's name in delivery options. */

@@ -23,14 +23,13 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How what an application sees looks in JSON: tokens, identities and sessions are texts, for JSON
- * has no 64-bit numbers; bytes are base64, and text too if they are UTF-8; words of our enums are
- * in lower case.
+ * Maps records and events to JSON. Tokens, identities and sessions are strings, because JSON has no
+ * 64-bit integers. Bytes are base64, and also text if they are UTF-8. Enum names are in lower case.
  */
 public final class JsonMapper {
   private JsonMapper() {}
 
-  /** A question to a validator or a handler, or an event. */
+  /** A request to a validator or a handler, or an event. */
   static JsonObject of(BusRecord record) {
     if (record instanceof Judge question) {
       JsonArray messages = new JsonArray();
@@ -54,7 +53,7 @@ public final class JsonMapper {
     throw new IllegalArgumentException("no JSON form of a " + record.getClass().getSimpleName());
   }
 
-  /** One connection. Where it runs through another peer, there is no address. */
+  /** One connection. A relayed one has no address. */
   public static JsonObject of(PeerConnection connection) {
     PeerId relay = connection.address().relay();
     ListenAddress address = relay == null ? connection.address() : ListenAddress.NOWHERE;
@@ -70,7 +69,7 @@ public final class JsonMapper {
         .put("session", HexFormat.of().toHexDigits(connection.session()));
   }
 
-  /** What a validator's answer in JSON means; fails if it means nothing. */
+  /** Parses a validator's JSON reply; throws if it is invalid. */
   static Judgement judgement(Object answer) {
     Object said = answer instanceof JsonObject json ? json.getValue("judgement") : answer;
     for (Judgement judgement : Judgement.values()) {
@@ -84,8 +83,8 @@ public final class JsonMapper {
   }
 
   /**
-   * What a handler's answer in JSON means. Fails if it means nothing, and with a {@link
-   * ReplyException} if it says that the handler has failed; the peer is told the message.
+   * Parses a handler's JSON reply. Throws if it is invalid, and a {@link ReplyException} if it
+   * reports an error; the peer gets that message.
    */
   static Handled handled(Object answer) {
     if (answer instanceof JsonObject json && json.size() == 1) {
@@ -109,7 +108,7 @@ public final class JsonMapper {
     return json.put("body", base64(bytes)).put("text", text(bytes));
   }
 
-  /** The bytes of a text in base64, of either alphabet. */
+  /** Decodes base64, of either alphabet. */
   public static byte[] bytes(String base64) {
     try {
       return Base64.getDecoder().decode(base64.replace('-', '+').replace('_', '/'));
@@ -118,7 +117,7 @@ public final class JsonMapper {
     }
   }
 
-  /** What became of a connection. */
+  /** A connection event. */
   public static JsonObject of(PeerEvent event) {
     if (event instanceof PeerEvent.Connected connected) {
       return of(connected.connection()).put("event", "connected");
@@ -142,7 +141,7 @@ public final class JsonMapper {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /** Null if it is none: then the bytes mean something else. */
+  /** Decodes UTF-8; null if the bytes are not valid UTF-8. */
   private static @Nullable String text(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

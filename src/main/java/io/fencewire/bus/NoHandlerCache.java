@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Addresses that are asked again and again, and at which no other JVM listens. To find that out
- * each time costs more than the question, and waits for the JVM that has that part of the cluster's
- * map. May be used from several threads.
+ * A negative cache of frequently used addresses that have no consumer in another JVM. Finding that
+ * out each time costs more than the request, and waits for the JVM that owns that part of the
+ * cluster's map. Thread-safe.
  */
 final class NoHandlerCache {
-  /** The address that was asked last long ago is forgotten for a further one. */
+  /** Beyond this many addresses the least recently used is evicted. */
   static final int ADDRESSES_MAX = 256;
 
-  /** An address that is not asked any more is looked at so many times. */
+  /** An unused address is dropped after this many polls. */
   static final int IDLE_LOOKS_MAX = 60;
 
   private final Map<String, Address> asked = new BoundedMap<>(ADDRESSES_MAX, true);
@@ -24,27 +24,25 @@ final class NoHandlerCache {
     private int idleLooks;
   }
 
-  /**
-   * Whether a question to this address can be saved. A new address has to be looked at first.
-   */
+  /** Whether a request to this address can be skipped. A new address has to be polled first. */
   synchronized boolean isVacant(String address) {
     Address known = asked.computeIfAbsent(address, first -> new Address());
     known.idleLooks = 0;
     return known.vacant;
   }
 
-  /** Which addresses are to be looked at now. */
+  /** The addresses to poll now. */
   synchronized List<String> next() {
     asked.values().removeIf(address -> ++address.idleLooks > IDLE_LOOKS_MAX);
     return List.copyOf(asked.keySet());
   }
 
-  /** How often a listener has begun; to be read before a look. */
+  /** How often a consumer has registered; to be read before a poll. */
   synchronized long taken() {
     return taken;
   }
 
-  /** What a look has found. It may have missed a listener that has begun meanwhile. */
+  /** Records a poll's result. It may have missed a consumer that registered meanwhile. */
   synchronized void found(String address, boolean vacant, long takenBefore) {
     Address known = asked.get(address);
     if (known != null && (!vacant || taken == takenBefore)) {
@@ -52,7 +50,7 @@ final class NoHandlerCache {
     }
   }
 
-  /** There is a listener from now on. */
+  /** A consumer has registered. */
   synchronized void take(String address) {
     taken++;
     Address known = asked.get(address);

@@ -39,22 +39,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part of the event bus: its addresses, and deliveries that stay in this JVM, or where
- * Vert.x is clustered reach every JVM of the node.
+ * One node's access to the event bus. Messages stay in this JVM, or reach every JVM of the node if
+ * Vert.x is clustered.
  */
 public final class NodeBus {
   private static final DeliveryOptions REPLY = new DeliveryOptions().setCodecName(BusCodec.NAME);
 
-  /** The code of a handler that works on as much as it can. */
+  /** The failure code of a handler at its concurrency limit. */
   public static final int BUSY = 503;
 
-  /** The code of a handler that has none behind it any more. */
+  /** The failure code of a consumer whose handler is gone. */
   public static final int ABSENT = 404;
 
   /** No request waits longer. */
   private static final long HANDLE_MILLIS_MAX = 3_600_000;
 
-  /** A reader in JSON that has not said for so long that it is done gets the message again. */
+  /** The acknowledgement timeout of a JSON reader; after it the message is redelivered. */
   private static final long DONE_MILLIS = 600_000;
 
   private static final long KNOCK_MILLIS = 1_000;
@@ -83,7 +83,7 @@ public final class NodeBus {
     BusCodec.register(vertx);
   }
 
-  /** Does something when the turn of the calling event loop is over. */
+  /** Runs a task after the current task of the calling event loop. */
   public void afterTurn(Runnable task) {
     vertx.getOrCreateContext().runOnContext(over -> task.run());
   }
@@ -93,7 +93,7 @@ public final class NodeBus {
     return vertx.isClustered();
   }
 
-  /** Which JVM this is, for the other JVMs of the cluster; without a cluster always the same. */
+  /** This JVM's id in the cluster; empty without a cluster. */
   public String jvm() {
     return vertx.isClustered() ? VertxInternals.clusterManager(vertx).getNodeId() : "";
   }
@@ -112,46 +112,46 @@ public final class NodeBus {
     return members;
   }
 
-  /** Where things are said. */
+  /** The node's addresses. */
   public BusAddresses addresses() {
     return addresses;
   }
 
-  /** Says something to one listener and waits for no answer. */
+  /** Sends to one consumer, without a reply. */
   public void tell(String address, BusRecord record) {
     vertx.eventBus().send(address, record, records);
   }
 
-  /** Says something to one listener in this JVM. */
+  /** Sends to one consumer in this JVM. */
   public void tellHere(String address, BusRecord record) {
     vertx.eventBus().send(address, record, here);
   }
 
-  /** Says something to an instance of a role; to one in this JVM past the cluster. */
+  /** Sends to an instance of a role; one in this JVM is reached without the cluster. */
   public void tell(RoleInstance instance, BusRecord record) {
     boolean near = instance.jvm().equals(jvm());
     vertx.eventBus().send(addresses.instance(instance), record, near ? here : records);
   }
 
-  /** Says something to a listener whose JVM is known; in this JVM past the cluster. */
+  /** Sends to a consumer whose JVM is known; one in this JVM is reached without the cluster. */
   public void tell(RemoteListener listener, BusRecord record) {
     boolean near = listener.jvm.equals(jvm());
     vertx.eventBus().send(listener.address, record, near ? here : records);
   }
 
-  /** Says something to all listeners. */
+  /** Publishes to all consumers. */
   public void publish(String address, BusRecord record) {
     vertx.eventBus().publish(address, record, records);
   }
 
-  /** Announces an event to all who listen, those who speak JSON included. */
+  /** Publishes an event to all consumers, including JSON consumers. */
   public void announce(PeerEvent event) {
     Announcement announcement = new Announcement(event);
     publish(addresses.events(), announcement);
     vertx.eventBus().publish(addresses.jsonEvents(), announcement, json);
   }
 
-  /** Hears of every event that is announced. */
+  /** Subscribes to all events. */
   public MessageConsumer<Announcement> onEvent(Consumer<PeerEvent> listener) {
     return listen(
         addresses.events(),
@@ -159,15 +159,12 @@ public final class NodeBus {
         message -> listener.accept(message.body().event()));
   }
 
-  /** Announces a message to all who listen at an address for JSON. */
+  /** Publishes a message at a JSON address. */
   public void announce(String address, JsonObject message) {
     vertx.eventBus().publish(address, message);
   }
 
-  /**
-   * Gives a message to the one that listens at an address for JSON; fails unless it answers that it
-   * is done with it.
-   */
+  /** Sends a message to a JSON consumer; fails unless that acknowledges it. */
   public Future<Void> giveInJson(String address, JsonObject message) {
     return vertx
         .eventBus()
@@ -179,9 +176,8 @@ public final class NodeBus {
   }
 
   /**
-   * Asks the validator of a topic, or where there is none the one that speaks JSON; fails with a
-   * ReplyException if there is neither or no answer in time. Other JVMs are not asked while it is
-   * known that there is none.
+   * Asks the validator of a topic, or else its JSON validator. Fails with a ReplyException if there
+   * is neither, or on a timeout. Other JVMs are not asked while they are known to have none.
    */
   public Future<Judgement> judge(Judge question, long timeoutMillis) {
     String validator = addresses.validator(question.topic());
@@ -200,11 +196,7 @@ public final class NodeBus {
             : Future.failedFuture(problem));
   }
 
-  /**
-   * Asks a handler that speaks JSON. It has registered itself, so that its exceptions are dropped
-   * by Vert.x 5.2: an answer that does not come, or means nothing, is reported here.
-   */
-  /** Its sentence says all: the mistake is in a program that speaks JSON, and in no line of ours. */
+  /** Has no stack trace: the mistake is in the JSON client, not in our code. */
   private static final class WrongAnswer extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
@@ -218,6 +210,10 @@ public final class NodeBus {
     }
   }
 
+  /**
+   * Sends a request to a JSON consumer. That has registered itself, so Vert.x 5.2 drops its
+   * exceptions: a timeout or an invalid reply is reported here.
+   */
   private <T> Future<T> askInJson(
       String address, BusRecord question, DeliveryOptions options, Function<Object, T> reader) {
     Handler<Throwable> reporter = reporter();
@@ -245,8 +241,8 @@ public final class NodeBus {
   }
 
   /**
-   * Has all JVMs know that somebody listens here, which may have found that nobody does. Where one
-   * can't be told, he listens no more, and this fails.
+   * Announces a consumer to all JVMs, which may have cached that there is none. If one can't be
+   * reached, the consumer is unregistered and this fails.
    */
   public <T> Future<MessageConsumer<T>> makeKnown(MessageConsumer<T> consumer) {
     List<Future<?>> told = new ArrayList<>();
@@ -273,11 +269,11 @@ public final class NodeBus {
   }
 
   /**
-   * Has the handler of a topic answer a peer's request, or where there is none the one that speaks
-   * JSON; fails as {@link #judge} does.
+   * Passes a peer's request to the topic's handler, or else to its JSON handler; fails as {@link
+   * #judge} does.
    *
-   * @param asked gives the request, or null when it is over: a handler may take an hour, and who
-   *     waits for that must not hold it
+   * @param asked supplies the request, or null once it has ended: a handler may take an hour, and
+   *     the wait must not retain the request
    */
   public Future<Bytes> handle(
       String topic, Supplier<DirectMessage.@Nullable Asked> asked, long timeoutMillis) {
@@ -321,7 +317,7 @@ public final class NodeBus {
         JsonMapper::handled);
   }
 
-  /** Has the handler that speaks JSON answer, in its own time. */
+  /** Passes a request to the JSON handler, with the longest timeout. */
   public Future<Bytes> handleInJson(DirectMessage.Asked asked) {
     return askInJson(asked, HANDLE_MILLIS_MAX).map(Handled::body);
   }
@@ -333,7 +329,7 @@ public final class NodeBus {
     return one == null ? Future.failedFuture("the request has already ended") : question.apply(one);
   }
 
-  /** How the failure of a handler's answer is told to the peer that asks. */
+  /** Maps a handler's failure to the failure that the requesting peer gets. */
   public static Failure failure(Throwable problem) {
     if (isAbsence(problem)) {
       return Failure.NO_HANDLER;
@@ -342,36 +338,36 @@ public final class NodeBus {
     return code == BUSY ? Failure.BUSY : code == ABSENT ? Failure.NO_HANDLER : Failure.REFUSED;
   }
 
-  /** Whether a question failed because nobody listens there. */
+  /** Whether a request failed because the address has no consumer. */
   public static boolean isAbsence(Throwable problem) {
     return problem instanceof ReplyException reply
         && reply.failureType() == ReplyFailure.NO_HANDLERS;
   }
 
   /**
-   * Whether a question was on its way to a consumer when that was unregistered. The consumer has not
-   * seen it. Vert.x reports this as a timeout, which only its text tells from a real one.
+   * Whether a request was in flight when its consumer was unregistered. The consumer has not seen
+   * it. Vert.x reports this as a timeout, which differs from a real one only in its message.
    */
   public static boolean isDiscarded(Throwable problem) {
     return isTimeout(problem)
         && String.valueOf(problem.getMessage()).startsWith("Discarded the request");
   }
 
-  /** Whether a question failed because there was no answer in time. */
+  /** Whether a request timed out. */
   public static boolean isTimeout(Throwable problem) {
     return problem instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT;
   }
 
   /**
-   * Asks one listener; fails with a ReplyException if there is none, no answer in time, or one of
-   * another type.
+   * Sends a request to one consumer. Fails with a ReplyException if there is none, on a timeout, or
+   * if the reply has another type.
    */
   public <T extends BusRecord> Future<T> ask(
       String address, BusRecord record, long timeoutMillis, Class<T> answer) {
     return ask(address, record, new DeliveryOptions(records).setSendTimeout(timeoutMillis), answer);
   }
 
-  /** Asks a listener that is in this JVM; fails as soon as that JVM has left the cluster, too. */
+  /** Sends a request to a consumer in a known JVM; also fails when that JVM leaves the cluster. */
   public <T extends BusRecord> Future<T> ask(
       RemoteListener listener, BusRecord record, long timeoutMillis, Class<T> answer) {
     if (listener.jvm.equals(jvm())) {
@@ -383,7 +379,7 @@ public final class NodeBus {
   private <T> Future<T> unlessItLeaves(String jvm, Supplier<Future<T>> question) {
     Promise<T> promise = VertxInternals.promise(vertx.getOrCreateContext());
     departures.watch(jvm, promise);
-    // An answer may still come when its JVM was taken for gone: then it is too late.
+    // A reply that arrives after its JVM was taken for gone is dropped.
     question
         .get()
         .onComplete(given -> departures.answered(jvm, promise))
@@ -393,8 +389,8 @@ public final class NodeBus {
   }
 
   /**
-   * Asks an instance of a role. One in this JVM is asked without a look at who listens in the
-   * cluster, which can take seconds while members come and go; one of another JVM as above.
+   * Sends a request to an instance of a role. One in this JVM is reached without a cluster lookup,
+   * which can take seconds while members change.
    */
   public <T extends BusRecord> Future<T> ask(
       RoleInstance instance, BusRecord record, long timeoutMillis, Class<T> answer) {
@@ -404,13 +400,13 @@ public final class NodeBus {
         : ask(new RemoteListener(instance.jvm(), address), record, timeoutMillis, answer);
   }
 
-  /** Asks the one listener in this JVM; fails at once if there is none. */
+  /** Sends a request to the consumer in this JVM; fails immediately if there is none. */
   public <T extends BusRecord> Future<T> askHere(
       String address, BusRecord record, long timeoutMillis, Class<T> answer) {
     return ask(address, record, new DeliveryOptions(here).setSendTimeout(timeoutMillis), answer);
   }
 
-  /** Asks a listener in this JVM, or where there is none one of another JVM. */
+  /** Sends a request to a consumer in this JVM, or else to one in another JVM. */
   public <T extends BusRecord> Future<T> askNear(
       String address, BusRecord record, long timeoutMillis, Class<T> answer) {
     return ask(address, record, new DeliveryOptions(here).setSendTimeout(timeoutMillis), answer)
@@ -450,10 +446,9 @@ public final class NodeBus {
   }
 
   /**
-   * Listens at an address where nobody else in this JVM does: two would get half of the records
-   * each.
+   * Registers the only consumer of an address in this JVM: two would each get half of the records.
    *
-   * @param what he would be, for the {@link IllegalStateException} if there is one
+   * @param what describes the consumer, for the {@link IllegalStateException} if one exists
    */
   public <T extends BusRecord> Future<MessageConsumer<BusRecord>> listenAlone(
       String address, String what, Class<T> type, Handler<Message<T>> handler) {
@@ -497,7 +492,7 @@ public final class NodeBus {
         : listen(vertx, address, handler);
   }
 
-  /** All listeners begin here, for Vert.x 5.2 drops what a handler of its event bus throws. */
+  /** Registers every consumer, because Vert.x 5.2 drops what an event-bus handler throws. */
   static <T> MessageConsumer<T> listen(Vertx vertx, String address, Handler<Message<T>> handler) {
     Handler<Message<T>> reporting = message -> {
       try {
@@ -516,8 +511,8 @@ public final class NodeBus {
   }
 
   /**
-   * Takes what goes wrong in a handler that is called now, also later and on another thread: as
-   * Vert.x does, it tells the exception handler of the context, or else the log.
+   * Reports the exceptions of a handler that is called now, also later and from another thread.
+   * Like Vert.x, it uses the context's exception handler, or else the log.
    */
   public Handler<Throwable> reporter() {
     return reporter(vertx);
@@ -529,9 +524,9 @@ public final class NodeBus {
   }
 
   /**
-   * Carries out what an application asks for. What goes wrong is the failure of the future, also
-   * when Vert.x is closed. Its listeners are called on the caller's context, which is told what
-   * they throw: of a future without a context, nobody would be.
+   * Runs an application's call. Any error fails the future, also when Vert.x is closed. Its
+   * listeners run on the caller's context, which gets their exceptions: a future without a context
+   * would lose them.
    */
   public <T> Future<T> call(Supplier<Future<T>> call) {
     try {
@@ -554,19 +549,19 @@ public final class NodeBus {
     }
   }
 
-  /** Does something on a context; where Vert.x is closed, nothing happens any more. */
+  /** Runs a task on a context; does nothing if Vert.x is closed. */
   public void run(Context context, Runnable task) {
     try {
       context.runOnContext(turn -> task.run());
     } catch (RejectedExecutionException closed) {
-      // nobody is there who could hear of it
+      // nothing is left to report this to
     }
   }
 
   /**
-   * Done when what others in this JVM have said so far has been heard, and what they say because of
-   * it. Who takes his leave waits for that before he listens no more: Vert.x warns of each message
-   * that finds nobody.
+   * Completes when the messages sent so far in this JVM, and those that they cause, are delivered.
+   * A consumer waits for that before it unregisters: Vert.x warns of each message without a
+   * consumer.
    */
   public Future<Void> whenAllIsHeard() {
     Context context = vertx.getOrCreateContext();
@@ -579,7 +574,7 @@ public final class NodeBus {
     return Future.join(turns).mapEmpty();
   }
 
-  /** Listens no more; where Vert.x is closed, that is so already. */
+  /** Unregisters consumers; succeeds if Vert.x is closed. */
   public Future<Void> stop(MessageConsumer<?>... consumers) {
     return VertxInternals.eventLoops(vertx).isShuttingDown()
         ? Future.succeededFuture()
@@ -598,12 +593,12 @@ public final class NodeBus {
     return new IllegalStateException("this Vert.x is closed", problem);
   }
 
-  /** Messages and answers that were refused because they carried no record of ours. */
+  /** Messages and replies that were refused because they carried no record of ours. */
   public long refusedCount() {
     return gate.refusedCount();
   }
 
-  /** Answers a message. */
+  /** Replies to a message. */
   public static void answer(Message<? extends BusRecord> question, BusRecord answer) {
     question.reply(answer, REPLY);
   }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Questions under way to other JVMs. The bus lets a question to a JVM that is gone wait for its
- * whole time; here it fails as soon as the cluster knows. May be used from several contexts.
+ * Requests in flight to other JVMs. On the bus a request to a dead JVM waits for its whole timeout;
+ * here it fails as soon as the cluster knows. Thread-safe.
  */
 final class PendingRemoteCalls {
   private static final long LOOK_MILLIS = 200;
@@ -22,13 +22,13 @@ final class PendingRemoteCalls {
   private final Map<String, Set<Promise<?>>> underWay = new HashMap<>();
   private boolean looking;
 
-  /** Nothing is under way; {@code members} are the JVMs that are there now. */
+  /** Creates an empty set; {@code members} supplies the current JVMs. */
   PendingRemoteCalls(Vertx vertx, Supplier<Set<String>> members) {
     this.vertx = vertx;
     this.members = members;
   }
 
-  /** Fails the answer, unless it is there by then, when this JVM leaves. */
+  /** Fails the promise if that JVM leaves before it replies. */
   synchronized void watch(String jvm, Promise<?> answer) {
     underWay.computeIfAbsent(jvm, any -> new LinkedHashSet<>()).add(answer);
     if (!looking) {
@@ -37,7 +37,7 @@ final class PendingRemoteCalls {
     }
   }
 
-  /** There is an answer. */
+  /** The reply has arrived. */
   synchronized void answered(String jvm, Promise<?> answer) {
     Set<Promise<?>> answers = underWay.get(jvm);
     if (answers != null && answers.remove(answer) && answers.isEmpty()) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * it from any thread, because a round trip on the bus for each message would cost more than the message.
  */
 public interface ReaderOffsets extends Shareable {
-  /** A running reader's hold on its name, for one generation. Its calls take effect in their order. */
+  /** A running reader's lease on its name, for one generation. Its calls take effect in order. */
   interface Bookmark {
     /** Where the reader continues, as of now. */
     ReaderPosition position();
@@ -54,9 +54,9 @@ public interface ReaderOffsets extends Shareable {
   }
 
   /**
-   * Takes a name. Gives null if another reader of the node still has it after the timeout.
+   * Acquires a name. Returns null if another reader of the node still has it after the timeout.
    *
-   * @param isFromNow whether a new one begins behind all that there is
+   * @param isFromNow whether a new reader starts after all existing messages
    */
   Future<@Nullable Bookmark> open(String topic, String name, boolean isFromNow, long timeoutMillis);
 

@@ -31,13 +31,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as bytes, for their way to another JVM: a byte for the version, the record's name, and
- * its components in order. Their types say how they are written, so a new record needs no code
- * here.
+ * Encodes records for another JVM: a version byte, the record's name, and its components in order.
+ * Their types determine the encoding, so a new record needs no code here.
  *
- * <p>The JVMs of a node can be replaced one by one. For that, components may be added at the end of
- * a record: an older reader skips them, and a newer one takes null, zero or nothing for what is
- * missing. Any other change is a new version, and an older reader refuses it whole.
+ * <p>The JVMs of a node support rolling upgrades. Components may be added at the end of a record:
+ * an older reader skips them, and a newer one takes null, zero or empty for missing ones. Any other
+ * change is a new version, which an older reader refuses.
  */
 final class RecordCodec {
   /** The only version that is read. */
@@ -211,7 +210,7 @@ final class RecordCodec {
         });
   }
 
-  /** By their names, which unlike their places never change by accident. */
+  /** Encodes constants by name, because ordinals can change by accident. */
   private static Form constant(Class<?> type) {
     Map<String, Object> constants = new HashMap<>();
     for (Object constant : type.getEnumConstants()) {
@@ -280,10 +279,7 @@ final class RecordCodec {
     }
   }
 
-  /**
-   * The components of a record, behind their length; a one stands before each object, a zero for
-   * null.
-   */
+  /** The components of a record, after their length; 1 precedes each object, 0 stands for null. */
   private static final class RecordForm implements Form {
     private final Class<?> type;
     private final Constructor<?> constructor;

@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets only our records in. Whoever is in the cluster can send anything to our addresses: what is
- * no record, or one that this version can't read, is counted, answered with a failure that says
- * why, and logged, one line in ten seconds. May be used from any thread.
+ * Rejects bus messages that are not our records. Any cluster member can send anything to our
+ * addresses. A foreign or undecodable message is counted, failed with the reason, and logged at
+ * most once in ten seconds. Thread-safe.
  */
 final class RecordFilter {
   private static final Logger LOG = LoggerFactory.getLogger(RecordFilter.class);
   private static final long LOG_NANOS = 10_000_000_000L;
   private static final int BAD_REQUEST = 400;
 
-  /** The longest reason that is passed on, in characters; a stranger may have written it. */
+  /** The longest reason that is reported, in characters; it may be untrusted input. */
   private static final int REASON_MAX = 500;
 
   private final AtomicLong refused = new AtomicLong();
@@ -38,7 +38,7 @@ final class RecordFilter {
   }
 
   /**
-   * The record that an answer carries.
+   * The record that a reply carries.
    *
    * @throws ReplyException if it carries none of this type
    */

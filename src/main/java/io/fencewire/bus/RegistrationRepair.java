@@ -20,24 +20,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that the cluster knows who listens in this JVM. Who listens where is kept in a map of
- * the cluster, which can lose an entry when a JVM dies while partitions are on their way, as after
- * a split: whoever it was is deaf there, and nobody tells him. So every JVM looks now and then
- * whether its own entries are there, and puts back what is missing; what Vert.x has entered itself
- * it never takes away. And what a JVM remembers of that map can be behind for good when an event of
- * it was lost: for a while after members have come or gone each JVM adds an entry of its own to all
- * of them, and takes it away again, so that everybody looks. It looks too where others are asked
- * often and nobody listens, so that not each question has to. One per JVM; may be used from several
- * contexts.
+ * Restores this JVM's event-bus registrations in the cluster. The cluster's map can lose an entry
+ * when a JVM dies while partitions migrate, as after a split. The consumer then gets no messages,
+ * and no error. So every JVM polls its own entries and puts back missing ones. It never removes an
+ * entry that Vert.x has made.
+ *
+ * <p>A JVM's cache of that map stays stale if an event was lost. So for a while after a membership
+ * change each JVM adds and removes an entry at each of its addresses, which makes the others
+ * reload.
+ *
+ * <p>It also polls the addresses of the {@link NoHandlerCache}. One per JVM; thread-safe.
  */
 final class RegistrationRepair implements Shareable {
-  /** Between two looks. A deaf listener hears again after that. */
+  /** The poll interval. A lost registration is restored within it. */
   static final long LOOK_MILLIS = 1_000;
 
-  /** So many looks after the members have changed, everybody is made to look. */
+  /** The polls after a membership change at which the other JVMs are made to reload. */
   static final Set<Integer> REMINDERS = Set.of(2, 5, 10, 18);
 
-  /** Of an entry that was put back; those of Vert.x have 0 and more. */
+  /** The sequence number of a restored entry; those of Vert.x are 0 and more. */
   static final long PUT_BACK = -1;
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistrationRepair.class);
@@ -49,8 +50,8 @@ final class RegistrationRepair implements Shareable {
   private final NoHandlerCache vacancies = new NoHandlerCache();
   private final Set<MessageConsumer<?>> consumers = new LinkedHashSet<>();
 
-  // On the context alone: who was there, how many looks ago that changed, where there is an
-  // entry of ours, and what this look has found lost.
+  // Only used on the context: the last members, the polls since they changed, the addresses with an
+  // entry of ours, and those that this poll has found lost.
   private Set<String> members = Set.of();
   private int looksSince;
   private final Set<String> putBack = new HashSet<>();
@@ -60,11 +61,11 @@ final class RegistrationRepair implements Shareable {
     this.vertx = vertx;
     this.cluster = VertxInternals.clusterManager(vertx);
     this.context = VertxInternals.createEventLoopContext(vertx);
-    // On a context of its own it goes on when who called this has been undeployed.
+    // On its own context it keeps running when the caller is undeployed.
     context.runOnContext(turn -> lookLater(keep(hearWhoListens())));
   }
 
-  /** The one of this JVM, which must be one of a cluster. */
+  /** The instance of this JVM, which must be clustered. */
   static RegistrationRepair of(Vertx vertx) {
     return vertx
         .sharedData()
@@ -72,18 +73,18 @@ final class RegistrationRepair implements Shareable {
         .computeIfAbsent(NAME, any -> new RegistrationRepair(vertx));
   }
 
-  /** Looks after this listener's entry until it is unregistered. */
+  /** Watches this consumer's entry until it is unregistered. */
   synchronized <T> MessageConsumer<T> keep(MessageConsumer<T> consumer) {
     consumers.add(consumer);
     return consumer;
   }
 
-  /** Where a JVM is told of addresses at which somebody has begun to listen. */
+  /** The address at which a JVM is notified of new consumers. */
   static String address(String jvm) {
     return NAME + "." + jvm;
   }
 
-  /** Whether it is known that nobody listens there in another JVM. */
+  /** Whether the address is known to have no consumer in another JVM. */
   boolean isVacant(String address) {
     return vacancies.isVacant(address);
   }
@@ -108,7 +109,7 @@ final class RegistrationRepair implements Shareable {
         }));
   }
 
-  /** Only who hears of new listeners may remember that there is none. */
+  /** Only a JVM that is notified of new consumers may cache that there is none. */
   private Future<?> look(boolean hears) {
     try {
       Set<String> now = Set.copyOf(cluster.getNodes());
@@ -144,7 +145,7 @@ final class RegistrationRepair implements Shareable {
         .transform(looked -> lookForOthers(addresses));
   }
 
-  /** One after the other: while the cluster answers nothing, each would hold a worker of Vert.x. */
+  /** Sequential: while the cluster does not reply, each check would hold a Vert.x worker. */
   private Future<Void> look(Iterator<String> addresses, Set<String> listening, boolean reminds) {
     if (!addresses.hasNext()) {
       return Future.succeededFuture();
@@ -155,7 +156,7 @@ final class RegistrationRepair implements Shareable {
         .transform(looked -> look(addresses, listening, reminds));
   }
 
-  /** Where somebody listens, and is known to the cluster unless it has lost it. */
+  /** The addresses whose registration has completed. */
   private synchronized Set<String> listening() {
     consumers.removeIf(consumer -> !consumer.isRegistered());
     Set<String> addresses = new LinkedHashSet<>();
@@ -177,7 +178,7 @@ final class RegistrationRepair implements Shareable {
       Promise<Void> done = VertxInternals.promise(context);
       boolean there = entries.contains(ours);
       boolean missing = listening && !there && (!knownToVertx || reminds);
-      if (missing && listening().contains(address)) { // else he has gone since the look began
+      if (missing && listening().contains(address)) { // else it was unregistered meanwhile
         if (!knownToVertx) {
           lost.add(address);
         }
@@ -195,7 +196,7 @@ final class RegistrationRepair implements Shareable {
     });
   }
 
-  /** Where this JVM is to be reached is kept in such a map, too. */
+  /** This JVM's node info is kept in such a map, too. */
   private Future<Void> lookForThisJvm() {
     Promise<NodeInfo> found = VertxInternals.promise(context);
     cluster.getNodeInfo(cluster.getNodeId(), found);

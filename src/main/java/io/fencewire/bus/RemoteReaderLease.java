@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bookmark of a reader whose node runs in another JVM. It has one request in flight, and the
- * next one carries all offsets since. After a failure it sends nothing more: an offset must not pass
- * a gap or a dead letter that the node may lack. Thread-safe.
+ * The lease of a reader whose node runs in another JVM. It has one request in flight, and the next
+ * one carries all offsets since. After a failure it sends nothing more: an offset must not pass a
+ * gap or a dead letter that the node may lack. Thread-safe.
  */
 final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteReaderLease.class);
 
-  /** An idle reader commits so often, and so hears of seeks and retries. */
+  /** An idle reader commits at this interval, and so learns of seeks and retries. */
   private static final long POLL_MILLIS = 500;
 
   private final Vertx vertx;

@@ -16,10 +16,10 @@ import io.vertx.core.eventbus.ReplyFailure;
 import java.util.function.LongSupplier;
 
 /**
- * One instance of a role, as the servers of the node know it: it listens at an address of its own,
- * where each server's words arrive in order, and at its role's, where anyone may ask; and it says
- * again and again that it is there. A server that misses that for long enough entrusts its
- * connections to another.
+ * Registers one instance of a role, and announces it periodically to the node's servers. The
+ * instance has its own address, where each server's messages arrive in order, and shares its role's
+ * address for requests. A server that misses the announcements for long enough leases its
+ * connections to another instance.
  */
 public final class RoleAnnouncer {
   private final Vertx vertx;
@@ -38,9 +38,9 @@ public final class RoleAnnouncer {
   private boolean ended = true;
 
   /**
-   * An instance that is not there yet.
+   * Creates an instance that is not registered yet.
    *
-   * @param hear is given everything that is said to the instance or to its role
+   * @param hear receives all messages to the instance or to its role
    */
   public RoleAnnouncer(Vertx vertx, NodeBus bus, Start start, Handler<Message<BusRecord>> hear) {
     this.vertx = vertx;
@@ -63,7 +63,7 @@ public final class RoleAnnouncer {
     return instance;
   }
 
-  /** Listens, and then says so; it may begin again after it has ended. */
+  /** Registers, and then announces the instance. It may be called again after {@link #end}. */
   public Future<?> begin() {
     ended = false;
     own = bus.listen(bus.addresses().instance(instance), this::heard);
@@ -71,7 +71,7 @@ public final class RoleAnnouncer {
     return Future.join(own.completion(), shared.completion()).onSuccess(registered -> beat());
   }
 
-  /** Takes its leave, if it is there, and listens no more. */
+  /** Announces the instance's departure, if it is registered, and unregisters. */
   public Future<?> end() {
     if (ended) {
       return Future.succeededFuture();

@@ -31,8 +31,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A role's way to the servers: stamps deadlines in each server's own clock, bounds what is in
- * flight, and turns a silent bus into {@link Outcome#UNKNOWN}. Belongs to one verticle.
+ * A role's client of the servers: stamps deadlines in each server's own clock, bounds the commands
+ * in flight, and turns a bus timeout into {@link Outcome#UNKNOWN}. Belongs to one verticle.
  */
 public final class ServerClient {
   /** How long a command stays executable, by default. */
@@ -41,7 +41,7 @@ public final class ServerClient {
   /** How many commands to one server may be unanswered, and as many requests to its peers. */
   public static final int IN_FLIGHT_MAX = 1024;
 
-  /** How many servers are known at a time; the one heard of first is forgotten first. */
+  /** How many servers are known at a time; the oldest is evicted first. */
   public static final int SERVERS_MAX = 64;
 
   private static final long ANSWER_MILLIS = 6_000;
@@ -60,10 +60,10 @@ public final class ServerClient {
   }
 
   /**
-   * Takes in the reading that came with any event of a server.
+   * Records the clock reading of a server's event.
    *
-   * @return false if something that the server said later was heard before: then what this says of
-   *     the whole server is no longer true
+   * @return false if a later event of the server has overtaken it: then its view of the whole
+   *     server is stale
    */
   public boolean heard(RoleMessage message) {
     Line line = line(message.serverId());
@@ -97,9 +97,9 @@ public final class ServerClient {
   }
 
   /**
-   * Asks a peer something, over the connection that the server has to it now.
+   * Sends a request to a peer, over the server's current connection to it.
    *
-   * @param nanos how long the answer is waited for
+   * @param nanos the timeout
    */
   public Future<Replied> ask(
       ServerId server, PeerId peer, String topic, long call, Bytes body, long nanos) {
@@ -123,7 +123,7 @@ public final class ServerClient {
     return command(server, deadline -> new ServerCommand.Open(peer, topic, end, deadline), kind);
   }
 
-  /** What it means for a request that the server has not said how it ended. */
+  /** The failure of a request that got no reply from the server. */
   private static Failure failure(Outcome outcome) {
     return switch (outcome) {
       case STALE -> Failure.NOT_CONNECTED;
@@ -138,20 +138,20 @@ public final class ServerClient {
         token.serverId(), deadline -> new ServerCommand.CloseConnection(token, deadline, reason));
   }
 
-  /** Has a server refuse an identity for a while, and close what that holds there. */
+  /** Has a server ban an identity for a while, and close its connections. */
   public Future<Answer> ban(ServerId server, PeerId peer, long nanos) {
     return command(server, deadline -> new ServerCommand.Ban(peer, nanos, deadline));
   }
 
-  /** Has the Pings of a server say that the node has these blocks; null for the first alone. */
+  /** Has a server advertise these blocks in its Pings; null for only the first block. */
   public Future<BlocksTold> tellBlocks(ServerId server, @Nullable BlockLocators blocks) {
     Kind<BlocksTold> kind = new Kind<>(BlocksTold.class, ANSWER_MILLIS, BlocksTold::undone);
     return command(server, deadline -> new ServerCommand.TellBlocks(blocks, deadline), kind);
   }
 
   /**
-   * Writes what one turn of gossip has for a server, and tells it how much was taken in. Nothing is
-   * answered; a server that was never heard of has no connection of ours.
+   * Sends one turn's writes of gossip to a server, with the bytes consumed. There is no reply. An
+   * unknown server has no connection of ours.
    */
   public void write(
       ServerId server, List<ServerCommand.Write> writes, Map<ConnectionToken, Long> taken) {
@@ -167,7 +167,7 @@ public final class ServerClient {
     return dial(server, target, false);
   }
 
-  /** Has a server dial an address, and hang up as soon as the peer has proven its identity. */
+  /** Probes an address: the server dials, and closes as soon as the peer has authenticated. */
   public Future<ConnectAnswer> look(ServerId server, ListenAddress address) {
     return dial(server, address, true);
   }
@@ -178,24 +178,24 @@ public final class ServerClient {
     return command(server, deadline -> new ServerCommand.Connect(target, deadline, looks), kind);
   }
 
-  /** Asks a server for all it has; it need not be known. */
+  /** Requests a server's snapshot; the server need not be known. */
   public Future<Inspection> inspect(ServerId server) {
     return line(server).inspect();
   }
 
   /**
-   * What a server showed when it was asked.
+   * The result of a snapshot request.
    *
-   * @param outcome WRITTEN if it showed something, STALE if it is gone, else why it did not
+   * @param outcome WRITTEN with a snapshot, STALE if the server is gone, else why there is none
    */
   public record Inspection(Outcome outcome, @Nullable Snapshot snapshot) {
-    /** Whether it may be there, and have anything. */
+    /** Whether the server did not reply, but may still hold connections. */
     public boolean isSilent() {
       return outcome != Outcome.WRITTEN && outcome != Outcome.STALE;
     }
   }
 
-  /** Commands whose fate the bus did not tell. */
+  /** Commands with an unknown outcome. */
   public long unknownCount() {
     return unknown;
   }
@@ -229,15 +229,15 @@ public final class ServerClient {
     return line;
   }
 
-  /** An answer made here, when the server gave none. */
+  /** Makes a local reply when the server gave none. */
   private interface Substitute<T> {
     T of(Outcome outcome, long reading);
   }
 
-  /** What a command is answered with, and within which time. */
+  /** The reply type and the timeout of a command. */
   private record Kind<T>(Class<T> type, long millis, Substitute<T> substitute) {}
 
-  /** What is kept for one server. */
+  /** The state for one server. */
   private final class Line {
     private final ServerId server;
     private NodeBus.RemoteListener listener;
@@ -289,7 +289,7 @@ public final class ServerClient {
     }
 
     /**
-     * Whether the server was gone before it heard; one in another JVM may have done it, and died.
+     * Whether the server was gone before the command; a remote one may have run it and then died.
      */
     private boolean wasGone(Throwable problem) {
       return NodeBus.isAbsence(problem) && listener.jvm().equals(bus.jvm());

@@ -6,8 +6,8 @@ import io.vertx.core.shareddata.LocalMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The waits of a stop that have a configured limit, such as a drain. The program does not take a stop
- * for hung while one of them runs.
+ * Tracks the bounded waits of a shutdown, such as a drain. The program does not treat a shutdown as
+ * hung while one of them runs.
  */
 public final class StopWaitTracker {
   private static final AtomicLong IDS = new AtomicLong();

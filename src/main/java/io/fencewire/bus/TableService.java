@@ -15,19 +15,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node does for the tables of its applications: it keeps them for the next start, and gives
- * them to other nodes.
+ * The node's service for the last-value tables of its applications: it persists them for the next
+ * start, and serves them to other nodes.
  */
 public interface TableService extends Shareable {
-  /** A table as long as an application has it. */
+  /** An open table of an application. */
   interface Holder extends Shareable {
-    /** Whether it has all there is. */
+    /** Whether it has all known values. */
     boolean isComplete();
 
-    /** Whether it has taken in its file. Saving it before that would lose the file's values. */
+    /** Whether it has loaded its file. Saving it before that would lose the file's values. */
     boolean isLoaded();
 
-    /** Whether it has taken in anything since the last call. */
+    /** Whether it has changed since the last call. */
     boolean takeChanged();
 
     /** What it has now. */
@@ -46,7 +46,7 @@ public interface TableService extends Shareable {
     /** Its node now runs in this JVM. Called on any thread. */
     void nodeHasStarted();
 
-    /** Nothing more comes. */
+    /** Its node has stopped: no more updates arrive. */
     void nodeHasEnded();
   }
 
@@ -97,16 +97,16 @@ public interface TableService extends Shareable {
   record Saved(List<Kept> batches, @Nullable Coverage coverage) {}
 
   /**
-   * An application has a table from now on.
+   * Registers an open table.
    *
    * @return what its file or an open table of that name has; null if there is nothing
    */
   Future<@Nullable Saved> open(String topic, String name, Holder holder);
 
-  /** Keeps a table for the next start, if it is the oldest open one of its name. */
+  /** Persists a table for the next start, if it is the oldest open one of its name. */
   Future<Void> save(String topic, String name, Holder holder);
 
-  /** The application has it no more. */
+  /** Unregisters a table. */
   Future<Void> close(String topic, String name, Holder holder);
 
   /** How many bytes a table may have. */

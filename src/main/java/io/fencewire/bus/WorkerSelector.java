@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the node for a request that any may answer. Applications call it from any thread, in the
- * JVM where the node runs: a round trip on the bus would cost more than the request.
+ * Selects the node for a load-balanced request. Applications call it from any thread, in the JVM
+ * where the node runs: a round trip on the bus would cost more than the request.
  */
 public interface WorkerSelector extends Shareable {
   /**
@@ -20,8 +20,8 @@ public interface WorkerSelector extends Shareable {
    *
    * @param isHere whether it is this node itself
    * @param isRestarting whether it has drained, and is not known to be back
-   * @param slowMillis after so long another one may be asked as well
-   * @param ending is told what became of the request, if there is a node
+   * @param slowMillis the delay after which a hedged request may be sent
+   * @param ending receives the outcome of the request, if there is a node
    */
   record Choice(
       @Nullable PeerId peer,
@@ -32,25 +32,25 @@ public interface WorkerSelector extends Shareable {
       String why,
       Ending ending) {}
 
-  /** What became of a request. */
+  /** Receives the outcome of a request. */
   interface Ending {
     /**
      * The request has ended.
      *
      * @param failure null if it was answered
-     * @param way how much of the time its bytes were under way, in nanoseconds
+     * @param way the network's share of its time, in nanoseconds
      * @param isHandedBack whether the node refused it because it drains
      */
     void told(@Nullable Failure failure, long way, boolean isHandedBack);
   }
 
   /**
-   * Chooses one, now or when one has room.
+   * Selects a node, now or when one has capacity.
    *
-   * @param without those that have the request already; then the answer comes at once
+   * @param without those that have the request already; then the choice is immediate
    * @param tries how many nodes have had it
    * @param age how long ago the application has made it, in nanoseconds: the oldest goes first
-   * @param timeoutNanos how long the application still waits for its answer, in nanoseconds
+   * @param timeoutNanos the rest of the application's timeout, in nanoseconds
    */
   void choose(
       Service service,

@@ -1,6 +1,6 @@
 /**
- * How the roles of one node talk: addresses, commands, events, and the codec that carries them over
- * the Vert.x event bus, as they are or as bytes.
+ * Event-bus communication within one node: addresses, clients, codecs and cluster support. Records
+ * pass by reference within a JVM, and as bytes between JVMs.
  */
 @NullMarked
 package io.fencewire.bus;

@@ -3,7 +3,7 @@ package io.fencewire.common;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A map that forgets its eldest entry for a new one when it is full. */
+/** A map with a size limit; it evicts its eldest entry. */
 public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
   private static final long serialVersionUID = 1;
 
@@ -32,7 +32,7 @@ public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
     return isOver;
   }
 
-  /** How many entries were forgotten for new ones. */
+  /** How many entries were evicted. */
   public long forgotten() {
     return forgotten;
   }

@@ -20,7 +20,7 @@ public final class EnumCounters<E extends Enum<E>> {
     counts.merge(kind, 1L, Long::sum);
   }
 
-  /** Puts them among others, each under this prefix and its {@link EnumNames}. */
+  /** Adds the counters to a map, each under this prefix and its name by {@link EnumNames}. */
   public void into(Map<String, Long> named, String prefix) {
     counts.forEach((kind, count) -> named.put(prefix + EnumNames.of(kind), count));
   }

@@ -2,7 +2,7 @@ package io.fencewire.common;
 
 import java.util.Locale;
 
-/** The word for a constant in logs, JSON, figures and configurations. */
+/** The names of enum constants in logs, JSON, metrics and configuration. */
 public final class EnumNames {
   private EnumNames() {}
 

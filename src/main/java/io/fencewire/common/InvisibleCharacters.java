@@ -6,14 +6,14 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
- * Letters that a person does not see in a text that was typed or copied, such as a space at its end,
- * or takes for others, such as a dash for a hyphen.
+ * Finds characters in typed or pasted strings that are invisible, such as a trailing space, or that
+ * look like others, such as a dash for a hyphen.
  */
 public final class InvisibleCharacters {
-  /** They have no ink, and Unicode counts them as letters and symbols. */
+  /** These are blank, though Unicode counts them as letters and symbols. */
   private static final String BLANKS = "\u034f\u115f\u1160\u2800\u3164\uffa0";
 
-  /** What is wrong with a text that {@link #areLost}, and what to do. */
+  /** The error message for a string for which {@link #areLost} is true. */
   public static final String LOST = "has characters that the JVM could not decode in this locale;"
       + " set LC_ALL=C.UTF-8, or another locale with the encoding in which they are written";
 
@@ -22,16 +22,14 @@ public final class InvisibleCharacters {
 
   private InvisibleCharacters() {}
 
-  /**
-   * A text in a message: as it is, or if it has letters that nobody sees, in quotes with their codes.
-   */
+  /** A string for a message: unchanged, or quoted and escaped if it has invisible characters. */
   public static String shown(String text) {
     boolean seen =
         text.equals(text.strip()) && text.codePoints().noneMatch(InvisibleCharacters::isInvisible);
     return seen ? text : quoted(text);
   }
 
-  /** A text in quotes, with the codes of the letters that nobody sees. */
+  /** A string in quotes, with invisible characters escaped. */
   public static String quoted(String text) {
     StringBuilder shown = new StringBuilder("'");
     text.codePoints().forEach(letter -> {
@@ -45,7 +43,7 @@ public final class InvisibleCharacters {
   }
 
   /**
-   * Whether some were lost on the way here: without a locale, the JVM reads ASCII alone from the
+   * Whether characters were lost in decoding: without a locale, the JVM reads only ASCII from the
    * command line and the environment.
    */
   public static boolean areLost(String text) {
@@ -53,9 +51,9 @@ public final class InvisibleCharacters {
   }
 
   /**
-   * What a text has that was hardly meant, such as {@code U+200B (ZERO WIDTH SPACE)}: a letter that
-   * nobody sees or that is written in parts, a space at an end, quotes around all of it; else an
-   * empty text.
+   * Describes a likely mistake in a string, such as {@code U+200B (ZERO WIDTH SPACE)}: an invisible
+   * or combining character, a leading or trailing space, or enclosing quotes. Empty if there is
+   * none.
    */
   public static String unmeant(String text) {
     String invisible = first(text, InvisibleCharacters::isInvisible);
@@ -74,8 +72,8 @@ public final class InvisibleCharacters {
   }
 
   /**
-   * What may be wrong with a text that should have been plain, for the end of a message: what was
-   * hardly meant, or the first letter that is not of ASCII; an empty text if there is nothing.
+   * A suffix for an error about a string that should be plain ASCII: a likely mistake, or the first
+   * non-ASCII character. Empty if there is none.
    */
   public static String hint(String text) {
     String unmeant = unmeant(text);

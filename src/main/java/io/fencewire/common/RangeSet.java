@@ -5,7 +5,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers that are there, as ranges without holes: the first number of each, and its last. */
+/** A set of numbers, stored as disjoint inclusive ranges. */
 public final class RangeSet {
   /** Higher than every number. */
   public static final long NONE = Long.MAX_VALUE;
@@ -16,12 +16,12 @@ public final class RangeSet {
   private long low = 1;
   private long high;
 
-  /** One more is there. */
+  /** Adds a number. */
   public void add(long number) {
     add(number, number);
   }
 
-  /** All of these are there. */
+  /** Adds an inclusive range. */
   public void add(long from, long to) {
     if (isEmpty()) {
       low = from;
@@ -50,7 +50,7 @@ public final class RangeSet {
     set(runs);
   }
 
-  /** These are there no more. */
+  /** Removes an inclusive range. */
   public void remove(long from, long to) {
     if (tree != null || (from > low && from <= high)) {
       removeFromTree(from, to);
@@ -96,7 +96,7 @@ public final class RangeSet {
     high = only == null ? 0 : only.getValue();
   }
 
-  /** Whether this one is there. */
+  /** Whether the set contains this number. */
   public boolean has(long number) {
     if (tree == null) {
       return low <= number && number <= high;
@@ -161,7 +161,7 @@ public final class RangeSet {
     return copy;
   }
 
-  /** The lowest number from this one on that is there; {@link #NONE} if there is none. */
+  /** The lowest member from this number on; {@link #NONE} if there is none. */
   public long next(long from) {
     if (has(from)) {
       return from;
@@ -173,7 +173,7 @@ public final class RangeSet {
     return later == null ? NONE : later;
   }
 
-  /** The lowest number from this one on that is not there. */
+  /** The lowest number from this one on that is not a member. */
   public long nextAbsent(long from) {
     if (tree == null) {
       return has(from) ? high + 1 : from;

@@ -10,8 +10,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The text of a file, as an editor has saved it: UTF-8, or what the byte order mark at its beginning
- * says. Any other encoding is refused, for its letters could only be guessed.
+ * Decodes a text file as UTF-8, or by its byte order mark. Any other encoding is refused, because
+ * it could only be guessed.
  */
 public final class TextFileDecoder {
   private static final List<Charset> MARKED =
@@ -42,7 +42,7 @@ public final class TextFileDecoder {
   }
 
   /**
-   * Decodes a file whose letters beyond ASCII are in comments alone: what is broken is U+FFFD there.
+   * Decodes a file that has non-ASCII characters only in comments; malformed bytes become U+FFFD.
    *
    * @throws IllegalArgumentException if it is UTF-16 without a mark, or no text
    */
@@ -71,7 +71,7 @@ public final class TextFileDecoder {
         && ByteBuffer.wrap(content, 0, mark.length).equals(ByteBuffer.wrap(mark));
   }
 
-  /** Where the first bytes are that the encoding does not have, or -1. */
+  /** The offset of the first malformed byte, or -1. */
   private static int firstBroken(byte[] content, Charset charset) {
     CharsetDecoder decoder = charset.newDecoder();
     ByteBuffer in = ByteBuffer.wrap(content);

@@ -1,4 +1,4 @@
-/** What Java lacks and every room may use. */
+/** Small utilities that every package may use. */
 @NullMarked
 package io.fencewire.common;
 

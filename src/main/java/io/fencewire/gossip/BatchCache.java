@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accepted batches of all logs, in the order in which they were accepted, as far as there is
- * room: the oldest go first, and topics in use have the most of it. Each link and each subscriber
- * reads it at its own pace. Here the topics of retention rules count as topics in use.
+ * The in-memory cache of accepted batches of all logs, in arrival order. The oldest are evicted
+ * first, and topics in use get the larger quota. Topics with retention rules count as in use. Each
+ * link and each subscriber has its own read position.
  */
 final class BatchCache {
   private final long bytesMax;
@@ -35,8 +35,8 @@ final class BatchCache {
   private final GossipCounters tally;
   private final Set<LogState> advanced = new LinkedHashSet<>();
 
-  // The newest are in a ring, all of them. Older ones that were spared, because others had to make
-  // room, stand beside it, by row and position.
+  // The ring holds the newest batches without holes. Older ones that eviction has spared are kept
+  // beside it, by retention class and position.
   private @Nullable CachedBatch[] ring = new CachedBatch[1_024];
   private long begin;
   private long end;
@@ -47,7 +47,7 @@ final class BatchCache {
   // For each age limit in milliseconds, the position before which all is older.
   private final Map<Long, Long> expiredUpTo = new HashMap<>();
 
-  /** An empty journal. */
+  /** Creates an empty cache. */
   BatchCache(
       long bytesMax,
       ItemFormat form,
@@ -95,7 +95,7 @@ final class BatchCache {
     store.refuse(batch);
   }
 
-  /** Takes a batch that this node has had before it started. */
+  /** Restores a batch that this node stored before it started. */
   void restore(LogState log, JournalRecord stored, CachedBatch.Use use, long acceptedAt, long now) {
     CachedBatch entry = hold(log, stored.batch(), List.of(), use, acceptedAt, now);
     entry.handOver();
@@ -141,7 +141,7 @@ final class BatchCache {
     return row == RetentionClass.WANTED ? 0 : 1;
   }
 
-  /** Drops the batches that are too old for their row. */
+  /** Drops the batches that are too old for their retention class. */
   void expire(JournalOptions options, long now) {
     for (long keepMillis :
         options.rows().stream().mapToLong(options::keepMillis).distinct().toArray()) {
@@ -173,7 +173,7 @@ final class BatchCache {
     drop(entry);
   }
 
-  /** A topic is in use now: what there is of it has the room of such topics. */
+  /** Moves the batches of a topic that has come into use to the quota of such topics. */
   void wants(Iterable<LogState> topic) {
     for (LogState log : topic) {
       CachedBatch entry = log.heldFrom(0);
@@ -195,12 +195,12 @@ final class BatchCache {
     return spared.computeIfAbsent(row, none -> new TreeMap<>());
   }
 
-  /** Subscribers may read on in this log: a batch was accepted, refused or given up. */
+  /** Marks a log as readable: a batch was accepted, refused or given up. */
   void advanced(LogState log) {
     advanced.add(log);
   }
 
-  /** The logs in which subscribers may read on, since this was asked last. */
+  /** Returns the logs marked as readable since the last call. */
   List<LogState> takeAdvanced() {
     if (advanced.isEmpty()) {
       return List.of();
@@ -210,12 +210,12 @@ final class BatchCache {
     return taken;
   }
 
-  /** The position that the next one gets. */
+  /** The position of the next batch. */
   long end() {
     return end;
   }
 
-  /** The batch at a position; null if it has made room for others. */
+  /** The batch at a position; null if it was evicted. */
   @Nullable
   CachedBatch at(long position) {
     if (position >= begin) {
@@ -265,7 +265,7 @@ final class BatchCache {
     return entry.acceptedAt();
   }
 
-  /** The place up to which a reader has to be so that it loses nothing soon. */
+  /** The position that a reader must have reached to be safe from the next evictions. */
   long halfway() {
     return bytes() < bytesMax / 2 ? 0 : begin + (end - begin) / 2;
   }
@@ -279,12 +279,12 @@ final class BatchCache {
     return bytes[0] + bytes[1];
   }
 
-  /** How much of that are topics in use. */
+  /** The bytes of topics in use. */
   long wantedBytes() {
     return bytes[slot(RetentionClass.WANTED)];
   }
 
-  /** The oldest of a row; those before it in the ring are spared. */
+  /** Takes the oldest batch of a retention class; those before it in the ring are spared. */
   private CachedBatch oldest(RetentionClass row) {
     Map.Entry<Long, CachedBatch> first = rowOf(row).pollFirstEntry();
     CachedBatch entry = first == null ? null : first.getValue();

@@ -17,11 +17,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes our own logs, one for each topic. What is to be published waits here, in its order, until
- * it is judged and there is room.
+ * Signs messages and appends them to this node's logs, one for each topic. Publishes queue here in
+ * order until they are validated and the cache has capacity.
  */
 final class BatchWriter {
-  /** Bytes that may wait. */
+  /** The capacity of the publish queue, in bytes. */
   static final long WAITING_MAX = 32L * 1024 * 1024;
 
   private static final int OVERHEAD = 64;
@@ -38,9 +38,9 @@ final class BatchWriter {
   private boolean hasSibling;
 
   /**
-   * Without a signer nothing is signed: such batches never leave the node. Peers get what is in
-   * them one by one, and may have room for some alone. So each message has a batch of its own, and
-   * comes again by itself.
+   * Without a signer nothing is signed, and batches never leave the node. Peers get their messages
+   * one by one, and may have capacity for only some. So each message gets its own batch, and is
+   * retried separately.
    *
    * @param start grows with each start of this identity; 0 is its first one
    */
@@ -58,7 +58,7 @@ final class BatchWriter {
     this.firstTopic = random.nextLong();
   }
 
-  /** Where one log has got to, and what waits for it. */
+  /** The end of one log, and the publishes queued for it. */
   private static final class Pen {
     private LogId log;
     private final ArrayDeque<Draft> drafts = new ArrayDeque<>();
@@ -71,7 +71,7 @@ final class BatchWriter {
     }
   }
 
-  /** What an application wants published. */
+  /** A queued publish. */
   static final class Draft {
     private final Publish command;
     private final long time;
@@ -87,7 +87,7 @@ final class BatchWriter {
       this.open = rulings.length;
     }
 
-    /** The validator has said this of one message. */
+    /** Records the validation result of one message. */
     void judged(int index, ValidationResult ruling) {
       rulings[index] = ruling;
       open--;
@@ -109,7 +109,7 @@ final class BatchWriter {
     return self;
   }
 
-  /** Whether what it writes is for peers, who hold us to a budget. */
+  /** Whether its batches go to peers, which enforce a rate limit. */
   boolean signs() {
     return signs;
   }
@@ -162,7 +162,7 @@ final class BatchWriter {
     return pen(topic).log;
   }
 
-  /** Takes something that is to be published; null if there is no room for it. */
+  /** Queues a publish; null if the queue is full. */
   @Nullable
   Draft draft(Publish command, long time, Consumer<Published> answer) {
     Draft draft = new Draft(command, time, answer);
@@ -175,12 +175,12 @@ final class BatchWriter {
     return draft;
   }
 
-  /** How many drafts wait. */
+  /** The number of queued publishes. */
   int waiting() {
     return waiting;
   }
 
-  /** Writes the next draft of this topic; empty if there is none that is judged. */
+  /** Writes the next draft of this topic; empty if there is none, or it is not validated yet. */
   List<Batch> next(String topic, long now) {
     Pen pen = pen(topic);
     List<Batch> batches = List.of();
@@ -217,7 +217,7 @@ final class BatchWriter {
     return batches;
   }
 
-  /** Writes messages, in as few batches as it takes: each has one signature. */
+  /** Writes messages in as few batches as possible, because each costs one signature. */
   List<Batch> write(String topic, List<Bytes> messages, long time) {
     Pen pen = pen(topic);
     List<Batch> batches = new ArrayList<>();

@@ -7,12 +7,12 @@ import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An accepted batch at its place in the journal. */
+/** An accepted batch and its position in the {@link BatchCache}. */
 final class CachedBatch {
-  /** How exactly its age is told. */
+  /** The resolution of the age that is sent with it. */
   private static final long AGE_STEP_MILLIS = 50;
 
-  /** What a batch costs beside its bytes; and the first one of a log, with the log. */
+  /** The memory overhead of a batch; and of a log's first batch, including the log. */
   private static final int OVERHEAD = 256;
 
   private static final int LOG_OVERHEAD = 1_024;
@@ -30,15 +30,15 @@ final class CachedBatch {
   private Batch passed;
   private boolean handedOver;
 
-  /** What an accepted batch is good for. */
+  /** Who gets an accepted batch. */
   enum Use {
-    /** Subscribers get it, and peers. */
+    /** Subscribers and peers. */
     ALL,
-    /** Peers with extensions get it: all others have had the same content from another log. */
+    /** Only peers with extensions: all others have had the same content from another log. */
     PEERS,
-    /** Peers get it: subscribers have had the same content before anybody had vouched for it. */
+    /** Only peers: subscribers have had the same content before an author vouched for it. */
     VOUCHED,
-    /** Subscribers get it: no validator has judged it, and peers may drop us for it. */
+    /** Only subscribers: it is not validated, and peers may disconnect us for it. */
     SUBSCRIBERS;
 
     boolean isForSubscribers() {
@@ -52,10 +52,10 @@ final class CachedBatch {
   }
 
   /**
-   * One that is held from now on.
+   * Creates an entry.
    *
    * @param items what peers without extensions are sent for it; of most topics nothing
-   * @param row with which others it shares the room
+   * @param row the retention class whose quota it uses
    */
   CachedBatch(
       LogState log,
@@ -86,7 +86,7 @@ final class CachedBatch {
     return batch;
   }
 
-  /** The batch as it is passed on now, with its age. All links get the same object in a turn. */
+  /** The batch to forward now, with its current age. All links share one object in a turn. */
   Batch passedOn(long now) {
     long age = batch.age() + (now - acceptedAt) / 1_000_000;
     if (age - passed.age() > AGE_STEP_MILLIS) {
@@ -95,7 +95,7 @@ final class CachedBatch {
     return passed;
   }
 
-  /** When it was published, as far as those know who have passed it on. */
+  /** When it was published, by the age that the forwarding nodes reported. */
   long publishedAt() {
     return acceptedAt - batch.age() * 1_000_000;
   }
@@ -119,7 +119,7 @@ final class CachedBatch {
     row = RetentionClass.WANTED;
   }
 
-  /** What it takes of the journal's bytes. */
+  /** Its size in the cache, in bytes. */
   int cost() {
     return cost;
   }
@@ -153,12 +153,12 @@ final class CachedBatch {
     handedOver = true;
   }
 
-  /** The server had no room for it. */
+  /** The server's send queue was full. */
   void takeBack() {
     handedOver = false;
   }
 
-  /** Whether this link has sent it, so that it need not get it. */
+  /** Whether this link has sent it, and so does not need it. */
   boolean cameFrom(GossipLink link) {
     return holders.contains(link);
   }

@@ -4,19 +4,19 @@ import io.fencewire.protocol.wire.Batch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that an author's clock is ahead of ours: by the time of a message, and by how long it has
- * been on its way. A clock that is behind can't be told from a way on which some node slept.
+ * Detects that an author's clock is ahead of ours, from a batch's timestamp and age. A clock that
+ * is behind can't be told from a forwarding node that was suspended.
  */
 final class ClockSkewDetector {
-  /** Clocks that are set by the network differ by less. */
+  /** Clocks that NTP synchronizes differ by less. */
   private static final long TOLERATED_MILLIS = 30_000;
 
-  /** One author is named in so long. If our own clock is wrong, all the others differ from it. */
+  /** One warning in this interval. If our own clock is wrong, all authors would cause one. */
   private static final long PAUSE_MILLIS = 600_000;
 
   private @Nullable Long toldAt;
 
-  /** What there is to say about the author of a batch that has just come; mostly nothing. */
+  /** A warning about the author of a batch that has just arrived; usually null. */
   @Nullable
   String compare(Batch batch, long wallMillis) {
     long ahead = batch.time() + batch.age() - wallMillis;

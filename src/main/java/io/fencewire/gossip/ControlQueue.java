@@ -16,20 +16,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The short messages of a link: who has what, and who sends it. What the server had no room for is
- * said again, and nothing else with it.
+ * The outgoing control messages of a link: who has which batches, and who sends them. A message
+ * that the server's full queue refused is retried on its own.
  */
 final class ControlQueue {
   /**
-   * How long after a batch the other end is told what there is. That names batches that were sent,
-   * too: they may be lost.
+   * The delay from a batch to its announcement. Sent batches are announced too: they may be lost.
    */
   static final long ANNOUNCE_NANOS = 1_000_000_000L;
 
-  /** While batches go on coming the other end is told so often. */
+  /** The announcement interval while batches keep arriving. */
   static final long FLOWING_NANOS = 3_000_000_000L;
 
-  /** Ranges in one message, and messages in one turn: many topics are told one part at a time. */
+  /** Ranges in one message, and messages in one turn: many topics are announced in parts. */
   private static final int RANGES_MAX = 256;
 
   private static final int HAVES_MAX = 4;
@@ -37,7 +36,7 @@ final class ControlQueue {
 
   private static final int RANGES_PER_LOG = 4;
 
-  /** The last ones that were handed over: one of them may come back. */
+  /** How many sent messages are kept for a retry. */
   private static final int REMEMBERED_MAX = 64;
 
   private final Set<LogState> untold = new LinkedHashSet<>();
@@ -49,14 +48,14 @@ final class ControlQueue {
   private final ArrayDeque<WireMessage> unsaid = new ArrayDeque<>();
   private long count;
 
-  /** The other end is to be told of this log at once. */
+  /** Announces this log immediately. */
   void tell(LogState log, long now) {
     untold.add(log);
     urgent = true;
     tellAt = now;
   }
 
-  /** The other end is to be told of this log when no more comes, or after a while. */
+  /** Announces this log when it is idle, or after the announcement interval. */
   void tellLater(LogState log, long now) {
     if (untold.isEmpty()) {
       untoldSince = now;
@@ -68,14 +67,14 @@ final class ControlQueue {
     }
   }
 
-  /** When something is to be said; null if there is nothing. */
+  /** When the next announcement is due; null if there is none. */
   @Nullable
   Long deadline() {
     return tellAt;
   }
 
   /**
-   * Says what is to be said by now.
+   * Sends the retries and the announcements that are due.
    *
    * @param isKnown whether the other end knows of these already
    */
@@ -103,14 +102,14 @@ final class ControlQueue {
     tellAt = urgent ? Long.valueOf(now + PAUSE_NANOS) : null;
   }
 
-  /** The name of a message that is handed over, as a place before the journal's first. */
+  /** Assigns an id to an outgoing message. It is negative, unlike a cache position. */
   long name(WireMessage message) {
     long name = -2 - count++;
     handed.put(name, message);
     return name;
   }
 
-  /** The server had no room for the message of this name. */
+  /** Queues the message with this id for a retry: the server's queue was full. */
   void refused(long name) {
     WireMessage message = handed.remove(name);
     if (message != null) {

@@ -4,11 +4,11 @@ package io.fencewire.gossip;
 enum GossipCounter {
   /** Messages that applications of this node have published. */
   PUBLISHED,
-  /** Messages that were refused: they can't be published, or there was no room for them. */
+  /** Messages that were refused: they are invalid, or the publish queue was full. */
   UNPUBLISHED,
   /** Batches and items that came from others, copies included. */
   RECEIVED,
-  /** Copies of what was known already. */
+  /** Duplicates of known batches and items. */
   DUPLICATES,
   /** Batches that were accepted, our own included. */
   ACCEPTED,
@@ -22,24 +22,24 @@ enum GossipCounter {
   FORGED,
   /** Batches and items that a validator has rejected. */
   REJECTED,
-  /** Batches and items that a validator wanted forgotten. */
+  /** Batches and items that a validator has ignored. */
   IGNORED,
-  /** Batches whose validator did not answer in time. */
+  /** Batches whose validator timed out. */
   UNJUDGED,
-  /** Batches of logs that are not listened to, because their last batches were all rejected. */
+  /** Batches of logs that are muted, because their last batches were all rejected. */
   MUTED,
   /** Messages with nothing in them that gossip can use. */
   UNFIT,
   /** Batches handed to a server for one peer, or to another instance. */
   PUSHED,
-  /** Batches that a server had no room for; they are sent later. */
+  /** Batches that a server's full queue refused; they are sent later. */
   REFUSED,
-  /** Batches that we have asked others for. */
+  /** Batches requested from others. */
   ASKED,
   /** Batches that no peer had any more. */
   LOST,
-  /** Batches that the journal had no more room for. */
+  /** Batches evicted from the full cache. */
   EXPIRED,
-  /** Messages of a connection that no server has told us of. */
+  /** Messages of a connection that no server has announced. */
   STRANGERS
 }

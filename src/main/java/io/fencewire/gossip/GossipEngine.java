@@ -49,30 +49,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages for everybody. What happens comes in here, with the time, and goes to the part that it
- * concerns:
+ * The state machine of publish/subscribe. It takes each event, with the time, to its stage:
  *
  * <ol>
- *   <li>{@link PublishPipeline} writes what an application says into a log of ours, signed.
- *   <li>Every accepted batch is in the {@link BatchCache}, and each {@link GossipLink} reads it there: it
- *       sends the batch to the other end, or says that it has it.
- *   <li>The other node recognises copies, and has the batch checked and judged, in {@link ValidationPipeline}.
- *   <li>{@link SourceSelector} sees to it that each log comes by one link, and {@link RepairScheduler} fetches what
- *       has not come.
- *   <li>{@link SubscriptionRegistry} give what is in the journal to applications.
- *   <li>{@link ReplicationEngine} stores it, fetches what gossip has missed, and serves replays.
+ *   <li>{@link PublishPipeline} signs an application's messages and appends them to our log.
+ *   <li>Every accepted batch goes into the {@link BatchCache}. Each {@link GossipLink} reads it
+ *       there, and pushes or announces it.
+ *   <li>On the other node, {@link ValidationPipeline} deduplicates, verifies and validates it.
+ *   <li>{@link SourceSelector} chooses one link to push each log, and {@link RepairScheduler}
+ *       fetches missing batches.
+ *   <li>{@link SubscriptionRegistry} delivers cached batches to applications.
+ *   <li>{@link ReplicationEngine} stores them, fetches what gossip has missed, and serves replays.
  * </ol>
  *
- * <p>Every call that tells of something that has happened is one {@link #turn}.
+ * <p>Every event is handled in one {@link #turn}.
  */
 final class GossipEngine {
-  /** Peers without extensions are sent what is younger than this: they can't ask for it. */
+  /** Peers without extensions are sent all batches younger than this: they can't request any. */
   static final long RECENT_NANOS = 10_000_000_000L;
 
-  /** When a log has rested for so long, for twice that, four times and so on, it is told again. */
+  /** A log is announced again after this idle time, after twice that, four times and so on. */
   private static final long TOLD_AGAIN_NANOS = 4_000_000_000L;
 
-  /** Servers of which it is remembered when they have listed their connections. */
+  /** For how many servers the time of the last snapshot is kept. */
   private static final int SERVERS_MAX = 64;
 
   private final GossipPort port;
@@ -99,7 +98,7 @@ final class GossipEngine {
   private boolean parting;
 
   /**
-   * A gossip without peers.
+   * Creates an engine without peers.
    *
    * @param engine creates the replication that runs in its turns
    * @param wall the wall clock, in milliseconds since 1970
@@ -147,7 +146,7 @@ final class GossipEngine {
     return replication;
   }
 
-  /** Sets what the node is told to store. To be called before any batch is added. */
+  /** Sets the storage rules. To be called before any batch is added. */
   void configure(StorageRules rules) {
     interest.configure(rules);
   }
@@ -159,7 +158,7 @@ final class GossipEngine {
   }
 
   /**
-   * Takes what this node has had before it started. It passes that on as any other message.
+   * Restores the batches stored before this start. They are forwarded like any others.
    *
    * @param used when topics were last in use, in milliseconds since 1970
    */
@@ -181,12 +180,12 @@ final class GossipEngine {
     }
   }
 
-  /** A time of the wall clock before this start, on the monotonic one. */
+  /** Converts a wall time before this start to the monotonic clock. */
   private static long past(long millis, long wall, long now) {
     return now - Math.max(1, wall - millis) * 1_000_000;
   }
 
-  /** Everything that happens is a turn: what follows from it is done at its end, once. */
+  /** Handles one event, and then runs each stage once for its consequences. */
   void turn(Runnable event, long now) {
     turnAt = now;
     replication.setTime(now);
@@ -234,7 +233,7 @@ final class GossipEngine {
     replication.connected(link.replica(author.self()), author.signs() && !link.isPlain());
   }
 
-  /** A connection is over. */
+  /** A connection has closed. */
   void ended(ConnectionToken token, long now) {
     GossipLink link = peers.remove(token);
     if (link != null) {
@@ -251,7 +250,7 @@ final class GossipEngine {
     sources.left(link, logs.all(), now);
   }
 
-  /** A server lists all connections that it has entrusted to us. */
+  /** Reconciles the links with a server's snapshot of the connections leased to us. */
   void reconciled(ServerId server, List<Holding> holdings, long now) {
     Set<ConnectionToken> listed = new LinkedHashSet<>();
     long before = Objects.requireNonNullElse(listedAt.put(server, now), now);
@@ -275,13 +274,13 @@ final class GossipEngine {
         .forEach(token -> ended(token, now));
   }
 
-  /** The last batch of a log, or a word about it, may have got lost: nothing behind it says so. */
+  /** The last batch of a log, or its announcement, may be lost: no later batch reveals that. */
   private static boolean isToldAgain(long restBefore, long rest) {
     return Long.numberOfLeadingZeros(Math.max(0, restBefore) / TOLD_AGAIN_NANOS)
         != Long.numberOfLeadingZeros(rest / TOLD_AGAIN_NANOS);
   }
 
-  /** Another gossip instance of this node is there. */
+  /** Another gossip instance of this node has joined. */
   void met(RoleInstance instance, long now) {
     if (!instances.containsKey(instance)) {
       GossipLink link = new GossipLink(instance, port, journal, tally);
@@ -298,7 +297,7 @@ final class GossipEngine {
     }
   }
 
-  /** How many bytes of ours, in all, have left for this peer. */
+  /** Updates the total bytes written to this peer. */
   void arrived(ConnectionToken token, long bytes) {
     GossipLink link = peers.get(token);
     if (link != null) {
@@ -306,7 +305,7 @@ final class GossipEngine {
     }
   }
 
-  /** How many bytes of ours, in all, another instance has taken in. */
+  /** Updates the total bytes that another instance has consumed. */
   void arrived(RoleInstance instance, long bytes) {
     GossipLink link = instances.get(instance);
     if (link != null) {
@@ -328,12 +327,12 @@ final class GossipEngine {
     }
   }
 
-  // What the other ends of links say.
+  // Incoming messages.
 
   /**
-   * A peer's message came in.
+   * Handles a peer's message.
    *
-   * @param total how many bytes the peer has brought, in all
+   * @param total the total bytes received from the peer
    */
   void received(ConnectionToken token, WireMessage message, long total, long now) {
     GossipLink link = peers.get(token);
@@ -346,7 +345,7 @@ final class GossipEngine {
     }
   }
 
-  /** Another instance of this node says something. */
+  /** Handles a message from another instance of this node. */
   void received(RoleInstance instance, WireMessage message, long now) {
     met(instance, now);
     GossipLink link = instances.get(instance);
@@ -382,7 +381,7 @@ final class GossipEngine {
     }
   }
 
-  /** What follows when a batch that is new here was checked. */
+  /** Handles a new batch after its signature check. */
   private final class Arrived implements ValidationPipeline.Arrivals {
     @Override
     public void isNew(GossipLink link, Batch batch, LogState log, long now) {
@@ -455,7 +454,7 @@ final class GossipEngine {
     return log == null || needed > Math.max(log.settled() + 1, log.backlogEnd()) ? needed : 1;
   }
 
-  /** What {@link RepairScheduler} asks. */
+  /** The engine as {@link RepairScheduler} sees it. */
   private final class Lacking implements RepairScheduler.Missing {
     @Override
     public @Nullable LogRange of(LogId id, long first, long last) {
@@ -500,7 +499,7 @@ final class GossipEngine {
       return follows;
     }
 
-    /** When nodes look for each other, each message means something by itself. */
+    /** The messages of node lookups are independent of each other, so the timeout is short. */
     @Override
     public long patience(LogId id) {
       LogState log = logs.get(id);
@@ -517,7 +516,7 @@ final class GossipEngine {
       log.trimBacklog();
       journal.advanced(log);
       long lostCount = 0;
-      LogRange lost = of(id, 1, log.seen()); // what is still being judged is none of it
+      LogRange lost = of(id, 1, log.seen()); // except what is being validated
       while (lost != null) {
         for (long number = lost.from(); number <= lost.to(); number++) {
           log.giveUp(number);
@@ -529,7 +528,7 @@ final class GossipEngine {
     }
   }
 
-  /** What replication asks. */
+  /** The engine as replication sees it. */
   private final class View implements GossipView {
     @Override
     public @Nullable StoredBatch heldFrom(LogId id, long number) {
@@ -607,7 +606,7 @@ final class GossipEngine {
   // Applications.
 
   /**
-   * Publishes messages, once they are judged and there is room.
+   * Publishes messages, once they are validated and the cache has capacity.
    *
    * @param time the wall clock, in milliseconds since 1970
    */
@@ -616,12 +615,12 @@ final class GossipEngine {
     publishing.publish(command, obstacle, time, answer);
   }
 
-  /** All connections are about to end: no peer would hear what is published from now on. */
+  /** Refuses further publishes: all connections are about to close. */
   void part() {
     parting = true;
   }
 
-  /** An application subscribes, or says again that it does. */
+  /** Adds or renews a subscription. */
   void subscribe(Subscribe asked, long now) {
     if (asked.all()) {
       replication.subscribe(asked);
@@ -630,7 +629,7 @@ final class GossipEngine {
     }
   }
 
-  /** A subscriber has taken some; false if there is no such subscriber. */
+  /** Grants credit for what a subscriber has consumed; false if there is no such subscriber. */
   boolean taken(Took took, long now) {
     return subscriptions.taken(took, now) || replication.taken(took);
   }
@@ -640,7 +639,7 @@ final class GossipEngine {
     replication.unsubscribe(subscriber);
   }
 
-  /** Subscribers of other JVMs than these are gone. */
+  /** Removes the subscribers of all JVMs but these. */
   void unsubscribeAllBut(Collection<String> jvms) {
     subscriptions.unsubscribeAllBut(jvms);
     replication.unsubscribeAllBut(jvms);
@@ -660,7 +659,7 @@ final class GossipEngine {
 
   // Time.
 
-  /** The time asked for with {@link #deadline()} has come; earlier does no harm. */
+  /** Runs what is due at {@link #deadline()}. An early call is harmless. */
   void wake(long now) {
     repair.wake(now);
   }
@@ -684,21 +683,21 @@ final class GossipEngine {
         : OptionalLong.of(other);
   }
 
-  // What there is.
+  // State and metrics.
 
   /** The start number of the logs that this instance writes. */
   long startNumber() {
     return author.start();
   }
 
-  /** How much of ours was given to no peer yet. */
+  /** How many of our batches and queued publishes were not sent to any peer yet. */
   long unheard() {
     return publishing.unheard();
   }
 
   /**
-   * Whether a closing node should wait for its peers. Those of the releases confirm nothing, so for
-   * them it is enough that a server has the messages.
+   * Whether a closing node should wait for its peers. Peers of earlier releases acknowledge
+   * nothing, so for them it is enough that a server has the messages.
    */
   boolean hasUndelivered() {
     CopyTracker copies = replication.copies();
@@ -708,12 +707,12 @@ final class GossipEngine {
             : unheard() > 0);
   }
 
-  /** Whether there is a peer that could get something now. */
+  /** Whether any peer is LIVE. */
   boolean hasPeer() {
     return peers.values().stream().anyMatch(GossipLink::isLive);
   }
 
-  /** What is held now, by name. */
+  /** The gauges, by name. */
   Map<String, Long> gauges() {
     Map<String, Long> gauges = new LinkedHashMap<>();
     gauges.put("connections", (long) peers.size());
@@ -736,7 +735,7 @@ final class GossipEngine {
     return tally.topics();
   }
 
-  /** What has happened since the start, by name. */
+  /** The counters, by name. */
   Map<String, Long> counters() {
     Map<String, Long> counters = tally.byWord();
     counters.put("unreplicated_evicted", replication.copies().lostCount());

@@ -4,12 +4,13 @@ import io.fencewire.protocol.wire.Bytes;
 import java.time.Duration;
 
 /**
- * What gossip is told at its start.
+ * The settings of gossip.
  *
- * @param journalBytes how many bytes of messages are kept for peers and subscribers that are slow or were away
- * @param validate how long a validator may take
- * @param form how peers without extensions are told of transactions and solutions
- * @param network what all nodes of the network have in common; it is signed with every batch
+ * @param journalBytes the size of the batch cache, which serves slow or reconnecting peers and
+ *     subscribers
+ * @param validate the timeout of a validator
+ * @param form how transactions and solutions are sent to peers without extensions
+ * @param network the network's id; it is signed with every batch
  * @param linger how long a closing node waits for a peer to receive its messages
  */
 public record GossipOptions(
@@ -38,7 +39,7 @@ public record GossipOptions(
     return form == ItemFormat.PRIVATE;
   }
 
-  /** Checks the ranges. The option parser asks for a larger journal than the simulator does. */
+  /** Checks the ranges. The option parser requires a larger cache than the simulator does. */
   public GossipOptions {
     if (journalBytes < 1024) {
       throw new IllegalArgumentException(

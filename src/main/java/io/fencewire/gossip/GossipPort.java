@@ -5,17 +5,17 @@ import io.fencewire.bus.message.Delivery;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireMessage;
 
-/** What {@link GossipEngine} does to the world. No method calls back in the same turn. */
+/** The I/O of {@link GossipEngine}. No method calls back in the same turn. */
 interface GossipPort {
   /**
    * Writes a message to the other end of a link.
    *
-   * @param position that of a batch in the journal, else -1: {@link GossipEngine#refused} names it if
-   *     there was no room
+   * @param position the cache position of a batch, else negative: {@link GossipEngine#refused}
+   *     reports it if the send queue was full
    */
   void send(GossipLink link, WireMessage message, long position);
 
-  /** Tells the other end of a link how many bytes of it were taken in, in all: it may send more. */
+  /** Reports the total bytes consumed to the other end of a link, so that it may send more. */
   void taken(GossipLink link, long bytes);
 
   /** Checks whether a batch was signed by its author. */
@@ -24,16 +24,16 @@ interface GossipPort {
   /** Asks the validator of this topic. */
   void judge(Judge question, Answer<ValidationResult> answer);
 
-  /** Gives a subscriber in this JVM what there is for it. */
+  /** Delivers to a subscriber in the given JVM. */
   void deliver(String jvm, Delivery delivery);
 
   /** A batch was accepted. */
   void accepted(Batch batch);
 
-  /** This topic is in use now, and was not lately: it is to have its share of the room there. */
+  /** This topic has come into use: its stored messages move to reserved storage. */
   void use(String topic);
 
-  /** Takes an answer, in a turn of its own. */
+  /** Receives a result, in a later turn. */
   interface Answer<T> {
     void take(T answer, long now);
   }

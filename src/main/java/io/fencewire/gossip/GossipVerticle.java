@@ -70,8 +70,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gossip role: brings what is said on the bus to {@link GossipEngine}, and does on the bus what that
- * decides. All that one turn writes leaves in one record for each server.
+ * The gossip role: connects {@link GossipEngine} to the event bus, timers and worker threads. The
+ * writes of one turn go to each server in one record.
  */
 public final class GossipVerticle extends VerticleBase implements GossipPort {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
@@ -173,7 +173,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     this.failures = journal == null ? new FailureLog(node, nanoTime) : journal.failures();
   }
 
-  /** Sets the rate limit and the error log of replication. A node without a folder has them too. */
+  /** Sets the rate limit and the error log of replication. They apply without a directory too. */
   public GossipVerticle replicating(long bytesPerSecond, FailureLog log) {
     givePerSecond = bytesPerSecond;
     failures = log;
@@ -186,12 +186,12 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     return this;
   }
 
-  /** What one turn has for one server. */
+  /** The output of one turn for one server. */
   private static final class Outgoing {
     private final List<Write> writes = new ArrayList<>();
     private final Map<ConnectionToken, Long> taken = new HashMap<>();
 
-    // Several links are sent the same message; it is found by what it is, not by what it says.
+    // Several links are sent the same message; it is looked up by identity, not by content.
     private final IdentityHashMap<WireMessage, Write> known = new IdentityHashMap<>();
   }
 
@@ -293,7 +293,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     });
   }
 
-  /** The one way into the decisions; then all leaves that they have written. */
+  /** The only entry into the engine. Flushes its output afterwards. */
   private void turn(Runnable event, long now) {
     if (ended) {
       return; // batches may still have been with the threads that check them
@@ -324,7 +324,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         .onFailure(problem -> LOG.warn("{}: failed to save the start number", node, problem));
   }
 
-  // What is heard.
+  // Input from the bus.
 
   private @Nullable BusRecord heard(
       BusRecord record, io.vertx.core.eventbus.Message<BusRecord> message, long now) {
@@ -441,7 +441,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     return outgoing.computeIfAbsent(token.serverId(), none -> new Outgoing());
   }
 
-  // What is decided.
+  // Output of the engine.
 
   @Override
   public void send(GossipLink link, WireMessage message, long position) {
@@ -495,9 +495,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     bus.tell(new NodeBus.RemoteListener(jvm, address), delivery);
   }
 
-  // What is on disk. It is written and read on other threads.
+  // Storage. Other threads write and read it.
 
-  /** The name of the note that says when a topic was used last. */
+  /** The key prefix of the metadata record that stores a topic's last use. */
   private static final String USED = "used ";
 
   @Override
@@ -544,7 +544,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     });
   }
 
-  /** What a validator said, or why it said nothing. */
+  /** Maps a validator's reply, or its failure, to a result. */
   private ValidationResult ruling(AsyncResult<Judgement> answer, String topic) {
     if (answer.succeeded()) {
       return switch (answer.result()) {
@@ -566,7 +566,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     return ValidationResult.IGNORE;
   }
 
-  // Time, and what there is.
+  // Timer and metrics.
 
   private void arm() {
     OptionalLong next = gossip.deadline();

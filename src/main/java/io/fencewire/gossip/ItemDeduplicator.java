@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Transactions and solutions, which peers without extensions know by what is in them. Several nodes
- * may bring the same one into logs of their own, so it is delivered here for the first of them
- * alone.
+ * Deduplicates transactions and solutions by content, as peers without extensions do. Several nodes
+ * may write the same item into their logs; only the first is delivered here.
  */
 final class ItemDeduplicator {
-  /** Items that are remembered; the oldest is forgotten first. */
+  /** Items that are remembered; the oldest is evicted first. */
   static final int KNOWN_MAX = 131_072;
 
   private final ItemFormat form;
 
-  // The links that have sent what no author has vouched for. Where there is none, the item may have
-  // been passed on.
+  // The links that have sent an item that no author has vouched for. With an empty list, the item
+  // may have been forwarded.
   private final Map<ItemKey, List<GossipLink>> known = new BoundedMap<>(KNOWN_MAX);
   private final Map<ItemKey, List<GossipLink>> candidates = new HashMap<>();
 
@@ -29,8 +28,8 @@ final class ItemDeduplicator {
   }
 
   /**
-   * What a batch is good for: subscribers don't want an item again that was here before. But an
-   * author that publishes one vouches for it, and peers may get it from then on.
+   * Who gets a batch: subscribers don't get an item twice. But an author that publishes one vouches
+   * for it, and peers may get it from then on.
    */
   CachedBatch.Use use(Batch batch) {
     if (!form.isItem(batch.topic())) {
@@ -49,7 +48,9 @@ final class ItemDeduplicator {
     return vouched ? CachedBatch.Use.VOUCHED : CachedBatch.Use.PEERS;
   }
 
-  /** The links that have sent the item of this batch, and so need not get it, if it is not judged yet. */
+  /**
+   * The links that have sent this batch's item, and so don't need it, if it is not validated yet.
+   */
   List<GossipLink> senders(Batch batch) {
     if (!form.isItem(batch.topic()) || batch.count() > 1) {
       return List.of();
@@ -67,12 +68,12 @@ final class ItemDeduplicator {
     return known.containsKey(key);
   }
 
-  /** An item has come, and is being judged. */
+  /** An item has arrived, and is being validated. */
   void propose(ItemKey key, GossipLink from) {
     candidates.put(key, new ArrayList<>(List.of(from)));
   }
 
-  /** It has come again. */
+  /** A duplicate has arrived. */
   void alsoFrom(ItemKey key, GossipLink link) {
     List<GossipLink> holders = candidates.get(key);
     if (holders != null) {
@@ -80,7 +81,7 @@ final class ItemDeduplicator {
     }
   }
 
-  /** It is judged; answers who has sent it. */
+  /** Records the validation result; returns the links that have sent the item. */
   List<GossipLink> decided(ItemKey key, ValidationResult ruling) {
     List<GossipLink> holders = candidates.remove(key);
     List<GossipLink> senders = holders == null ? List.of() : holders;
@@ -90,7 +91,7 @@ final class ItemDeduplicator {
     return senders;
   }
 
-  /** How many are being judged. */
+  /** How many items are being validated. */
   int pending() {
     return candidates.size();
   }

@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What applications may publish in a kind of network, and how transactions and solutions travel
- * there.
+ * What applications may publish in a kind of network, and how transactions and solutions are
+ * encoded there.
  */
 public enum ItemFormat {
-  /** Anyone's own network: topics are free, and the id of an item is the digest of its body. */
+  /** A private network: any topic is allowed, and the id of an item is the digest of its body. */
   PRIVATE {
     @Override
     String problem(String topic, List<Bytes> messages) {
@@ -63,11 +63,10 @@ public enum ItemFormat {
     }
   },
   /**
-   * An Aleo network: there are transactions and solutions, whose ids follow from what is in them,
-   * which no node of ours can read. So for applications the declared id is part of the body and stands
-   * in front, 32 bytes of a transaction's and 8 of a solution's. A snarkOS node drops whoever
-   * passes on an item with a wrong id: nothing from a peer is passed on that no validator has
-   * judged.
+   * An Aleo network has only transactions and solutions. Their ids derive from content that this
+   * library can't parse. So for applications the declared id is a prefix of the body: 32 bytes for
+   * a transaction, 8 for a solution. A snarkOS node disconnects a peer that forwards an item with a
+   * wrong id, so only validated items are forwarded.
    */
   ALEO {
     @Override
@@ -116,7 +115,7 @@ public enum ItemFormat {
   /** Why these can't be published; empty if they can. */
   abstract String problem(String topic, List<Bytes> messages);
 
-  /** Whether messages of this topic may be passed on only if a validator has judged them. */
+  /** Whether messages of this topic may be forwarded only after validation. */
   abstract boolean needsJudgement(String topic);
 
   /** An item that an application of this node publishes. */
@@ -148,7 +147,7 @@ public enum ItemFormat {
     return new PlainItem(topic, ItemKey.of(topic, body), body, message, true);
   }
 
-  /** The message for what an application gave: the id, and behind it the rest. */
+  /** The wire message for an application's body: the id, and then the rest. */
   private static WireMessage message(String topic, Bytes body) {
     ByteReader in = new ByteReader(body.toArray(), 0, body.size());
     try {

@@ -8,25 +8,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that joins a network is told of old messages and of new ones, and only their age says
- * which is which. Any peer can make an age up, and would hide what is new. So ages count only while
- * the node catches up, and later for what its first peers had when it came. All else that is new to
- * it is new.
+ * Tells old messages from new ones while a node joins a network. Only their age shows which is
+ * which, but a peer could fake an age to hide a new message. So ages count only while the node
+ * catches up, and later for what its first peers had when it joined. Anything else that the node
+ * has not seen is new.
  */
 final class JoinTracker {
-  /** For so long after the first peer, and after each message from before it. */
+  /** Catching up lasts this long after the first peer, and after each message from before it. */
   static final long QUIET_NANOS = 30_000_000_000L;
 
-  /** Later than this, old messages prolong it no more: a peer could bring them for ever. */
+  /** After this time, old messages don't extend it: a peer could send them forever. */
   static final long LONGEST_NANOS = 120_000_000_000L;
 
-  /** When no further peer has come for so long, the node knows what there is. */
+  /** When no further peer has connected for this long, the node knows which logs exist. */
   static final long GATHERING_NANOS = 1_000_000_000L;
 
-  /** At the latest that is so long after the first peer. */
+  /** The upper limit of that wait, from the first peer. */
   static final long GATHERED_NANOS = 3_000_000_000L;
 
-  /** Logs of which it is remembered what the first peers had. */
+  /** For how many logs the announcements of the first peers are kept. */
   private static final int NAMED_MAX = 65_536;
 
   private final Map<LogId, Map<GossipLink, Long>> named = new BoundedMap<>(NAMED_MAX);
@@ -34,7 +34,7 @@ final class JoinTracker {
   private long lastMet;
   private long end;
 
-  /** A peer is there. */
+  /** A peer has connected. */
   void met(long now) {
     lastMet = now;
     if (begin == null) {
@@ -43,7 +43,7 @@ final class JoinTracker {
     }
   }
 
-  /** A peer says what it has; what it has in the first moments was published before. */
+  /** A peer announces batches; those of the first moments were published before the join. */
   void named(GossipLink link, LogRange range, long now) {
     if (begin != null && now - begin < QUIET_NANOS) {
       named
@@ -62,7 +62,7 @@ final class JoinTracker {
     return entry.number() <= all[(all.length - 1) / 2];
   }
 
-  /** A message has come. */
+  /** A batch was accepted. */
   void accepted(CachedBatch entry) {
     long now = entry.acceptedAt();
     if (begin != null
@@ -73,14 +73,14 @@ final class JoinTracker {
     }
   }
 
-  /** Whether a message is old for a subscriber that listens since then. */
+  /** Whether a message is old for a subscriber that started at that time. */
   boolean isOld(CachedBatch entry, long since) {
     return begin != null
         && entry.publishedAt() - since < 0
         && (entry.acceptedAt() - end < 0 || isNamed(entry));
   }
 
-  /** Whether the first peers are still coming, and may know of older messages. */
+  /** Whether the first peers are still connecting, and may know of older messages. */
   boolean isGathering(long now) {
     return begin != null && now - begin < GATHERED_NANOS && now - lastMet < GATHERING_NANOS;
   }

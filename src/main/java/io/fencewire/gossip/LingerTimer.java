@@ -31,7 +31,7 @@ final class LingerTimer {
   /** Each server and gossip itself wait in turn. They share one deadline. */
   private @Nullable Long deadline;
 
-  /** Whether the last peers got everything, but were of a kind that confirms nothing. */
+  /** Whether the last peers got everything, but were of a kind that acknowledges nothing. */
   private boolean wasSentUnconfirmed;
 
   /** {@code turns} runs a task in a later turn of gossip. */

@@ -20,11 +20,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * One subscriber of live messages. It gets each log in its author's order, reads at its own pace, and is
- * told of what it has missed.
+ * One subscriber of live messages. It gets each log in its author's order, with backpressure, and a
+ * gap for what it has missed.
  */
 final class LiveSubscription {
-  /** Logs in which its place is remembered: more than there are at a time. */
+  /** Logs whose offsets are kept: more than exist at a time. */
   private static final int PLACES_MAX = 2 * LogRegistry.IDLE_MAX;
 
   private final Subscribe asked;
@@ -37,10 +37,10 @@ final class LiveSubscription {
   private boolean waiting;
 
   /**
-   * It begins with what was published since it asked first, and in logs that it has read before, where
-   * it says it is.
+   * Starts with what was published since its first request; in logs that it has read before, at the
+   * offset that it gives.
    *
-   * @param journal what there is
+   * @param journal the batch cache
    * @param present the logs of its topic
    */
   LiveSubscription(
@@ -77,12 +77,12 @@ final class LiveSubscription {
     }
   }
 
-  /** Where it is in one log: the next batch, and the next message if that is known. */
+  /** The offset in one log: the next batch, and the next message if that is known. */
   private static final class Place {
     private long batch;
     private long message;
 
-    // Before it begins: the number behind the last message that was too old for it, if known.
+    // Before it starts: the number after the last message that was too old for it, if known.
     private long skipped;
 
     private Place(long batch, long message) {
@@ -100,7 +100,7 @@ final class LiveSubscription {
     return places.containsKey(log.id());
   }
 
-  /** Whether what the author has said before this log is too old for this subscriber. */
+  /** Whether the author's earlier logs are too old for this subscriber. */
   boolean isFresh(LogState log) {
     return log.begunAt() - since <= 0;
   }
@@ -118,7 +118,7 @@ final class LiveSubscription {
     return place == null ? 1 : place.batch;
   }
 
-  /** Some log has to wait for what its author said before it; or none any more. */
+  /** Sets whether some log waits for an earlier log of its author. */
   void waits(boolean some) {
     waiting = some;
   }
@@ -131,7 +131,7 @@ final class LiveSubscription {
     return asked;
   }
 
-  /** It has taken so many bytes, in all. */
+  /** Updates the total bytes that it has consumed. */
   void taken(long bytes) {
     out.taken(bytes);
   }
@@ -184,7 +184,7 @@ final class LiveSubscription {
     }
   }
 
-  /** Gives the next batch, or has it read and returns false. */
+  /** Delivers the next batch, or starts to load it and returns false. */
   private boolean giveFromDisk(LogState log, Place place, long last) {
     StoredBatch stored = disk.get(log.id(), place.batch);
     if (stored == null) {
@@ -223,7 +223,7 @@ final class LiveSubscription {
     place.message = batch.first() + batch.count();
   }
 
-  /** What comes next begins with this message: those before it will not come. */
+  /** Reports a gap up to this message, which is delivered next. */
   private void tellGap(LogId log, long first, Place place, boolean late) {
     if (place.message != 0 && first > place.message) {
       Gap.Reason why = late ? Gap.Reason.TOO_LATE : Gap.Reason.LOST;
@@ -231,7 +231,7 @@ final class LiveSubscription {
     }
   }
 
-  /** The turn is over: gives it what was read. */
+  /** Delivers what this turn has read. */
   void flush() {
     out.flush();
   }

@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs that are known here. The journal bounds those of which it holds something. The others
- * are idle, and of them there can only be so many: one is forgotten of the peer that has brought
- * the most, the one that has rested longest.
+ * The logs that are known here. The cache bounds those with cached batches. The others are idle,
+ * and have a limit of their own: beyond it, the longest idle log of the peer that introduced the
+ * most is evicted.
  */
 final class LogRegistry {
   /** How many idle logs there may be. */
@@ -43,7 +43,7 @@ final class LogRegistry {
   private int idleCount;
   private final List<LogState> emptied = new ArrayList<>();
 
-  // When the last of each author's forgotten logs was active.
+  // When the last of each author's evicted logs was active.
   private final Map<PeerId, Long> forgotten = new BoundedMap<>(IDLE_MAX);
 
   @Nullable
@@ -55,7 +55,7 @@ final class LogRegistry {
     return all.values();
   }
 
-  /** Those of which the journal holds something. */
+  /** The logs with cached batches. */
   Stream<LogState> held() {
     return all.values().stream().filter(LogState::isHeld);
   }
@@ -65,13 +65,13 @@ final class LogRegistry {
     return byTopic.getOrDefault(topic, Collections.emptyNavigableSet());
   }
 
-  /** What the author of a log said on its topic before that; null if nothing is known. */
+  /** The author's previous log on the same topic; null if none is known. */
   @Nullable
   LogState before(LogState log) {
     return sameAuthor(log, of(log.topic()).lower(log));
   }
 
-  /** What the author of a log said on its topic after that; null if nothing is known. */
+  /** The author's next log on the same topic; null if none is known. */
   @Nullable
   LogState after(LogState log) {
     return sameAuthor(log, of(log.topic()).higher(log));
@@ -86,15 +86,15 @@ final class LogRegistry {
   }
 
   /**
-   * Whether the log of this batch may have been here before, and would be heard again. Its age says
-   * so: the clocks of authors may be wrong.
+   * Whether this batch's log may have been evicted, so that it would be delivered twice. Its age
+   * decides, because the clocks of authors may be wrong.
    */
   boolean mayHaveForgotten(Batch batch, long now) {
     Long last = forgotten.get(batch.log().author());
     return last != null && now - batch.age() * 1_000_000 - last <= 0;
   }
 
-  /** A peer has brought a batch of a log that is new here. It is idle until one is accepted. */
+  /** Adds the new log of a peer's batch. It is idle until a batch is accepted. */
   LogState add(Batch batch, PeerId introducer, long now) {
     LogState log = add(new LogState(batch, introducer, now));
     becomesIdle(log);
@@ -118,12 +118,12 @@ final class LogRegistry {
     return log;
   }
 
-  /** The journal holds nothing of it any more. */
+  /** The cache holds no batch of it any more. */
   void emptied(LogState log) {
     emptied.add(log);
   }
 
-  /** The journal has got a batch of this log, and has dropped old ones of others for it. */
+  /** The cache has got a batch of this log, and may have evicted batches of others for it. */
   void accepted(LogState log) {
     becomesActive(log);
     emptied.stream().filter(other -> !other.isHeld()).forEach(this::becomesIdle);

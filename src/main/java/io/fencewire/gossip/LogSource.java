@@ -2,15 +2,17 @@ package io.fencewire.gossip;
 
 import org.jspecify.annotations.Nullable;
 
-/** The link by which a log comes by itself: the one that is usually first. */
+/** The link that pushes a log to us: the one that is usually first. */
 final class LogSource {
   /** When others were first with this many batches in a row, the last one becomes the source. */
   private static final int OVERTAKEN_MAX = 5;
 
-  /** When the source has brought nothing for this long, another link may take its place. */
+  /** When the source has sent nothing for this long, another link may replace it. */
   private static final long SILENCE_NANOS = 500_000_000L;
 
-  /** After a source has changed no other is tried for so long; then for twice as long, and so on. */
+  /**
+   * After a change of source no other is tried for this long. The pause doubles with each trial.
+   */
   private static final long PAUSE_NANOS = 10_000_000_000L;
 
   private static final long PAUSE_MAX_NANOS = 600_000_000_000L;
@@ -21,7 +23,7 @@ final class LogSource {
   private long triedAt;
   private long pauseNanos;
 
-  /** Null if no link sends the log by itself. */
+  /** Null if no link pushes the log. */
   @Nullable
   GossipLink link() {
     return link;
@@ -35,7 +37,7 @@ final class LogSource {
     pauseNanos = PAUSE_NANOS;
   }
 
-  /** Whether it has brought nothing for a while: it may have lost its own source. */
+  /** Whether it has sent nothing for a while: it may have lost its own source. */
   boolean isSilent(long now) {
     return link == null || now - broughtAt > SILENCE_NANOS;
   }
@@ -51,8 +53,8 @@ final class LogSource {
   }
 
   /**
-   * Another link may be quicker: answers whether it is to be tried. The longer a source has been the
-   * quickest, the less often others are.
+   * Whether to try another link that may be faster. The longer a source has been the fastest, the
+   * less often others are tried.
    */
   boolean mayTry(long now) {
     if (now - triedAt < pauseNanos) {

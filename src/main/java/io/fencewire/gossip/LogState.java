@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a log, from its first genuine batch on. Each batch is settled once: accepted,
- * refused, or given up. The numbers of all settled ones are remembered, so that no replay is taken
- * for new.
+ * The state of one log, from its first correctly signed batch on. Each batch is settled once:
+ * accepted, refused, or given up. The settled numbers are kept, so that no duplicate is taken for
+ * new.
  */
 final class LogState {
   /** How far a batch may be ahead of the first one that is missing. */
   static final int WINDOW = 1_024;
 
-  /** After this many rejected batches in a row the log is not listened to any more. */
+  /** After this many rejected batches in a row the log is muted. */
   static final int REJECTED_MAX = 16;
 
   /** A log of an earlier run of the node began at least so long ago. */
@@ -41,7 +41,7 @@ final class LogState {
   private final long begunAt;
   private final LogSource source = new LogSource();
 
-  // All up to this one are settled; of those behind it, the ones whose bit is set.
+  // All up to this one are settled; of those after it, the ones whose bit is set.
   private long settled;
   private BitSet beyond = NONE;
   private long seen;
@@ -63,8 +63,8 @@ final class LogState {
   /**
    * A log that is new here.
    *
-   * @param first the first batch of it that came
-   * @param introducer the peer that has brought it; null if the log is ours
+   * @param first the first batch of it that arrived
+   * @param introducer the peer that sent it; null if the log is ours
    */
   LogState(Batch first, @Nullable PeerId introducer, long now) {
     this.id = first.log();
@@ -125,7 +125,7 @@ final class LogState {
     return firstAt;
   }
 
-  /** When that batch was published, as far as the nodes know that have passed it on. */
+  /** When that batch was published, by the age that the forwarding nodes reported. */
   long begunAt() {
     return begunAt;
   }
@@ -173,7 +173,7 @@ final class LogState {
     return !backlog.isEmpty() && number > backlogEnd();
   }
 
-  /** The number of the message that its author says next; 0 if that is not known. */
+  /** The number of its author's next message; 0 if that is not known. */
   long nextMessage() {
     CachedBatch last = held.get(seen);
     if (last != null) {
@@ -182,7 +182,7 @@ final class LogState {
     return dropped == seen ? behindDropped : 0;
   }
 
-  /** The highest number whose batch was here. Only its author can have made that up. */
+  /** The highest batch number seen. Only its author can have faked it. */
   long seen() {
     return seen;
   }
@@ -209,7 +209,7 @@ final class LogState {
     stepOver(batch, batch.first());
   }
 
-  /** No validator has judged this batch in time: it is lost, and subscribers are told so. */
+  /** The validator timed out on this batch: it is lost, and subscribers get a gap. */
   void lose(Batch batch) {
     stepOver(batch, batch.first() + batch.count());
   }
@@ -261,7 +261,7 @@ final class LogState {
     }
   }
 
-  /** Whether so many batches in a row were rejected that no more is looked at. */
+  /** Whether so many batches in a row were rejected that further ones are dropped. */
   boolean isMuted() {
     return rejectedInRow >= REJECTED_MAX;
   }
@@ -271,12 +271,12 @@ final class LogState {
     return activeAt;
   }
 
-  /** Whether the journal has any batch of it. */
+  /** Whether the cache has any batch of it. */
   boolean isHeld() {
     return !held.isEmpty();
   }
 
-  /** The place in the journal since which there has always been a batch of it. */
+  /** The cache position since which there has always been a batch of it. */
   long heldSince() {
     return heldSince;
   }
@@ -299,26 +299,26 @@ final class LogState {
     return held.values().stream();
   }
 
-  /** Whether the journal once had this batch and has it no more. */
+  /** Whether this batch was evicted from the cache. */
   boolean wasDropped(long number) {
     return number <= dropped;
   }
 
-  /** The last batch that the journal once had and has no more; 0 if there is none. */
+  /** The last evicted batch; 0 if there is none. */
   long dropped() {
     return dropped;
   }
 
-  /** The number behind the last message that the journal once had and has no more. */
+  /** The number after the last evicted message. */
   long behindDropped() {
     return behindDropped;
   }
 
   /**
-   * What a refused batch had: subscribers step over it.
+   * The messages of a refused batch, which subscribers skip.
    *
-   * @param first the number of the first message that they are not told of
-   * @param behind the number behind its last one
+   * @param first the number of the first message that is skipped without a gap
+   * @param behind the number after its last one
    */
   record Refused(long first, long behind) {}
 
@@ -328,8 +328,8 @@ final class LogState {
   }
 
   /**
-   * What is held, in so many ranges at most: the oldest one, so that nothing behind it is thought
-   * to be gone, and then the newest.
+   * The cached batches, in at most this many ranges: the oldest range, so that peers don't take it
+   * for evicted, and then the newest.
    */
   List<LogRange> ranges(int most) {
     if (backlog.isEmpty() && numbers.rangeCount() == 1) {
@@ -352,7 +352,7 @@ final class LogState {
     numbers.add(number);
   }
 
-  /** The journal has no more room for this one. */
+  /** The cache has evicted this batch. */
   void drop(CachedBatch entry) {
     long number = entry.number();
     held.remove(number);

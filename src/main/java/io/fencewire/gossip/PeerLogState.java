@@ -5,21 +5,21 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
 import org.jspecify.annotations.Nullable;
 
-/** What the other end of a link has of one log, wants of it and gets. */
+/** The state of one log at the other end of a link: what it has, has requested and is sent. */
 final class PeerLogState {
   private final LogId log;
   private @Nullable Way way;
   private boolean stopped; // we have asked it not to send this log
 
-  // It has said that it has these. A range from 1 to 0 is empty.
+  // It has announced these. A range from 1 to 0 is empty.
   private long hasFrom = 1;
   private long hasTo;
 
-  // It may have these: it has said so, or has brought one that follows them.
+  // It may have these: it has announced them, or has sent a later one.
   private long mayHaveFrom = 1;
   private long mayHaveTo;
 
-  // But of those it has not these.
+  // Except for these.
   private long goneFrom = 1;
   private long goneTo;
 
@@ -27,7 +27,7 @@ final class PeerLogState {
   private long askedFrom = 1;
   private long askedTo;
 
-  // What it was sent lately.
+  // The recent send rate.
   private @Nullable Budget sent;
 
   /** How the batches of one log travel to the other end. */
@@ -47,7 +47,7 @@ final class PeerLogState {
   /**
    * How batches travel.
    *
-   * @param found whether the log was there when the link began. Then it has found its way already
+   * @param found whether the log existed when the link started. Then it has a source already
    */
   Way way(boolean found) {
     if (way == null) {
@@ -71,17 +71,14 @@ final class PeerLogState {
     }
   }
 
-  /** It has brought this batch. So it may well have those before it, too. */
+  /** It has sent this batch. So it may well have those before it, too. */
   void brought(long number) {
     long before = Math.max(1, number - RepairScheduler.ASKED_MAX);
     mayHaveFrom = mayHaveTo == 0 ? before : Math.min(mayHaveFrom, number);
     mayHaveTo = Math.max(mayHaveTo, number);
   }
 
-  /**
-   * It does not have these, whatever it said. Holes that it has are one if all between them is
-   * here.
-   */
+  /** It does not have these, whatever it announced. Two holes merge if we have all between them. */
   void lacks(long from, long to, RepairScheduler.Missing missing) {
     boolean connected = missing.of(log, goneTo + 1, from - 1) == null
         && missing.of(log, to + 1, goneFrom - 1) == null;
@@ -129,7 +126,7 @@ final class PeerLogState {
 
   // What it is asked and sent.
 
-  /** It is to be asked to stop; answers whether it was not asked yet. */
+  /** Records a stop request to it; returns whether it is the first. */
   boolean asksToStop() {
     boolean first = !stopped;
     stopped = true;
@@ -141,7 +138,7 @@ final class PeerLogState {
     stopped = false;
   }
 
-  /** Whether it was sent no more than so many bytes of this log in the last second. */
+  /** Whether it was sent at most {@link #LIGHT_BYTES} of this log in the last second. */
   boolean isLight(long now) {
     return sent == null || !sent.isOver(now);
   }

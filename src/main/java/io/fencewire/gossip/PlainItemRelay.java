@@ -7,8 +7,8 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 
 /**
- * Transactions and solutions of peers without extensions, as those of snarkOS. They belong to no
- * log. So what is good goes into one of ours, and on from there as all else does.
+ * Relays transactions and solutions from peers without extensions, such as snarkOS nodes. These
+ * items belong to no log. So valid ones are written into one of ours, and forwarded from there.
  */
 final class PlainItemRelay {
   private final ItemFormat form;
@@ -21,7 +21,7 @@ final class PlainItemRelay {
   private final long startedAtWall;
 
   /**
-   * Nothing has come yet.
+   * Creates the relay.
    *
    * @param wall the wall clock, in milliseconds since 1970
    */
@@ -44,7 +44,7 @@ final class PlainItemRelay {
     this.startedAt = now;
   }
 
-  /** A message has come that is none of gossip's own. */
+  /** Handles a message that is no batch and no control message. */
   void came(GossipLink link, WireMessage message) {
     PlainItem item = form.received(message);
     tally.add(GossipCounter.RECEIVED);

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What applications of this node publish, from the call to the journal. It is judged first. Then it
- * waits until there is room: the journal must not drop what no peer has got yet, and peers take only
- * so much of one author.
+ * Takes this node's publishes from the call to the cache. They are validated first, and then wait
+ * for capacity: the cache must not evict what no peer has got yet, and peers limit the rate of each
+ * author.
  */
 final class PublishPipeline {
   /** When no peer has asked for a message this long after it was announced, none wants it. */
@@ -37,15 +37,15 @@ final class PublishPipeline {
   private final GossipCounters tally;
   private final Set<String> writing = new LinkedHashSet<>();
 
-  // What we may publish: a little less than what peers take for a flood.
+  // Our rate limit: a little below what peers treat as a flood.
   private final Budget own = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 7 / 8, 1);
 
-  // The part of it for what peers without extensions say: we sign that, so we are blamed for it.
+  // Its share for items of peers without extensions: we sign those, so they count against us.
   private final Budget relayed = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 3 / 8, 1);
   private @Nullable Long writeAt;
 
-  // Of all that is ours before this position in the journal, some peer has got it or none wants it.
-  // And when the position was last moved, or a peer came who may want the rest.
+  // Each of our batches before this cache position has gone to a peer, or is wanted by none. And
+  // when the position last moved, or a peer connected that may want the rest.
   private long given;
   private long givenAt;
 
@@ -71,7 +71,7 @@ final class PublishPipeline {
   }
 
   /**
-   * Publishes messages, once they are judged and there is room.
+   * Publishes messages, once they are validated and the cache has capacity.
    *
    * @param obstacle why nothing can be published now; empty if it can
    * @param time the wall clock, in milliseconds since 1970
@@ -118,12 +118,12 @@ final class PublishPipeline {
     });
   }
 
-  /** A peer is there, and may want what no other has wanted. */
+  /** A peer has connected, and may want what no other has wanted. */
   void met(long now) {
     givenAt = now;
   }
 
-  /** Writes what waits into our logs, as long as there is room. */
+  /** Writes queued publishes into our logs, as capacity and the rate limit allow. */
   void turn(int instances, long now) {
     for (String topic : List.copyOf(writing)) {
       boolean more = true;
@@ -157,7 +157,7 @@ final class PublishPipeline {
     return writeAt;
   }
 
-  /** Whether the journal may get more of ours: else it would drop what no peer has got yet. */
+  /** Whether the cache can take more of ours without evicting what no peer has got yet. */
   private boolean hasRoom(long now) {
     long half = journal.halfway();
     boolean toPeers = links.stream().anyMatch(link -> !link.isOurs()); // instances can't lose it
@@ -192,7 +192,7 @@ final class PublishPipeline {
         && !entry.log().topic().startsWith(TopicMessage.OF_NODES); // no application waits for it
   }
 
-  /** How much of ours was given to no peer yet. */
+  /** How many of our batches and queued publishes were not sent to any peer yet. */
   long unheard() {
     long unheard = author.waiting();
     CachedBatch next = journal.from(0);
@@ -203,14 +203,14 @@ final class PublishPipeline {
     return unheard;
   }
 
-  /** How much waits for its validator, or for room. */
+  /** How many publishes wait for validation or capacity. */
   long waiting() {
     return author.waiting();
   }
 
-  // What peers without extensions say.
+  // Items of peers without extensions.
 
-  /** Whether one more item of such a peer can be written; it is blamed on us. */
+  /** Whether the rate limit allows one more item of such a peer. */
   boolean mayRelay(long now) {
     return !author.signs() || !relayed.isOver(now);
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out what replication decides: on the bus, and on worker threads. */
+/** The I/O adapter of replication: runs its requests on the bus and on worker threads. */
 final class ReplicationAdapter implements ReplicationPort {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
 

@@ -5,25 +5,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches that are on their way to the other end of a link: the server has them, and the socket
- * has not taken them yet. There are only so many bytes of them at a time.
+ * The flow control window of a link: limits the bytes in flight, which the server has queued and
+ * the socket has not taken yet.
  */
 final class SendWindow {
-  /** Bytes that may be on their way. */
+  /** Bytes that may be in flight. */
   static final int BYTES_MAX = 128 * 1024;
 
-  /** A batch sent less than this ago is still on its way, and not sent again when asked for. */
+  /** A batch sent less than this ago counts as in flight, and is not resent on request. */
   static final long FLIGHT_NANOS = 500_000_000L;
 
   /** When the window was idle or full for this long, the server's count replaces ours. */
   private static final long SETTLED_NANOS = 1_000_000_000L;
 
-  /** How long nothing is sent after a refusal. It doubles as long as nothing leaves. */
+  /** The backoff after a refusal. It doubles as long as nothing is written. */
   static final long BLOCKED_NANOS = 20_000_000L;
 
   private static final long BLOCKED_MAX_NANOS = 1_000_000_000L;
 
-  private final Map<Long, Flight> flying = new LinkedHashMap<>(); // by position in the journal
+  private final Map<Long, Flight> flying = new LinkedHashMap<>(); // by cache position
   private long sent;
   private long arrived;
   private long sentAt;
@@ -31,9 +31,9 @@ final class SendWindow {
   private long blockedNanos = BLOCKED_NANOS;
 
   /**
-   * A batch on its way.
+   * A batch in flight.
    *
-   * @param sentBy the bytes that were sent with it and before it, in all
+   * @param sentBy the total bytes sent up to its end
    */
   private record Flight(long sentBy, long at) {}
 
@@ -42,14 +42,14 @@ final class SendWindow {
     sentAt = now;
   }
 
-  /** The server counts anew. */
+  /** Resets the window: the server's count restarts. */
   void restart() {
     flying.clear();
     sent = 0;
     arrived = 0;
   }
 
-  /** Whether so many bytes more than {@link #BYTES_MAX} are on their way. */
+  /** Whether {@link #BYTES_MAX} and this many more bytes are in flight. */
   boolean isFull(int more) {
     return sent - arrived >= BYTES_MAX + more;
   }
@@ -63,13 +63,13 @@ final class SendWindow {
     flying.put(position, new Flight(sent, now));
   }
 
-  /** Whether this batch is on its way, so that it need not be sent again. */
+  /** Whether this batch is in flight, so that it need not be resent. */
   boolean isFlying(long position, long now) {
     Flight flight = flying.get(position);
     return flight != null && now - flight.at <= FLIGHT_NANOS;
   }
 
-  /** How many bytes have left, in all. */
+  /** Updates the total bytes written. */
   void arrived(long bytes) {
     blockedNanos = BLOCKED_NANOS;
     arrived = bytes;
@@ -89,13 +89,13 @@ final class SendWindow {
     }
   }
 
-  /** The server has not written so many bytes. What was sent since is another number now. */
+  /** The server has not written these bytes. That shifts the totals of all later batches. */
   void refused(int bytes) {
     sent -= bytes;
     flying.clear();
   }
 
-  /** There was no room: nothing more is sent for a moment. */
+  /** Backs off: the server's queue was full. */
   void block(long now) {
     refusedAt = now;
   }

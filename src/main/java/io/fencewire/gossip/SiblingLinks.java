@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The other gossip instances of this node, which are peers of this one over the event bus. What one
- * turn has for one of them leaves in one record.
+ * The links to the other gossip instances of this node, over the event bus. The output of one turn
+ * goes to each of them in one record.
  */
 final class SiblingLinks {
   private final NodeBus bus;
@@ -39,7 +39,7 @@ final class SiblingLinks {
     return all.computeIfAbsent(instance, none -> new Sibling());
   }
 
-  /** An instance is there or has gone, and so may others be that were not heard for long. */
+  /** Handles an instance's hello or goodbye, and drops the instances that have timed out. */
   void heard(BusRecord record, long now) {
     if (record instanceof ServerCommand.Hello hello
         && hello.instance().role() == Role.GOSSIP
@@ -63,24 +63,24 @@ final class SiblingLinks {
     gossip.lost(instance, now);
   }
 
-  /** What one of them has for us. */
+  /** Handles frames from one of them. */
   void heard(Frames frames, long now) {
     sibling(frames.from()).heardAt = now;
     gossip.arrived(frames.from(), frames.taken());
     frames.frames().forEach(frame -> gossip.received(frames.from(), frame, now));
   }
 
-  /** Has a frame for it; {@link #tell} sends it. */
+  /** Queues a frame; {@link #tell} sends it. */
   void send(RoleInstance instance, WireMessage frame) {
     sibling(instance).frames.add(frame);
   }
 
-  /** We have so many of its bytes. */
+  /** Updates the total bytes consumed from it. */
   void taken(RoleInstance instance, long bytes) {
     sibling(instance).taken = bytes;
   }
 
-  /** Sends them what this turn has for them. */
+  /** Sends the output of this turn. */
   void tell() {
     all.forEach((instance, sibling) -> {
       if (!sibling.frames.isEmpty() || sibling.taken != sibling.told) {

@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Batches whose signature is to be checked, which takes longer than all else. Each link has its
- * turn, and on a link each author, so that a flood delays only its sender.
+ * A fair queue for signature checks, the most expensive step. It is round-robin over links, and
+ * within a link over authors, so that a flood delays only its sender.
  */
 final class SignatureQueue {
-  /** How many are checked at a time: enough to keep the threads busy, and no line to wait in. */
+  /** Concurrent checks: enough to keep the threads busy, too few to form a second queue. */
   static final int CHECKED_MAX = 8;
 
   private final Map<GossipLink, Map<PeerId, ArrayDeque<Runnable>>> waiting = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ final class SignatureQueue {
     checked--;
   }
 
-  /** Has as many checked as there is room for. */
+  /** Starts checks up to the concurrency limit. */
   void turn() {
     while (checked < CHECKED_MAX && !waiting.isEmpty()) {
       checked++;

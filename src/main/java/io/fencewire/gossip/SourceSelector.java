@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that each log comes by itself, by one link, and that this link stays a quick one. A
- * link that is second is asked to stop. A link that has gone is replaced. And a link that seems to
- * have a log earlier is asked to send it, too, so that the quicker of the two can be kept.
+ * Chooses one fast link to push each log. A link that sends duplicates is asked to stop. A closed
+ * link is replaced. A link that seems to have a log earlier is asked to push it too, so that the
+ * faster of the two can be kept.
  */
 final class SourceSelector {
   /** By how much another link must be earlier to be tried. */
@@ -38,8 +38,8 @@ final class SourceSelector {
   }
 
   /**
-   * A link says that it has this batch. It says so a while after it got it, so what it says shows
-   * when it would have brought it.
+   * A link announces this batch. It does so a fixed time after it got it, which shows when it would
+   * have pushed it.
    */
   void told(LogState log, GossipLink link, long number, long now) {
     LogSource source = log.source();
@@ -56,7 +56,7 @@ final class SourceSelector {
     }
   }
 
-  /** A link that brings second what another brings first is asked to stop; but never the source. */
+  /** Asks a link that has sent a duplicate to stop, unless it is the source. */
   void second(@Nullable LogState log, GossipLink link, Batch batch) {
     GossipLink source = log == null ? null : log.source().link();
     boolean mayStop = log == null || (source != null && source != link);
@@ -65,7 +65,7 @@ final class SourceSelector {
     }
   }
 
-  /** A link has ended: what it has sent has to come by others. */
+  /** A link has closed: its logs need a new source. */
   void left(GossipLink link, Collection<LogState> logs, long now) {
     for (LogState log : logs) {
       if (log.source().link() == link) {

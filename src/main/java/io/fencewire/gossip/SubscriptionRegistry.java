@@ -13,11 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscribers of this node. Each is given the logs of its topic; of one author, a log after a
- * restart only when nothing of the one before it is still to come.
+ * The live subscribers of this node. Each gets the logs of its topic. An author's log after a
+ * restart is delivered only when nothing more will arrive of the previous one.
  */
 final class SubscriptionRegistry {
-  /** How often it is looked whether what a log waits for is over. */
+  /** The poll interval while a log waits for an earlier one. */
   private static final long LOOK_NANOS = 100_000_000L;
 
   private final LogRegistry logs;
@@ -48,11 +48,11 @@ final class SubscriptionRegistry {
     this.port = port;
   }
 
-  /** An application subscribes, or says again that it does. */
+  /** Adds or renews a subscription. */
   void subscribe(Subscribe asked, long now) {
     LiveSubscription known = all.get(asked.id());
     if (known != null && known.asked().attempt() >= asked.attempt()) {
-      return; // this word was overtaken, or came twice
+      return; // this command is stale, or a duplicate
     }
     unsubscribe(asked.id());
     interest.use(asked.topic(), now);
@@ -89,14 +89,14 @@ final class SubscriptionRegistry {
     byTopic.getOrDefault(topic, List.of()).forEach(one -> one.disk().clear());
   }
 
-  /** Subscribers of other JVMs than these are gone. */
+  /** Removes the subscribers of all JVMs but these. */
   void unsubscribeAllBut(Collection<String> jvms) {
     List.copyOf(all.values()).stream()
         .filter(one -> !jvms.contains(one.asked().jvm()))
         .forEach(one -> unsubscribe(one.asked().id()));
   }
 
-  /** A subscriber has taken some; false if there is no such subscriber. */
+  /** Grants credit for what a subscriber has consumed; false if there is no such subscriber. */
   boolean taken(Took took, long now) {
     LiveSubscription one = all.get(took.id());
     if (one == null || one.asked().attempt() != took.attempt()) {
@@ -118,7 +118,7 @@ final class SubscriptionRegistry {
     }
   }
 
-  /** The turn is over: gives the subscribers what has come in these logs. */
+  /** Ends the turn: delivers what is new in these logs. */
   void turn(List<LogState> advanced, long now) {
     for (LogState log : advanced) {
       for (LiveSubscription one : byTopic.getOrDefault(log.topic(), List.of())) {
@@ -150,7 +150,7 @@ final class SubscriptionRegistry {
     }
   }
 
-  /** Whether nothing is still to come that the author has said before this log. */
+  /** Whether nothing more will arrive of the author's earlier logs. */
   private boolean isDue(LiveSubscription one, LogState log, long now) {
     if (one.hasBegun(log)) {
       return true;
@@ -181,7 +181,7 @@ final class SubscriptionRegistry {
     return subscribers.stream().mapToLong(one -> one.neededFrom(log)).min().orElse(1);
   }
 
-  /** When it is to be looked again whether a log may be read; null if none waits. */
+  /** When the next poll is due; null if no log waits. */
   @Nullable
   Long deadline() {
     return lookAt;

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How many messages of each topic were delivered. Peers choose the topics, so only the first ones
- * are counted one by one, and those of any other together, as are those of the nodes themselves.
+ * Counts delivered messages by topic. Peers choose the topics, so only the first ones get their own
+ * counter. Further topics and internal topics share one.
  */
 final class TopicCounters {
   /** Topics that are counted one by one. */

@@ -8,14 +8,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The topics that applications of this node use: they publish on them, or listen. Such a topic has
- * its share of the room until it has rested for long, also if nobody uses it at the moment. The
- * configuration may name further topics.
+ * Tracks the topics that this node's applications publish on or subscribe to. Such a topic keeps
+ * its reserved quota until it has been idle for long. The configuration may name further topics.
  */
 final class TopicUsageTracker {
   private static final long DAY_NANOS = 86_400_000_000_000L;
 
-  /** After so long without use a topic is one of the others again. */
+  /** After this idle time a topic loses its reserved quota. */
   static final long KEPT_NANOS = 30 * DAY_NANOS;
 
   private static final int TOPICS_MAX = 10_000;
@@ -25,15 +24,15 @@ final class TopicUsageTracker {
   private StorageRules rules = StorageRules.NONE;
 
   /**
-   * No topic is in use.
+   * Creates an empty tracker.
    *
-   * @param news is told of a topic that comes into use, and once a day that it still is
+   * @param news is called when a topic comes into use, and once a day while it is
    */
   TopicUsageTracker(Consumer<String> news) {
     this.news = news;
   }
 
-  /** Sets what the configuration says, before any batch is accepted. */
+  /** Sets the storage rules, before any batch is accepted. */
   void configure(StorageRules configured) {
     rules = configured;
   }
@@ -50,12 +49,12 @@ final class TopicUsageTracker {
     }
   }
 
-  /** Before this start of the node it was in use then. */
+  /** Restores a topic's last use before this start. */
   void wasUsed(String topic, long at) {
     used.put(topic, at);
   }
 
-  /** With which topics it shares the room. */
+  /** The retention class of a topic. */
   RetentionClass row(String topic, long now) {
     RetentionClass ofRule = rules.row(topic);
     if (ofRule != null || rules.hasTable(topic)) {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches from their arrival to the decision. Copies are recognised first, then the signature is
- * checked, then the topic's validator is asked. A good batch goes into the {@link BatchCache}.
+ * Takes incoming batches through deduplication, the signature check and the topic's validator. A
+ * valid batch goes into the {@link BatchCache}.
  */
 final class ValidationPipeline {
   private final ItemFormat form;
@@ -23,8 +23,8 @@ final class ValidationPipeline {
   private final GossipCounters tally;
   private final SignatureQueue unchecked = new SignatureQueue();
 
-  // Anybody can write a batch in another's name. So one id may have several, and the true one
-  // does not have to wait for the others.
+  // Any peer can forge a batch. So one id may have several candidates, and the real one does not
+  // wait for the others.
   private final TreeMap<BatchId, List<Candidate>> candidates = new TreeMap<>();
 
   ValidationPipeline(
@@ -42,7 +42,7 @@ final class ValidationPipeline {
     this.tally = tally;
   }
 
-  /** A batch that is being judged, and the links that have sent it. */
+  /** A batch that is being validated, and the links that have sent it. */
   private record Candidate(Batch batch, List<GossipLink> holders) {
     private BatchId id() {
       return BatchId.of(batch);
@@ -53,16 +53,16 @@ final class ValidationPipeline {
     }
   }
 
-  /** What the rest of gossip does about a batch that came. */
+  /** Receives the results of signature checks. */
   interface Arrivals {
-    /** It is genuine, and this link was first. */
+    /** It is correctly signed, and this link was first. */
     void isNew(GossipLink link, Batch batch, LogState log, long now);
 
     /** Its author has not signed it. */
     void isForged(GossipLink link, Batch batch, long now);
   }
 
-  /** A batch has come; answers whether it is a copy of one that was here before. */
+  /** A batch has arrived; returns whether it is a duplicate. */
   boolean came(GossipLink link, Batch batch, Arrivals arrivals, long now) {
     LogState log = logs.get(batch.log());
     Candidate known = known(batch);
@@ -123,7 +123,7 @@ final class ValidationPipeline {
       decide(
           candidate,
           ValidationResult.ACCEPT,
-          now); // the other instance has judged it for all of us
+          now); // the other instance has validated it for all of us
     } else {
       validator.judge(
           candidate.batch,
@@ -160,7 +160,7 @@ final class ValidationPipeline {
     journal.advanced(log);
   }
 
-  /** The log of a genuine batch; null if it can't be one of that log, or may be an old one. */
+  /** The log of a correctly signed batch; null if the topic differs, or the batch may be stale. */
   private @Nullable LogState logOf(Candidate candidate, long now) {
     Batch batch = candidate.batch;
     LogState known = logs.get(batch.log());
@@ -181,17 +181,17 @@ final class ValidationPipeline {
     candidate.first().judging(-candidate.batch.size());
   }
 
-  /** The turn is over: has as many signatures checked as there is room for. */
+  /** Ends the turn: starts signature checks up to the concurrency limit. */
   void turn() {
     unchecked.turn();
   }
 
-  /** Whether a batch of this log and number is being judged. */
+  /** Whether a batch of this log and number is being validated. */
   boolean isJudged(LogId log, long number) {
     return candidates.containsKey(new BatchId(log, number));
   }
 
-  /** The number of the first batch from this one on that is being judged, or null. */
+  /** The number of the first batch from this one on that is being validated, or null. */
   @Nullable
   Long firstJudged(LogId log, long from) {
     Map.Entry<BatchId, List<Candidate>> next = candidates.ceilingEntry(new BatchId(log, from));

@@ -1,15 +1,17 @@
 package io.fencewire.gossip;
 
-/** What became of the question to a validator. */
+/** The result of a request to a validator. */
 enum ValidationResult {
-  /** The messages are good, or their topic has no validator: deliver and relay them. */
+  /** The messages are valid, or their topic has no validator: deliver and forward them. */
   ACCEPT,
-  /** Their topic has no validator, and they must not be relayed without one: deliver them alone. */
+  /**
+   * Their topic has no validator, and they must not be forwarded without one: only deliver them.
+   */
   UNJUDGED,
-  /** Neither. It does not count against their author. */
+  /** Drop them. It does not count against their author. */
   IGNORE,
-  /** Neither. After several in a row their author is ignored on this topic. */
+  /** Drop them. After several in a row their author is muted on this topic. */
   REJECT,
-  /** Neither, for the validator gave no answer in time. Subscribers are told of a gap. */
+  /** Drop them: the validator timed out. Subscribers get a gap. */
   EXPIRED
 }

@@ -1,6 +1,6 @@
 /**
- * Messages for everybody: from the application that publishes them, through the journals of many
- * nodes, to every subscriber. {@link io.fencewire.gossip.GossipEngine} says in which order to read.
+ * Publish/subscribe by gossip: validates, caches, forwards and repairs signed batches, and delivers
+ * them to subscribers. Start with {@link io.fencewire.gossip.GossipEngine}.
  */
 @NullMarked
 package io.fencewire.gossip;

@@ -12,30 +12,30 @@ import io.fencewire.protocol.wire.WireMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ping schedule and the round-trip times of one generation. The next ping is driven by time and
- * never by a Pong: a lost Pong can't end the schedule, and a surplus one can't start a second. A
- * heartbeat never closes its connection; silence is judged by the server alone.
+ * The ping schedule and the round-trip times of one connection generation. A timer drives the next
+ * ping, never a Pong: a lost Pong can't end the schedule, and an extra one can't start a second. A
+ * heartbeat never closes its connection; only the server applies the idle timeout.
  */
 public final class ConnectionHeartbeat {
-  /** Where a heartbeat is. */
+  /** The state of a heartbeat. */
   public enum State {
     /** Set up; nothing is sent until the connection is LIVE. */
     PREPARED,
-    /** No ping is under way; the timer is armed for the next one. */
+    /** No ping is in flight; the timer is armed for the next one. */
     RESTING,
-    /** A ping was given to the server, which has not said yet what became of it. */
+    /** A ping was given to the server, which has not replied yet. */
     ASKED,
     /** The ping is in the connection's queue, and its Pong is awaited. */
     WRITTEN,
-    /** The Pong overtook the server's word on the ping: the bus keeps no order between the two. */
+    /** The Pong overtook the server's reply: the bus keeps no order between the two. */
     PONG_FIRST,
     /** The timer is gone, and nothing is sent any more. */
     ENDED
   }
 
   /**
-   * After this many pings in a row without a word from the server the heartbeat ends: a server that
-   * is gone for good announces no end. One that is there names the connection in its next snapshot.
+   * After this many pings in a row without a reply from the server the heartbeat ends: a dead
+   * server reports no close. A live one lists the connection in its next snapshot.
    */
   static final int UNKNOWN_MAX = 3;
 
@@ -90,7 +90,7 @@ public final class ConnectionHeartbeat {
     return state == State.ENDED;
   }
 
-  /** Whether a ping is under way whose Pong has not come. */
+  /** Whether a ping is in flight. */
   boolean isOutstanding() {
     return state == State.ASKED || state == State.WRITTEN;
   }
@@ -123,8 +123,8 @@ public final class ConnectionHeartbeat {
   }
 
   /**
-   * The peer has pinged, and expects the same of us. What comes right after a ping of ours is itself
-   * an answer: else two nodes of this kind would never stop.
+   * The peer has pinged, and expects a ping back. A ping right after ours is itself a reply:
+   * otherwise two such nodes would never stop.
    */
   void pinged(long now) {
     if (now - pingedAt >= PingJitter.ECHO_NANOS) {
@@ -132,12 +132,12 @@ public final class ConnectionHeartbeat {
     }
   }
 
-  /** Our pings have something new to say. */
+  /** Pings early, because there are new blocks to advertise. */
   void news(long now) {
     hasten(now, PingJitter.NEWS_NANOS);
   }
 
-  /** The server said what became of the ping with this nonce. */
+  /** Handles the server's reply for the ping with this nonce. */
   void answered(long pingNonce, Outcome outcome, long answerReading, long now) {
     if (state == State.ENDED) {
       return;
@@ -171,7 +171,7 @@ public final class ConnectionHeartbeat {
     }
   }
 
-  /** It is over: the timer goes, and with it all that could still be sent. */
+  /** Cancels the timer; nothing is sent afterwards. */
   void end(long now, String why) {
     if (state != State.ENDED) {
       port.disarm(token());
@@ -235,7 +235,7 @@ public final class ConnectionHeartbeat {
     return connection.traits().hasExtensions();
   }
 
-  /** Has the next ping come at that time, unless it comes earlier, or the last was just now. */
+  /** Moves the next ping forward to that time, but keeps the spacing from the last one. */
   private void hasten(long at, long spacingNanos) {
     long earliest = pingedAt + spacingNanos;
     long due = earliest - at > 0 ? earliest : at;

@@ -1,22 +1,20 @@
 package io.fencewire.heartbeat;
 
-/** What is counted of all heartbeats since the start. */
+/** The counters of the heartbeat role. */
 enum HeartbeatCounter {
-  /** Pings asked of a server. */
+  /** Pings requested from a server. */
   PINGS,
-  /** Pings that a server did not put on the connection, or did not tell about. */
+  /** Pings that a server did not write, or did not reply to. */
   PINGS_UNSENT,
-  /** Pongs that answered the ping under way. */
+  /** Pongs that matched the ping in flight. */
   PONGS,
-  /**
-   * Pongs that answered none: wrong, repeated, unasked for, late, or of a generation not held.
-   */
+  /** Pongs that matched none: wrong, repeated, unsolicited, late, or of an unknown generation. */
   PONGS_REFUSED,
   /** Pings still unanswered when the next was due. */
   MISSED,
   /** Generations that ended because a server called them, or the lease on them, stale. */
   STALE,
-  /** Generations given up because their server answered nothing several times over. */
+  /** Generations given up because their server timed out several times in a row. */
   ABANDONED,
   /** Generations taken over from a snapshot, because what had announced them was lost. */
   ADOPTED,

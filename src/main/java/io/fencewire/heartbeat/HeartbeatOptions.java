@@ -3,7 +3,7 @@ package io.fencewire.heartbeat;
 import java.time.Duration;
 
 /**
- * What the heartbeat is told at its start.
+ * The settings of the heartbeat.
  *
  * @param interval between two pings of one connection
  * @param jitter the share of the interval by which each ping is early or late, 0 to 0.5

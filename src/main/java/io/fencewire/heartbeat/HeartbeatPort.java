@@ -3,7 +3,7 @@ package io.fencewire.heartbeat;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Rtt;
 
-/** What heartbeats do to the world. None of these calls back in the same turn. */
+/** The I/O of heartbeats. No method calls back in the same turn. */
 public interface HeartbeatPort {
   /**
    * Arms the generation's one timer, in place of the one it had; {@link HeartbeatRegistry#due} is called
@@ -14,12 +14,12 @@ public interface HeartbeatPort {
   /** Cancels the generation's timer, if it has one. */
   void disarm(ConnectionToken token);
 
-  /** Asks the server to ping; how that ended is told to {@link HeartbeatRegistry#answered}. */
+  /** Asks the server to ping; the outcome goes to {@link HeartbeatRegistry#answered}. */
   void ping(PingCommand order);
 
-  /** Hears of a new round-trip time. */
+  /** Reports a new round-trip time. */
   void measured(ConnectionToken token, Rtt rtt);
 
-  /** Hears of every change of state. */
+  /** Reports a change of state. */
   void became(ConnectionToken token, ConnectionHeartbeat.State state, long now, String why);
 }

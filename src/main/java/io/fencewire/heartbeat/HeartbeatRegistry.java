@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The heartbeats of all generations, one for each token. What is said about a token that is not
- * held changes nothing: it comes too late, or its beginning was lost and a snapshot will bring it.
+ * The heartbeats of all generations, by token. An event for an unknown token is ignored: it is
+ * late, or the generation's start was lost and a snapshot will restore it.
  */
 public final class HeartbeatRegistry {
   /** How many generations are held at the most; further ones are refused until some have ended. */
@@ -29,16 +29,16 @@ public final class HeartbeatRegistry {
   private final EnumCounters<HeartbeatCounter> counts = new EnumCounters<>(HeartbeatCounter.class);
   private final Map<ConnectionToken, ConnectionHeartbeat> heartbeats = new LinkedHashMap<>();
 
-  /** No heartbeat yet. */
+  /** Creates an empty registry. */
   public HeartbeatRegistry(HeartbeatOptions options, RandomGenerator random, HeartbeatPort port) {
     this.pace = new PingJitter(options, random);
     this.port = port;
   }
 
   /**
-   * Sets up the state for a generation, in place of one with another lease.
+   * Sets up the state for a generation, replacing one with another lease.
    *
-   * @return false if there is no room
+   * @return false if the registry is full
    */
   public boolean prepare(PeerConnection connection, Lease lease, long now) {
     ConnectionToken token = connection.token();
@@ -104,7 +104,7 @@ public final class HeartbeatRegistry {
     }
   }
 
-  /** The pings of this server have something new to say. */
+  /** This server has new blocks to advertise in its pings. */
   public void news(ServerId server, long now) {
     heartbeats.values().stream()
         .filter(heartbeat -> heartbeat.token().serverId().equals(server))
@@ -112,8 +112,8 @@ public final class HeartbeatRegistry {
   }
 
   /**
-   * All that one server has: what it doesn't name is dropped, and what was missed is made good. It
-   * comes on the stream that also brings preparations, so it is never older than those we know of.
+   * Reconciles with a server's snapshot: drops what it doesn't list, and adds what was missed. It
+   * arrives in order with the preparations, so it is never older than those we know of.
    */
   public void snapshot(ServerId server, List<Holding> holdings, long now) {
     // in the order of the list, so that one seed always gives one run
@@ -149,14 +149,14 @@ public final class HeartbeatRegistry {
     return heartbeats.size();
   }
 
-  /** How many pings are under way. */
+  /** How many pings are in flight. */
   public long outstanding() {
     return heartbeats.values().stream()
         .filter(ConnectionHeartbeat::isOutstanding)
         .count();
   }
 
-  /** What has happened since the start, by name. */
+  /** The counters, by name. */
   public Map<String, Long> counters() {
     Map<String, Long> named = new HashMap<>();
     counts.into(named, "");

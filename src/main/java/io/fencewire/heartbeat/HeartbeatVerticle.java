@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the heartbeats of one node on the bus and on Vert.x timers; every rule is theirs. */
+/** The heartbeat role: connects {@link HeartbeatRegistry} to the event bus and to timers. */
 public final class HeartbeatVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatVerticle.class);
 
@@ -133,7 +133,7 @@ public final class HeartbeatVerticle extends VerticleBase {
     return new RoleStats(gauges, Map.copyOf(counters));
   }
 
-  /** What heartbeats do, done with Vert.x. */
+  /** The I/O adapter of heartbeats. */
   private final class Effects implements HeartbeatPort {
     @Override
     public void arm(ConnectionToken token, long atNanos) {

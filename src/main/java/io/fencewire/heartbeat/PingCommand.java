@@ -4,10 +4,10 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 
 /**
- * One ping as it is asked of the server.
+ * A request to the server to send one ping.
  *
  * @param token the generation it is meant for
  * @param lease our right to act on that generation
- * @param nonce not zero; tells this ping's answer from every other's
+ * @param nonce not zero; matches the Pong to this ping
  */
 public record PingCommand(ConnectionToken token, Lease lease, long nonce) {}

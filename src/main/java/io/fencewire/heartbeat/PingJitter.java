@@ -4,21 +4,21 @@ import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerConnection;
 import java.util.random.RandomGenerator;
 
-/** How long to wait before each ping, and its nonce: all that is random about a heartbeat. */
+/** The random parts of a heartbeat: the delay before each ping, and its nonce. */
 final class PingJitter {
   /** The first pings of connections that became LIVE together are spread over this time. */
   static final long FIRST_SPREAD_NANOS = 5_000_000;
 
-  /** Time for a peer that says nothing about it to take in the last word of our handshake. */
+  /** Time for a peer that does not acknowledge the handshake to process its last message. */
   static final long GRACE_NANOS = 250_000_000;
 
-  /** Answers to a peer's pings are at least so far from the ping before. */
+  /** The least spacing of a ping that replies to a peer's ping. */
   static final long ANSWERS_NANOS = 2_000_000_000;
 
-  /** Pings that have something new to say are at least so far from the ping before. */
+  /** The least spacing of a ping that advertises new blocks. */
   static final long NEWS_NANOS = 1_000_000_000;
 
-  /** A ping that comes so soon after ours is the answer to it. */
+  /** A ping that arrives this soon after ours is the reply to it. */
   static final long ECHO_NANOS = 1_200_000_000;
 
   private static final long ANSWER_MIN_NANOS = 400_000_000;
@@ -35,10 +35,9 @@ final class PingJitter {
   }
 
   /**
-   * At once, but for a few milliseconds, and never more than an interval. Later where we dialled
-   * and the peer has no word for having taken us on: by its source a snarkOS node can lose what
-   * comes together with the last message of the handshake, and the next ping would come an interval
-   * later.
+   * A few milliseconds, and never more than an interval. Longer if we dialled and the peer does not
+   * acknowledge the handshake: by its source, a snarkOS node can lose what arrives together with
+   * the last handshake message, and the next ping would come an interval later.
    */
   long firstDelayNanos(PeerConnection connection) {
     boolean silent =

@@ -1,4 +1,4 @@
-/** Schedules pings, one armed timer per generation, and keeps round-trip times. */
+/** Schedules pings, with one timer per connection, and measures round-trip times. */
 @NullMarked
 package io.fencewire.heartbeat;
 

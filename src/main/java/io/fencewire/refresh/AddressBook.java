@@ -17,42 +17,41 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peer addresses that this node knows: some it has reached by dialling, of the others it was
- * only told. Telling costs nothing, so whoever owns many networks fills the book with his own
- * addresses. The reached ones he can't push out: there are few places for them, fewer still for
- * each network, and whoever has one keeps it as long as he can be reached. So half of what is drawn
- * was reached before.
+ * The peer addresses that this node knows: reached ones, which it has dialled successfully, and
+ * learned ones, which peers advertised. An attacker with many subnets can fill the book with
+ * learned addresses, but can't evict reached ones. Those have few slots, fewer still for each
+ * subnet, and keep them while they are reachable. So half of each sample is reached addresses.
  *
- * <p>Peers in one network may tell only a few: a liar with many addresses there can push out only
- * his own lies. When there is no room for what is told, the worst address goes: the one with the
- * most failures, then one that was never reached, then the one that was told longest ago.
+ * <p>Each subnet has a quota of learned addresses, so an attacker there evicts only its own. The
+ * worst address is evicted first: the one with the most failures, then one that was never reached,
+ * then the one that was advertised longest ago.
  */
 final class AddressBook {
-  /** Addresses that were told. */
+  /** The limit of learned addresses. */
   static final int TOLD_MAX = 10_000;
 
-  /** Addresses told by peers in one network. */
+  /** The limit of addresses learned from peers in one subnet. */
   static final int TOLD_GROUP_MAX = 32;
 
   /**
-   * Places for addresses that were reached; further ones count as told. With more places there is
-   * more room for a stranger who comes later, and a node needs but a few to find its way back.
+   * Slots for reached addresses; further ones count as learned. More slots would leave more for a
+   * later attacker, and a node needs only a few to reconnect.
    */
   static final int REACHED_MAX = 64;
 
-  /** The same for one network. */
+  /** The same for one subnet. */
   static final int REACHED_GROUP_MAX = 2;
 
   /**
-   * After so many failed dials in a row a reached address makes room for another. With one, a
-   * stranger who is always there would take the place of everybody who is away for a moment.
+   * After this many failed dials in a row a reached address may be evicted. With one, an attacker
+   * that is always up would take the slot of each peer that is down for a moment.
    */
   static final int LOST_FAILURES = 3;
 
   /** After so many failed dials in a row an address leaves the book. */
   static final int FAILURES_MAX = 10;
 
-  /** An address is told to others for so long after we have reached it. */
+  /** An address is advertised for this long after we have reached it. */
   static final long FRESH_NANOS = 3_600_000_000_000L;
 
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -65,10 +64,10 @@ final class AddressBook {
   private long evicted;
 
   /**
-   * Somebody told an address.
+   * Adds an address that a peer advertised.
    *
-   * @param source the network he is in
-   * @return false if there was no room for it
+   * @param source that peer's subnet
+   * @return false if the book or the subnet's quota is full
    */
   boolean learn(ListenAddress address, String source, long now) {
     Entry known = entries.get(address);
@@ -78,12 +77,12 @@ final class AddressBook {
     known.seenAt = now;
     if (!reached.contains(known)
         && toldIn(source).size() < toldIn(known.network).size()) {
-      move(known, source); // else a liar could name it first, and push it out with his own lies
+      move(known, source); // else an attacker could advertise it first, and then evict it
     }
     return true;
   }
 
-  /** A dial of ours has found somebody at this address. */
+  /** A dial of this address has succeeded. */
   void reached(ListenAddress address, long now) {
     Entry known = entries.get(address);
     Entry entry = known == null ? new Entry(address, address.network(), now) : known;
@@ -96,7 +95,7 @@ final class AddressBook {
     }
   }
 
-  /** A dial failed; answers how many have failed since the address was reached. */
+  /** A dial failed; returns the number of failures since the address was reached. */
   int failed(ListenAddress address) {
     Entry entry = entries.get(address);
     if (entry == null) {
@@ -120,8 +119,8 @@ final class AddressBook {
   }
 
   /**
-   * Up to {@code count} addresses that fit, in random order. Half of them were reached, as long as
-   * there are such; of the others each network has the same share, whatever it has told.
+   * Up to {@code count} matching addresses, in random order. Half of them were reached, while there
+   * are enough. Of the others each subnet has the same share, however many it advertised.
    */
   List<ListenAddress> draw(int count, Predicate<ListenAddress> fits, RandomGenerator random) {
     List<List<Entry>> known = new ArrayList<>(networks.values());
@@ -141,7 +140,7 @@ final class AddressBook {
     return List.copyOf(found);
   }
 
-  /** Takes out any entry of any network. */
+  /** Removes a random entry of a random subnet. */
   private static @Nullable Entry take(List<List<Entry>> from, RandomGenerator random) {
     if (from.isEmpty()) {
       return null;
@@ -157,8 +156,8 @@ final class AddressBook {
   }
 
   /**
-   * Whether to tell others of it: we have reached it within the hour, and no dial failed since.
-   * Otherwise dead and invented addresses would go round for ever.
+   * Whether to advertise it: we have reached it within the hour, and no dial failed since.
+   * Otherwise dead and fake addresses would circulate forever.
    */
   boolean isFresh(ListenAddress address, long now) {
     Entry entry = entries.get(address);
@@ -168,12 +167,12 @@ final class AddressBook {
         && now - entry.reachedAt < FRESH_NANOS;
   }
 
-  /** All of which others may be told. */
+  /** All addresses that may be advertised. */
   List<ListenAddress> fresh(long now) {
     return entries.keySet().stream().filter(address -> isFresh(address, now)).toList();
   }
 
-  /** Whom a node without peers dials first. */
+  /** The addresses that a node without peers dials first. */
   List<ListenAddress> anchors() {
     return anchors;
   }
@@ -184,23 +183,21 @@ final class AddressBook {
     anchors = lasting;
   }
 
-  /** Whether there is something new to save since this was last asked. */
+  /** Whether the book has changed since the last call. */
   boolean takeChanged() {
     boolean was = changed;
     changed = false;
     return was;
   }
 
-  /** All addresses, as they are saved: reached ones first, so that they get their places back. */
+  /** All addresses, as they are saved: reached ones first, so that they get their slots back. */
   List<KnownAddress> saved(long now) {
     return Stream.concat(reached.stream(), told().stream())
         .map(entry -> entry.saved(anchors.contains(entry.address), now))
         .toList();
   }
 
-  /**
-   * Takes in saved addresses, as far as there is room; they replace what is known of the same ones.
-   */
+  /** Loads saved addresses, up to the limits; they replace known entries. */
   void load(Collection<KnownAddress> saved, long now) {
     boolean news = changed;
     List<ListenAddress> lasting = new ArrayList<>(anchors);
@@ -225,7 +222,7 @@ final class AddressBook {
     return entries.size();
   }
 
-  /** How many addresses had to make room for better ones. */
+  /** How many addresses were evicted for better ones. */
   long evictedCount() {
     return evicted;
   }
@@ -309,7 +306,7 @@ final class AddressBook {
   /** What the book knows of one address. */
   private static final class Entry {
     private final ListenAddress address;
-    // The network that told it; of those that were reached, its own.
+    // The subnet that advertised it; for a reached address, its own.
     private String network;
     private long seenAt;
     private int failures;

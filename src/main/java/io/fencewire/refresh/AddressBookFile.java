@@ -17,9 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address book on disk: a JSON file that only its owner may read. A new one is written to a
- * second file, which then takes the name of the old one, so that a crash can't leave half a book.
- * Its methods block.
+ * The address book on disk: a JSON file that only its owner may read. It is replaced atomically, so
+ * that a crash can't leave half a book. The methods block.
  */
 final class AddressBookFile {
   /** A larger file is not a book of ours. */

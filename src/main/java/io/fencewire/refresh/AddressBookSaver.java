@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves the address book while the node runs: on a worker thread, one write at a time, and one in 5
- * s at most. One that fails is tried again, and logged once: a disk may be full for days.
+ * s at most. A failed write is retried, and logged once: a disk may be full for days.
  */
 final class AddressBookSaver {
   /** The least time between two writes. */

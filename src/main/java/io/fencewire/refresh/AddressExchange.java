@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks peers for addresses, and answers peers that ask. It passes on where its peers say they
- * listen, and other addresses only if we have met a peer there ourselves.
+ * Peer exchange: requests addresses from peers, and replies to their requests. It advertises the
+ * listen addresses of its peers, and others only if this node has reached them.
  */
 final class AddressExchange {
-  /** Addresses in one answer: their number must fit into a byte. */
+  /** Addresses in one reply: their number must fit into a byte. */
   static final int ANSWER_MAX = 255;
 
   /** Peers asked at a time. */
@@ -32,10 +32,10 @@ final class AddressExchange {
   /** How often that time doubles. Only a node that has just joined learns much by asking. */
   static final int DOUBLINGS_MAX = 6;
 
-  /** A question waits for so long until a snapshot shows its peer. */
+  /** How long a request waits for a snapshot that shows its peer. */
   static final long QUESTION_NANOS = 5_000_000_000L;
 
-  /** Questions that wait; further ones are not answered. */
+  /** Pending requests; further ones are dropped. */
   static final int QUESTIONS_MAX = 1_024;
 
   private final AddressBook book;
@@ -48,7 +48,7 @@ final class AddressExchange {
   private long asks;
   private long answers;
   private long unanswered; // too many asked at a time, or the peer was gone
-  private long addressesRefused; // not allowed, or no room
+  private long addressesRefused; // not allowed, or the book was full
 
   AddressExchange(
       AddressBook book, AddressRules rules, ConnectedPeers peers, RandomGenerator random) {
@@ -72,7 +72,7 @@ final class AddressExchange {
     return chosen.stream().map(Peer::token).toList();
   }
 
-  /** A peer asks for addresses. It is answered later: it may be newer than the last snapshot. */
+  /** Queues a peer's request for addresses: the peer may be newer than the last snapshot. */
   void peerAsked(ConnectionToken token, long now) {
     if (questions.size() < QUESTIONS_MAX) {
       questions.putIfAbsent(token, now);
@@ -81,7 +81,7 @@ final class AddressExchange {
     }
   }
 
-  /** The answers for all peers that have asked, and that the last snapshot shows. */
+  /** The replies to the pending requests of peers that the last snapshot shows. */
   List<Answer> answers(long now) {
     List<Answer> given = new ArrayList<>();
     questions.entrySet().removeIf(question -> {
@@ -104,7 +104,7 @@ final class AddressExchange {
     return RandomSample.draw(told, ANSWER_MAX, random);
   }
 
-  /** A peer tells addresses. */
+  /** Handles the addresses that a peer advertises. */
   void peerTold(ConnectionToken token, List<ListenAddress> addresses, long now) {
     Optional<Peer> teller = peers.find(token);
     for (ListenAddress address : addresses) {
@@ -115,7 +115,7 @@ final class AddressExchange {
     }
   }
 
-  /** A peer in this network, which we dialled, names others to try; the server has checked them. */
+  /** Handles referrals from a dialled peer in this subnet; the server has checked them. */
   void referred(List<ListenAddress> others, String network, long now) {
     for (ListenAddress other : others) {
       addressesRefused += rules.mayDial(other) && book.learn(other, network, now) ? 0 : 1;
@@ -133,7 +133,7 @@ final class AddressExchange {
     }
   }
 
-  /** What was counted since the start, by name. */
+  /** The counters, by name. */
   Map<String, Long> counters() {
     return Map.of(
         "asks", asks,

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which addresses may be dialled, believed and told. An operator may name any address. A peer may
- * only tell addresses that it can reach itself: so no peer can send us into a private network.
+ * Which addresses may be dialled, accepted and advertised. An operator may configure any address. A
+ * peer may only advertise addresses that it can reach itself, so that no peer can direct us into a
+ * private network.
  */
 final class AddressRules {
-  /** Addresses that turned out to be our own; of more, the oldest is forgotten. */
+  /** Addresses that turned out to be our own; beyond this, the oldest is evicted. */
   static final int FOUND_MAX = 64;
 
   private final @Nullable Set<DialTarget> trustedOnly;
@@ -44,8 +45,8 @@ final class AddressRules {
   }
 
   /**
-   * Whether to believe an address that a peer tells. A peer that dialled us from this machine may
-   * be a proxy for strangers, so it is not believed about private networks.
+   * Whether to accept an address that a peer advertises. A peer that dialled us from this machine
+   * may be a proxy for untrusted peers, so its private addresses are not accepted.
    */
   boolean mayBelieve(ListenAddress address, Peer teller) {
     boolean near = AddressKind.of(address) == AddressKind.PRIVATE
@@ -54,7 +55,7 @@ final class AddressRules {
     return mayDial(address) && AddressKind.reaches(teller.address(), address) && !(near && proxy);
   }
 
-  /** Whether to tell an address to a peer: one that it can reach, and not its own. */
+  /** Whether to advertise an address to a peer: one that it can reach, and not its own. */
   boolean mayTell(ListenAddress address, Peer asker) {
     return mayDial(address)
         && !address.equals(asker.address())

@@ -19,12 +19,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers that we are connected to, made anew from every snapshot. Beyond the snapshot it knows
- * since when a connection is LIVE, and which peer listens at which address. A peer counts once,
- * though for a moment two servers may each have a connection to it.
+ * The connected peers, rebuilt from every snapshot. It also tracks since when a connection is LIVE,
+ * and which peer listens at which address. A peer counts once, though for a moment two servers may
+ * each have a connection to it.
  *
- * <p>An address belongs to the peer that proved its identity when we dialled it. The address that a
- * peer names when it dials us is only a claim: any node behind the same IP address could make it.
+ * <p>An address belongs to the peer that authenticated when we dialled it. The listen address of an
+ * inbound peer is only a claim: any node behind the same IP address could make it.
  */
 final class ConnectedPeers {
   /** Addresses and names whose peers are remembered. */
@@ -66,7 +66,7 @@ final class ConnectedPeers {
     }
   }
 
-  /** Takes in all connections that there are now. */
+  /** Replaces the state with the current connections. */
   void update(List<Holding> connections, long now) {
     Map<ConnectionToken, Peer> next = new LinkedHashMap<>();
     for (Holding held : connections) {
@@ -103,7 +103,7 @@ final class ConnectedPeers {
     live = List.copyOf(liveById.values());
   }
 
-  /** We dialled this address, and this peer has proven to be there. */
+  /** We dialled this address, and this peer has authenticated there. */
   void met(DialTarget address, PeerId peer) {
     owners.remove(address);
     owners.put(address, peer);

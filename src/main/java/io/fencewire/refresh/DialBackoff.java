@@ -5,19 +5,19 @@ import io.fencewire.peer.DialTarget;
 import java.util.random.RandomGenerator;
 
 /**
- * How long each address must not be dialled. After a failure this is a random time, and its upper
- * limit doubles from 1 s to 10 min. It is random so that nodes which lost the same peer don't all
- * come back at once.
+ * Exponential backoff with jitter for each address. After a failure the delay is random, and its
+ * upper limit doubles from 1 s to 10 min. The jitter keeps nodes that lost the same peer from
+ * reconnecting together.
  *
- * <p>A node without any peer waits at most 3 s for an address that failed or had no room.
+ * <p>A node without any peer waits at most 3 s for an address that failed or was full.
  */
 final class DialBackoff {
-  /** Addresses remembered at a time; the one that changed longest ago is forgotten first. */
+  /** Addresses remembered at a time; the least recently changed is evicted first. */
   static final int SIZE_MAX = 4096;
 
   private static final long FIRST_NANOS = 1_000_000_000L;
   private static final long CEILING_NANOS = 600 * FIRST_NANOS;
-  /** As long as a peer waits at most with which a connection has worked until it broke. */
+  /** The longest backoff after a working connection broke. */
   static final long BROKEN_NANOS = 30 * FIRST_NANOS;
 
   private static final long SHORT_NANOS = 2 * FIRST_NANOS;
@@ -26,7 +26,7 @@ final class DialBackoff {
   private final RandomGenerator random;
   private final BoundedMap<DialTarget, Wait> waits = new BoundedMap<>(SIZE_MAX);
 
-  /** No address has to wait yet. */
+  /** Creates an empty table. */
   DialBackoff(RandomGenerator random) {
     this.random = random;
   }
@@ -55,7 +55,7 @@ final class DialBackoff {
     return wait == null || now - wait.untilWithoutPeers >= 0;
   }
 
-  /** How much of its rest is left; not positive if it is over. */
+  /** The remaining cooldown; not positive if it has ended. */
   long restNanos(DialTarget address, long now) {
     Wait wait = waits.get(address);
     return wait == null ? 0 : wait.restUntil - now;
@@ -68,7 +68,7 @@ final class DialBackoff {
     delay(wait, ceilingNanos(wait.failures), now);
   }
 
-  /** The peer had no room. It waits longer each time, up to {@code ceiling}. */
+  /** The peer was full. The backoff grows each time, up to {@code ceiling}. */
   void refused(DialTarget address, long ceiling, long now) {
     Wait wait = touch(address, now);
     wait.refusals++;
@@ -76,8 +76,8 @@ final class DialBackoff {
   }
 
   /**
-   * A connection that worked has broken: whatever was held against the address before is void. It
-   * waits a little longer each time, unless a connection lasts.
+   * A working connection has broken: earlier failures no longer count. The backoff grows a little
+   * each time, unless a connection lasts.
    */
   void broken(DialTarget address, long now) {
     Wait wait = touch(address, now);
@@ -109,7 +109,7 @@ final class DialBackoff {
     wait.atLeast(until, until);
   }
 
-  /** Leaves the address alone for exactly this long. */
+  /** Starts a cooldown of exactly this length. */
   void rest(DialTarget address, long nanos, long now) {
     touch(address, now).restUntil = now + nanos;
   }
@@ -126,7 +126,7 @@ final class DialBackoff {
     }
   }
 
-  /** How many were forgotten for lack of room. */
+  /** How many addresses were evicted. */
   long forgottenCount() {
     return waits.forgotten();
   }

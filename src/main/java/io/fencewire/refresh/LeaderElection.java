@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which refresher of a node is the leader, where several JVMs have one. A leader stays leader. When
- * there is none, the refresher with the lowest number becomes it. Two can lead at a time while they
- * don't hear each other; then the one with the higher number stops.
+ * Elects one refresher as the leader when a node runs in several JVMs. A leader stays leader.
+ * Without one, the refresher with the lowest id takes over. Two can lead during a partition;
+ * afterwards the one with the higher id steps down.
  */
 final class LeaderElection {
   /** A refresher that is silent for so long is gone. */
@@ -17,7 +17,7 @@ final class LeaderElection {
   /** A refresher that has just started listens for so long before it leads. */
   static final long LISTEN_NANOS = 2_500_000_000L;
 
-  /** Others that are remembered; a further one is not heard until another is gone. */
+  /** Other refreshers that are tracked; a further one is ignored until one is gone. */
   static final int OTHERS_MAX = 64;
 
   private final long id;
@@ -31,10 +31,10 @@ final class LeaderElection {
     this.since = now;
   }
 
-  /** What another refresher said last. */
+  /** The last heartbeat of another refresher. */
   private record Heard(boolean leads, long at) {}
 
-  /** Another refresher says that it is there, and whether it leads. */
+  /** Handles another refresher's heartbeat. */
   void heard(RoleInstance other, boolean itLeads, long now) {
     if (others.containsKey(other) || others.size() < OTHERS_MAX) {
       others.put(other, new Heard(itLeads, now));
@@ -46,7 +46,7 @@ final class LeaderElection {
     others.keySet().removeIf(other -> !jvms.contains(other.jvm()));
   }
 
-  /** Decides, and says, whether this refresher leads. */
+  /** Decides whether this refresher leads. */
   boolean leads(long now) {
     others.values().removeIf(heard -> now - heard.at >= SILENCE_NANOS);
     boolean hasLower = others.keySet().stream().anyMatch(other -> other.id() < id);

@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says why a node has no peer, once each time. Without that, one whose dials all fail looks just
- * like one that nobody has found yet.
+ * Explains why a node has no peer, once per outage. Otherwise a node whose dials all fail would
+ * look like one that no peer has found yet.
  */
 final class NoPeerReporter {
-  /** A node should find somebody this long after its first chance to dial, or its last peer. */
+  /** A node should have a peer this long after its first chance to dial, or its last peer. */
   static final long PATIENCE_NANOS = 10_000_000_000L;
 
   private static final int TOLD_MAX = 3;
@@ -22,7 +22,7 @@ final class NoPeerReporter {
   private long start;
   private boolean told;
 
-  /** A dial has come to nothing. */
+  /** A dial has failed. */
   void failed(DialTarget address, CloseReason reason, String detail) {
     if (!told && (failures.containsKey(address) || failures.size() < TOLD_MAX)) {
       failures.put(address, address + ": " + cause(reason, detail));
@@ -30,8 +30,7 @@ final class NoPeerReporter {
   }
 
   /**
-   * What there is to say now: null most of the time. The first question is when the node could
-   * dial.
+   * The warning to log now; usually null. The first call marks when the node could dial.
    *
    * @param peers how many there are
    */
@@ -46,7 +45,7 @@ final class NoPeerReporter {
       told = false;
       failures.clear();
     }
-    // Who dials nobody, and whose guests have left, lacks nothing.
+    // A node that dials no peer, and whose inbound peers have left, is healthy.
     boolean isWell = peers > 0 || (hadPeers && failures.isEmpty());
     if (told || isWell || now - start < PATIENCE_NANOS) {
       return null;

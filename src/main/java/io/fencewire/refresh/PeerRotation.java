@@ -9,17 +9,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces one peer that we dialled by another, once in an interval: else somebody who wants to
- * surround the node could collect its places one by one. The new connection is LIVE before the old
- * one, the victim, is closed. Peers that dialled us are left alone.
+ * Replaces one outbound peer in each interval. Otherwise an eclipse attack could collect the node's
+ * slots one by one. The new connection is LIVE before the old one, the victim, is closed. Inbound
+ * peers are not rotated.
  *
- * <p>Each tick takes it one step further, and only what a snapshot shows counts: a close is
- * repeated until the victim is gone from it, and a victim that leaves by itself ends the rotation.
+ * <p>Each tick takes one step, and only snapshots count: a close is repeated until the victim is
+ * gone from them, and a victim that leaves by itself ends the rotation.
  */
 final class PeerRotation {
-  /** Where a rotation is. */
+  /** The phase of a rotation. */
   enum Phase {
-    /** There is none; the next one has its time. */
+    /** No rotation runs; the next one is scheduled. */
     WAITING,
     /** A replacement is being dialled; nothing has happened to the victim. */
     DIALING,
@@ -27,12 +27,12 @@ final class PeerRotation {
     CLOSING
   }
 
-  /** What a rotation asks of the node and does to it; nothing here calls the rotation back. */
+  /** A rotation's access to the node; no method calls back. */
   interface Port {
     /** LIVE peers that may be closed. */
     List<Peer> removable();
 
-    /** Somebody to dial instead. */
+    /** An address to dial instead. */
     Optional<DialTarget> candidate(long now);
 
     /** Dials a replacement; answered by {@link PeerRotation#dialed} or {@link PeerRotation#dialFailed}. */
@@ -41,7 +41,7 @@ final class PeerRotation {
     /** Closes the victim. */
     void close(Peer victim, long now);
 
-    /** Is told of every change of phase. */
+    /** Reports a change of phase. */
     void became(Phase next, String why);
   }
 
@@ -155,7 +155,7 @@ final class PeerRotation {
     }
   }
 
-  /** A dial came to nothing. */
+  /** A dial has failed. */
   void dialFailed(DialTarget address) {
     if (address.equals(dialing)) {
       dialing = null;

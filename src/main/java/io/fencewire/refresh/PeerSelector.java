@@ -29,25 +29,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who our peers are. About once a second, {@link #tick} looks at all connections and says
- * what to do now. The methods below it are in the order in which a tick needs them.
+ * Selects the node's peers. About once a second, {@link #tick} inspects all connections and returns
+ * the actions to take. The methods below it are in the order in which a tick needs them.
  *
- * <p>The node dials until it has enough peers of its own choice. Peers that dialled us do not
- * count. If they did, strangers could surround the node by dialling it.
+ * <p>The node dials until it has enough outbound peers. Inbound peers do not count. If they did, an
+ * attacker could eclipse the node by dialling it.
  */
 final class PeerSelector {
   /** With fewer peers than this, a node also dials those that it has closed on purpose lately. */
   static final int PEERS_MIN = 3;
 
   /**
-   * A peer that dialled us says where it listens, and is not dialled there while it is connected.
-   * It may lie, to keep us from somebody else. So after this time with nobody to dial, we look.
+   * The listen address that an inbound peer claims is not dialled while that peer is connected. The
+   * claim may be false, to keep us from another peer. So it is dialled after this time without a
+   * candidate.
    */
   static final long CLAIMS_NANOS = 30_000_000_000L;
 
   /**
-   * How often a node that misses nobody looks who is at an address of its book. So it learns whom
-   * it can reach before it needs somebody. Where rotations come as often, they do the same.
+   * How often a node with enough peers probes an address of its book. So it knows reachable peers
+   * before it needs them. Rotations that are as frequent replace the probes.
    */
   static final long LOOK_NANOS = 120_000_000_000L;
 
@@ -57,12 +58,10 @@ final class PeerSelector {
   /** A connection that lasted so long has shown that its address is good. */
   private static final long LASTING_NANOS = 60_000_000_000L;
 
-  /** A peer that had no room, and a name that led to a peer, wait no longer than this. */
+  /** The longest backoff for a full peer, and for a host name that led to a peer. */
   private static final long AGAIN_NANOS = 60_000_000_000L;
 
-  /**
-   * A peer that was closed on purpose rests for two rotation intervals, but no longer than this.
-   */
+  /** The cooldown after a deliberate close is two rotation intervals, but at most this. */
   private static final long REST_NANOS = 600_000_000_000L;
 
   private final RefreshOptions options;
@@ -88,9 +87,9 @@ final class PeerSelector {
   private long failuresBefore; // when nobody was missing
 
   /**
-   * Begins with an empty book and no peers.
+   * Starts with an empty book and no peers.
    *
-   * @param log is told of every step of a rotation
+   * @param log receives every step of a rotation
    */
   PeerSelector(RefreshOptions options, RandomGenerator random, Consumer<String> log, long now) {
     this.options = options;
@@ -119,7 +118,7 @@ final class PeerSelector {
     return missing > 0;
   }
 
-  /** Whether everybody is there who should be: then it is enough to look now and then. */
+  /** Whether no peer is missing, so that ticks can be less frequent. */
   boolean isSettled() {
     return missing <= 0
         && !rotation.isUnderWay()
@@ -132,7 +131,7 @@ final class PeerSelector {
     return options.dialled() == 0 ? null : isolation.explain(peers.size(), now);
   }
 
-  /** Takes in a saved book, as far as today's rules allow its addresses. */
+  /** Loads a saved book, as far as the current rules allow its addresses. */
   void load(Collection<KnownAddress> saved, long now) {
     book.load(saved.stream().filter(entry -> rules.mayDial(entry.address())).toList(), now);
   }
@@ -155,8 +154,8 @@ final class PeerSelector {
     List<DialTarget> candidates = candidates(waits ? 0 : missing, now);
     candidates.forEach(this::dial);
     failuresBefore = missing > 0 ? failuresBefore : dialFailures;
-    // The book has too few addresses, or they may be out of date: others may know better ones. One
-    // that knows only its peers may have been surrounded by them when it came.
+    // The book has too few addresses, or stale ones: peers may know better ones. A node that knows
+    // only its peers may have been eclipsed by them when it joined.
     boolean knowsTooFew =
         candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
     boolean asks = knowsTooFew && !options.trustedOnly();
@@ -200,7 +199,7 @@ final class PeerSelector {
   /** Addresses for the peer at the other end of a connection. */
   record Answer(ConnectionToken token, List<ListenAddress> addresses) {}
 
-  // What is there.
+  // Current connections.
 
   private void update(List<Snapshot> snapshots, long now) {
     rules.listeningAt(snapshots.stream().map(Snapshot::listening).collect(Collectors.toSet()));
@@ -219,9 +218,7 @@ final class PeerSelector {
     book.anchor(anchors(now));
   }
 
-  /**
-   * Who is an anchor remains one while it is connected, and until there is somebody who has lasted.
-   */
+  /** An anchor remains one while it is connected, and until another connection has lasted. */
   private List<ListenAddress> anchors(long now) {
     List<ListenAddress> lasting = peers.live().stream()
         .filter(peer -> peer.isDialled() && !isTrusted(peer))
@@ -237,7 +234,7 @@ final class PeerSelector {
         .toList();
   }
 
-  // Whom to rotate away, and for whom.
+  // Rotation.
 
   /** How a rotation sees the node, and acts on it. */
   private final class RotationPort implements PeerRotation.Port {
@@ -284,7 +281,7 @@ final class PeerSelector {
     }
   }
 
-  /** With trusted peers alone, the server has checked that it is one. */
+  /** With {@code trustedOnly}, the server has checked that it is trusted. */
   private boolean isTrusted(Peer peer) {
     return options.trustedOnly()
         || options.trusted().stream()
@@ -316,9 +313,8 @@ final class PeerSelector {
 
   /**
    * Up to {@code count} addresses to dial. They come from the book; from the bootstrap peers only
-   * if the book has too few, or if the node has no peer at all. Then the anchors have their turn,
-   * too. If that finds nobody, and peers are few, it takes addresses that it would leave alone
-   * otherwise.
+   * if the book has too few, or if the node has no peer at all. Then the anchors are tried too. If
+   * that finds none, and peers are few, it takes addresses that are in their cooldown or backoff.
    */
   private List<DialTarget> candidates(int count, long now) {
     if (count <= 0) {
@@ -351,9 +347,8 @@ final class PeerSelector {
   }
 
   /**
-   * First those in networks in which we have dialled nobody. But not if the last dial failed there:
-   * it may be one that nobody can dial. And not if somebody has just had no room: a small network
-   * that all others prefer is full.
+   * Prefers subnets without an outbound peer. But not an address whose last dial failed: it may not
+   * be dialable. And not after a peer was full: a small subnet that all nodes prefer fills up.
    */
   private List<ListenAddress> fromBook(int count, long now) {
     Predicate<ListenAddress> fits = address ->
@@ -393,7 +388,7 @@ final class PeerSelector {
     return RandomSample.draw(free, count, random);
   }
 
-  /** Peers that were closed on purpose, and have almost rested long enough: better than none. */
+  /** Peers that were closed on purpose, with the shortest remaining cooldown: better than none. */
   private List<ListenAddress> longestRested(int count, long now) {
     return book
         .draw(
@@ -477,7 +472,7 @@ final class PeerSelector {
     }
   }
 
-  /** A look has ended. */
+  /** A probe has ended. */
   void looked(ListenAddress address, ConnectAnswer answer, long now) {
     if (answer.peer() != null) {
       peers.met(address, answer.peer());
@@ -489,16 +484,13 @@ final class PeerSelector {
     }
   }
 
-  /**
-   * A connection has ended, whoever closed it. All addresses of its peer are left alone for a
-   * while.
-   */
+  /** A connection has closed, by either side. All addresses of its peer back off. */
   void ended(ConnectionToken token, CloseReason reason, long now) {
     Peer peer = peers.find(token).orElse(null);
     if (peer == null) {
       return;
     }
-    // We never rotate a trusted peer away: it did that, and has a place for who dials it.
+    // We never rotate a trusted peer away: it did that, and has a slot for an inbound peer.
     boolean wanted = reason == CloseReason.ROTATION && isTrusted(peer);
     RedialPolicy policy = wanted
         ? RedialPolicy.AT_ONCE
@@ -550,14 +542,14 @@ final class PeerSelector {
     return exchange;
   }
 
-  // What others may know.
+  // State and metrics.
 
   /** The known addresses, to be saved. */
   AddressBook book() {
     return book;
   }
 
-  /** How many dials are under way. */
+  /** How many dials are in flight. */
   int dialing() {
     return dials.size();
   }
@@ -567,7 +559,7 @@ final class PeerSelector {
     return book.size() + bootstrap.size() + options.trusted().size();
   }
 
-  /** What was counted since the start. */
+  /** The counters, by name. */
   Map<String, Long> counters() {
     Map<String, Long> counters = new LinkedHashMap<>();
     counters.put("rotations", rotation.completedCount());

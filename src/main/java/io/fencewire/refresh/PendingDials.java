@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The dials under way. One that succeeded counts until a snapshot is sure to show its connection.
+ * The dials in flight. One that succeeded counts until a snapshot is sure to show its connection.
  */
 final class PendingDials {
   /** Dials at a time. */
   static final int IN_FLIGHT_MAX = 8;
 
-  /** After so many in a row that found no room, the wait before the next ones doubles. */
+  /** After this many full peers in a row, the wait before the next dials doubles. */
   static final int REFUSALS = 8;
 
   /** The longest wait is this, doubled so many times. */
@@ -35,20 +35,18 @@ final class PendingDials {
     refusals = 0;
   }
 
-  /** The peer had no room. */
+  /** The peer was full. */
   void refused(long now) {
     refusals++;
     refusedAt = now;
   }
 
-  /** Whether the last peer that we have reached had no room. */
+  /** Whether the last peer that we have reached was full. */
   boolean isRefused() {
     return refusals > 0;
   }
 
-  /**
-   * Whether the network seems to be full: then dials without pause are a burden to it, and in vain.
-   */
+  /** Whether to back off because the network seems full: more dials would only add load. */
   boolean mayWait(long now) {
     int doublings = Math.min(DOUBLINGS_MAX, refusals / REFUSALS);
     return doublings > 0 && now - refusedAt < WAIT_NANOS << doublings;

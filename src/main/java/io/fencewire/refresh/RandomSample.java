@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Some elements of a collection, chosen at random. */
+/** Uniform sampling without replacement. */
 final class RandomSample {
   private RandomSample() {}
 

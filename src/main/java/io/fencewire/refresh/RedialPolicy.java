@@ -8,9 +8,9 @@ import io.fencewire.peer.CloseReason;
 enum RedialPolicy {
   /** It is our own address. */
   NEVER,
-  /** The peer is well, and has no room for us now, or still holds another connection of ours. */
+  /** The peer is healthy, but full, or still holds another connection of ours. */
   SOON,
-  /** A connection that worked is gone, and nobody has said why: that is nobody's failure. */
+  /** A working connection closed without a reason: that does not count as a failure. */
   AT_ONCE,
   /** One side closed on purpose, so that both find other peers. */
   AFTER_REST,
@@ -18,9 +18,7 @@ enum RedialPolicy {
   RARELY,
   /** One side has banned the other, and does not say until when: each time wait longer. */
   AFTER_BAN,
-  /**
-   * Nobody is there, or nobody whom we can talk to: each time wait longer, unless we have no peer.
-   */
+  /** No usable peer is there: back off exponentially, unless we have no peer. */
   BACK_OFF;
 
   /** After the end of a connection that was LIVE. */

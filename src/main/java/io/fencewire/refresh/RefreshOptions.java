@@ -8,16 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the refresher is told at its start.
+ * The settings of peer selection.
  *
- * @param dialled it dials until it has chosen so many peers itself; peers that dialled it don't
- *     count
+ * @param dialled the target number of outbound peers; inbound peers don't count
  * @param interval between two rotations
  * @param bootstrap addresses or host names to begin with when nothing else is known
  * @param trusted peers that are always dialled again, and never rotated away
  * @param book where the address book is kept, or null to keep it in memory only
- * @param trustedOnly whether no address but the trusted ones is dialled, asked for or passed on;
- *     then there are no bootstrap peers
+ * @param trustedOnly whether only trusted addresses are dialled, requested or advertised; then
+ *     there are no bootstrap peers
  */
 public record RefreshOptions(
     int dialled,
@@ -48,9 +47,7 @@ public record RefreshOptions(
     }
   }
 
-  /**
-   * Eight peers of its own choice, one of them exchanged every half an hour, nothing to begin with.
-   */
+  /** Eight outbound peers, a rotation every 30 minutes, and no bootstrap peers. */
   public static RefreshOptions defaults() {
     return new RefreshOptions(8, Duration.ofMinutes(30), List.of(), List.of(), null, false);
   }

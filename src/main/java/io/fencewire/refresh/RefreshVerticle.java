@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link PeerSelector}: on every tick it asks all servers of the node for their connections, hands
- * them to {@code Refresh}, and does what that decides. Whatever happens in between only makes the
- * next tick come sooner, so that a message which the bus loses costs a second and nothing else.
+ * The refresh role. On every tick it collects the connections of all servers, gives them to {@link
+ * PeerSelector}, and executes its actions. Events only make the next tick come sooner, so a message
+ * that the bus loses costs just a second.
  */
 public final class RefreshVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(RefreshVerticle.class);
@@ -45,10 +45,10 @@ public final class RefreshVerticle extends VerticleBase {
   /** The longest time between two ticks. */
   private static final long PERIOD_NANOS_MAX = 1_000_000_000L;
 
-  /** The same while nobody is missing. What happens to a connection makes a tick come sooner. */
+  /** The same while no peer is missing. A connection event makes a tick come sooner. */
   private static final long SETTLED_PERIOD_NANOS = 5_000_000_000L;
 
-  /** How soon a tick follows when something has happened: what happens together shares one. */
+  /** The delay from an event to the next tick, so that events close together share one. */
   private static final long SOON_NANOS = 20_000_000L;
 
   private static final long DISCOVERY_NANOS = 30_000_000_000L;
@@ -92,7 +92,7 @@ public final class RefreshVerticle extends VerticleBase {
     LATER,
     /** Its timer runs, for a moment. */
     SOON,
-    /** A tick is under way: the servers are being asked. The next one comes later. */
+    /** A tick is running: the servers are being asked. The next one comes later. */
     AFTER_THIS,
     /** The same, but something has happened since: the next one comes soon. */
     SOON_AFTER_THIS
@@ -155,7 +155,7 @@ public final class RefreshVerticle extends VerticleBase {
     return Future.join(left, presence.end()).eventually(() -> saver.close(nanoTime.getAsLong()));
   }
 
-  // What comes in over the bus.
+  // Input from the bus.
 
   private void hear(Message<BusRecord> message) {
     long now = nanoTime.getAsLong();
@@ -230,7 +230,7 @@ public final class RefreshVerticle extends VerticleBase {
     });
   }
 
-  /** Adds what this server holds. A server that is gone from the bus is forgotten at once. */
+  /** Adds this server's snapshot. A server that is gone from the bus is removed immediately. */
   private Future<Void> inspect(ServerId server, List<Snapshot> snapshots) {
     return client.inspect(server).compose(inspection -> {
       Snapshot snapshot = inspection.snapshot();

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the refreshers in several JVMs take over from each other. Each says every second that it is
- * there. The leader also sends its address book, so that the next one need not start anew.
+ * Failover between the refreshers in several JVMs. Each sends a heartbeat every second. The leader
+ * also sends its address book, so that the next leader does not start empty.
  */
 final class RefresherFailover {
   private static final long BEAT_MILLIS = 1_000;
@@ -53,7 +53,7 @@ final class RefresherFailover {
     /** Another one is the leader from now on. */
     void standBy();
 
-    /** Takes in addresses that the leader knows. */
+    /** Loads addresses from the leader. */
     void load(List<KnownAddress> addresses);
 
     /** All addresses that it knows. */

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Map.Entry;
 import java.util.Optional;
 
-/**
- * The servers of this node that have said something lately. They hold the connections, and dial.
- */
+/** The servers of this node that were active lately. They hold the connections, and dial. */
 final class ServerRegistry {
   /**
    * Servers that are remembered, as many as one of them remembers. A further one is ignored until
@@ -18,13 +16,13 @@ final class ServerRegistry {
    */
   static final int SIZE_MAX = ServerClient.SERVERS_MAX;
 
-  /** A server that is silent for so long is gone; it says something every 5 s. */
+  /** The timeout of a silent server; a live one sends a message every 5 s. */
   static final long SILENCE_NANOS = 15_000_000_000L;
 
   private final Map<ServerId, Seen> seen = new LinkedHashMap<>();
   private long refused;
 
-  /** A server said something; answers whether it is new. */
+  /** Records a server's message; returns whether the server is new. */
   boolean heard(ServerId server, long now) {
     Seen known = seen.get(server);
     if (known != null) {

@@ -1,6 +1,6 @@
 /**
- * Decides who our peers are: finds them, dials them, replaces one of them now and then, and
- * remembers addresses. Begin with {@link io.fencewire.refresh.PeerSelector}.
+ * Peer selection: discovers, dials and rotates peers, and keeps the address book. Start with {@link
+ * io.fencewire.refresh.PeerSelector}.
  */
 @NullMarked
 package io.fencewire.refresh;

@@ -2,5 +2,5 @@ package io.fencewire.bus.message;
 
 import io.fencewire.peer.PeerEvent;
 
-/** What a server announces to everybody on the node's address for events. */
+/** A connection event that a server publishes at the node's event address. */
 public record Announcement(PeerEvent event) implements BusRecord {}

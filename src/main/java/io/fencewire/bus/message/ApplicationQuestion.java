@@ -8,13 +8,13 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a node asks the applications that use it. */
+/** Requests from a node to its applications. */
 public sealed interface ApplicationQuestion extends BusRecord {
   /**
-   * Are these messages, which were published together, good? Asked of the topic's validator, and
-   * answered with {@link GossipCommand.Judged}.
+   * Asks the topic's validator to validate messages that were published together; answered with
+   * {@link GossipCommand.Judged}.
    *
-   * @param log whose they are; of a peer without extensions that passes them on, its own with run 0
+   * @param log their log; for a peer without extensions that forwards them, its own with run 0
    * @param first the number of the first one; 0 if they have none yet, because they are published
    *     here
    * @param time on the author's clock, in milliseconds since 1970; 0 if it is not known
@@ -38,6 +38,6 @@ public sealed interface ApplicationQuestion extends BusRecord {
   record PeerAsks(ConnectionToken token, PeerId peer, WireMessage request, long nanos)
       implements ApplicationQuestion {}
 
-  /** Is anybody listening here, where there is room for one? Answered with the same. */
+  /** Probes an address that allows only one consumer. Answered with the same record. */
   record Knock() implements ApplicationQuestion {}
 }

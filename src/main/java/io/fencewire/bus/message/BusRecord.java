@@ -1,6 +1,6 @@
 package io.fencewire.bus.message;
 
-/** Anything that the roles of a node say to each other; carried by the codec of the bus. */
+/** Any record that the roles of a node exchange on the event bus. */
 public sealed interface BusRecord
     permits ServerCommand,
         ServerAnswer,

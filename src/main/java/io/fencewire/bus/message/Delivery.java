@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What gossip gives a subscriber.
+ * Messages and gaps that gossip delivers to a subscriber.
  *
- * @param subscriber who he is
- * @param attempt which of his {@link GossipCommand.Subscribe}s this answers
- * @param sequence from 1 on, so that one that got lost on its way is noticed; 0 if gossip does not
- *     know him and he has to subscribe again
+ * @param subscriber the subscriber's id
+ * @param attempt which of its {@link GossipCommand.Subscribe}s this answers
+ * @param sequence counts from 1, so that a lost delivery is detected; 0 if gossip does not know the
+ *     subscriber, which must subscribe again
  */
 public record Delivery(long subscriber, long attempt, long sequence, List<Part> parts)
     implements BusRecord {
@@ -37,7 +37,7 @@ public record Delivery(long subscriber, long attempt, long sequence, List<Part> 
   }
 
   /**
-   * How far somebody has read in one log.
+   * An offset in one log.
    *
    * @param batch the next batch
    * @param message the number of its first message; 0 if that is not known

@@ -10,7 +10,7 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a server and the applications of its node say to each other about requests and streams. */
+/** Messages about requests and streams, between a server and the applications of its node. */
 public sealed interface DirectMessage extends BusRecord {
   /**
    * A peer asks the handler of a topic; answered with {@link Handled}, or with a failure.
@@ -36,24 +36,23 @@ public sealed interface DirectMessage extends BusRecord {
       implements DirectMessage {}
 
   /**
-   * The stream is taken.
+   * The stream is accepted.
    *
    * @param end the number of the address at which the application's end listens
-   * @param room how many bytes it has room for
+   * @param room its receive window, in bytes
    */
   record Accepted(long end, long room) implements DirectMessage {}
 
-  /** The peer's end says this to ours. */
+  /** A frame from the peer's end of a stream. */
   record Said(WireMessage message) implements DirectMessage {}
 
   /** The connection has ended, and the stream with it. */
   record Ended(String why) implements DirectMessage {}
 
   /**
-   * An application asks for a peer to which there is no connection: is there a way to it? Answered
-   * with {@link Reached}.
+   * Requests a route to a peer that is not connected. Answered with {@link Reached}.
    *
-   * @param millis how long the application waits
+   * @param millis the application's timeout
    * @param isForSync whether replication asks, and no application
    */
   record Reach(PeerId peer, long millis, boolean isForSync) implements DirectMessage {}
@@ -113,12 +112,12 @@ public sealed interface DirectMessage extends BusRecord {
   record Provides(PeerId peer, Service service, boolean isSure) implements DirectMessage {}
 
   /**
-   * A request wants a node that provides the service; answered with {@link Chosen}.
+   * Selects a node that provides the service; answered with {@link Chosen}.
    *
    * @param without those that have it already
    * @param tries how many nodes have had it
    * @param age how long ago the application has made it, in nanoseconds
-   * @param timeoutNanos how long the application still waits for its answer, in nanoseconds
+   * @param timeoutNanos the rest of the application's timeout, in nanoseconds
    */
   record Choose(Service service, List<PeerId> without, int tries, long age, long timeoutNanos)
       implements DirectMessage {}
@@ -129,7 +128,7 @@ public sealed interface DirectMessage extends BusRecord {
    * @param jvm where it was made, and where {@link Done} goes
    * @param number what the choice is called there
    * @param isHere whether it is this node itself
-   * @param slowMillis after so long another one may be asked as well
+   * @param slowMillis the delay after which a hedged request may be sent
    */
   record Chosen(
       String jvm,
@@ -143,10 +142,10 @@ public sealed interface DirectMessage extends BusRecord {
       implements DirectMessage {}
 
   /**
-   * What became of it.
+   * The outcome of the request.
    *
    * @param failure null if it was answered
-   * @param way how long its bytes were under way, in nanoseconds
+   * @param way the network's share of its time, in nanoseconds
    * @param isHandedBack whether the node refused it because it drains
    */
   record Done(

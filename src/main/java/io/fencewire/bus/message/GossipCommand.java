@@ -9,7 +9,7 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What applications and the instances of gossip say to each other. */
+/** Commands and messages between applications and the instances of gossip. */
 public sealed interface GossipCommand extends BusRecord {
   /**
    * Publish these, in their order; answered with {@link RoleAnswer.Published}, or after the
@@ -20,19 +20,19 @@ public sealed interface GossipCommand extends BusRecord {
   record Publish(String topic, List<Bytes> messages, long deadline) implements GossipCommand {}
 
   /**
-   * Somebody wants the messages of a topic, as {@link Delivery}s at his address; answered with
-   * {@link RoleAnswer.Here}.
+   * Subscribes to a topic; {@link Delivery}s go to the subscriber's address. Answered with {@link
+   * RoleAnswer.Here}.
    *
-   * @param id his number, drawn at random
-   * @param attempt a higher one each time he subscribes anew
-   * @param jvm where he is
-   * @param all whether he wants what there is, or what comes from now on
+   * @param id the subscriber's random id
+   * @param attempt grows with each resubscription
+   * @param jvm the subscriber's JVM
+   * @param all whether it replays existing messages, or gets only new ones
    * @param age how long ago it began, in nanoseconds; for JVMs of a release
-   * @param positions how far he has read already, at this instance or another
-   * @param newest of what there is he wants the last so many messages; 0 for all
-   * @param after of what there is he wants what came after this one; null for all
-   * @param since when it began, by the receiver's nanosecond clock; null from a JVM of a release. An
-   *     age leaves out this command's transit time, and loses the messages that overtake it
+   * @param positions its offsets, from this instance or another
+   * @param newest replays only this many of the last messages; 0 for all
+   * @param after replays only the messages after this one; null for all
+   * @param since when it began, by the receiver's nanosecond clock; null from a JVM of a release.
+   *     An age leaves out this command's transit time, and loses the messages that overtake it
    */
   record Subscribe(
       long id,
@@ -70,22 +70,21 @@ public sealed interface GossipCommand extends BusRecord {
     }
   }
 
-  /** A subscriber has taken so many bytes of batches, in all. Said every few seconds, too. */
+  /** The total bytes of batches that a subscriber has consumed. Also sent every few seconds. */
   record Took(long id, long attempt, long bytes) implements GossipCommand {}
 
-  /** A subscriber wants no more. */
+  /** Cancels a subscription. */
   record Unsubscribe(long id) implements GossipCommand {}
 
   /**
-   * A validator's answer to a {@link ApplicationQuestion.Judge}: the worst of what it says of each
-   * message.
+   * A validator's reply to a {@link ApplicationQuestion.Judge}: the worst result of all messages.
    */
   record Judged(Judgement judgement) implements GossipCommand {}
 
   /**
-   * What one gossip instance says to another, in the words of the peer protocol.
+   * Frames of the peer protocol from one gossip instance to another.
    *
-   * @param taken how many bytes of batches it has taken from the other, in all
+   * @param taken the total bytes of batches that the sender has consumed from the receiver
    */
   record Frames(RoleInstance from, List<WireMessage> frames, long taken) implements GossipCommand {}
 }

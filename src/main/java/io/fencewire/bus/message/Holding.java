@@ -25,8 +25,7 @@ public record Holding(
     Traffic traffic,
     List<Locator> landmarks) {
   /**
-   * What was exchanged with gossip, in bytes and in all: who has lost a word about that makes it
-   * right.
+   * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
    * @param brought given to gossip
    * @param queued batches that gossip gave to write

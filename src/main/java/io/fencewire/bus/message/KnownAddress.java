@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One address of a node's address book, in memory, on disk and on the bus. Times are ages, so that
- * neither the wall clock nor the monotonic clock of an earlier start matters; the time the node was
- * down doesn't count.
+ * neither the wall clock nor the monotonic clock of an earlier start matters; downtime doesn't
+ * count.
  *
  * @param address where the peer listens
- * @param source the network of the peer that told it, or its own
- * @param seenSeconds how long ago it was last told or reached
+ * @param source the subnet of the peer that advertised it, or its own
+ * @param seenSeconds how long ago it was last advertised or reached
  * @param failures dials that failed since it was last reached
- * @param reachedSeconds how long ago a dial of ours last found somebody there, or null if none has
+ * @param reachedSeconds how long ago a dial last succeeded, or null if none has
  * @param anchor whether it is one of those that a node without peers dials first
  */
 public record KnownAddress(

@@ -38,7 +38,7 @@ public sealed interface ReaderCommand {
   /** Moves the reader to the oldest message. */
   record SeekToStart() implements Operation {}
 
-  /** Moves the reader behind all that is published. */
+  /** Moves the reader past all published messages. */
   record SeekToEnd() implements Operation {}
 
   /** Moves the reader to a wall time, in milliseconds. */

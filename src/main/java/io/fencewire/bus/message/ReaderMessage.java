@@ -6,7 +6,10 @@ import io.fencewire.protocol.wire.LogRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the JVMs of a node tell each other about named readers, and the replies to a {@link ReaderCommand}. */
+/**
+ * Messages about named readers between the JVMs of a node, and the replies to a {@link
+ * ReaderCommand}.
+ */
 public sealed interface ReaderMessage extends BusRecord {
   /**
    * When a reader began that skips older messages.

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a role answers. */
+/** The replies of a role. */
 public sealed interface RoleAnswer extends BusRecord {
   /**
    * Which instance of the role there is in this JVM.
@@ -21,13 +21,13 @@ public sealed interface RoleAnswer extends BusRecord {
    */
   record Here(RoleInstance instance, long reading) implements RoleAnswer {}
 
-  /** What this JVM of the node proves itself with. */
+  /** The identity of this JVM of the node. */
   record Identified(PeerId identity) implements RoleAnswer {}
 
   /** The state for this connection is set up. */
   record Prepared(ConnectionToken token, Lease lease) implements RoleAnswer {}
 
-  /** A question was taken on. */
+  /** The request was accepted. */
   record Taken() implements RoleAnswer {}
 
   /** The addresses that the node knows. */
@@ -62,13 +62,13 @@ public sealed interface RoleAnswer extends BusRecord {
   record ServersAnswer(List<ServerId> servers) implements RoleAnswer {}
 
   /**
-   * What became of messages that were to be published together.
+   * The result of publishing several messages together.
    *
    * @param log where they are
    * @param numbers their numbers there, in their order; 0 for one that was not published
    * @param problem why one was not; empty if all were
-   * @param keeper what tells when they are on disk, by {@link HistoryMessage.AskKept}; null if they
-   *     are kept in memory alone
+   * @param keeper the instance that confirms their fsync, by {@link HistoryMessage.AskKept}; null
+   *     if they are only in memory
    * @param writer what counts their copies; null from a JVM of a release
    */
   record Published(

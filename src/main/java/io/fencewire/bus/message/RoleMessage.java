@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a server tells a role: one ordered stream on the role's one address. Each carries a reading
+ * Events from a server to a role: one ordered stream on the role's address. Each carries a reading
  * of the server's monotonic clock, in nanoseconds.
  */
 public sealed interface RoleMessage extends BusRecord {
-  /** The server's clock when it said this. */
+  /** The server's clock when it sent this. */
   long reading();
 
-  /** Which start of which server says this. */
+  /** The sender: one start of one server. */
   ServerId serverId();
 
   /** Set up your state for this connection; answered with {@link RoleAnswer.Prepared}. */
@@ -39,7 +39,7 @@ public sealed interface RoleMessage extends BusRecord {
     }
   }
 
-  /** The connection is over, whether it had been promoted or not: drop what you hold for it. */
+  /** The connection has closed, promoted or not: drop your state for it. */
   record Ended(ConnectionToken token, CloseReason reason, CloseOrigin origin, long reading)
       implements RoleMessage {
     @Override
@@ -62,7 +62,7 @@ public sealed interface RoleMessage extends BusRecord {
     }
   }
 
-  /** An application has told of new blocks, so that pings have something new to say. */
+  /** An application has new blocks for pings to advertise. */
   record NewBlocks(ServerId serverId, long reading) implements RoleMessage {}
 
   /**
@@ -81,7 +81,7 @@ public sealed interface RoleMessage extends BusRecord {
       implements RoleMessage {}
 
   /**
-   * What gossip has given to write, and could not be written.
+   * A write of gossip that the server could not queue.
    *
    * @param size the bytes of its frame
    * @param position as in {@link ServerCommand.Write}
@@ -90,7 +90,7 @@ public sealed interface RoleMessage extends BusRecord {
   record Refused(ConnectionToken token, int size, long position, boolean isForGood) {}
 
   /**
-   * All that there is, now and then: it makes right what a lost event left wrong.
+   * The server's full state, sent periodically to repair the effects of lost events.
    *
    * @param jvm the JVM this server runs in
    * @param listening where this server listens

@@ -1,11 +1,11 @@
 package io.fencewire.bus.message;
 
-/** What a role is asked; it changes nothing. */
+/** Read-only requests to a role. */
 public sealed interface RoleQuestion extends BusRecord {
   /** Which instance of the role is in this JVM? Answered with {@link RoleAnswer.Here}. */
   record AskInstance() implements RoleQuestion {}
 
-  /** With which key does this JVM prove who it is? Answered with {@link RoleAnswer.Identified}. */
+  /** What is this JVM's identity? Answered with {@link RoleAnswer.Identified}. */
   record AskIdentity() implements RoleQuestion {}
 
   /** What has the role counted? Answered with {@link RoleAnswer.RoleStats}. */

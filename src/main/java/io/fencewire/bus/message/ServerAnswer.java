@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a server answers; each carries a reading of its monotonic clock, in nanoseconds. */
+/** The replies of a server; each carries a reading of its monotonic clock, in nanoseconds. */
 public sealed interface ServerAnswer extends BusRecord {
   /** The server's clock when it answered. */
   long reading();
@@ -50,7 +50,7 @@ public sealed interface ServerAnswer extends BusRecord {
       return connection == null ? null : connection.token();
     }
 
-    /** The dial came to nothing, or was refused. */
+    /** The dial failed, or was refused. */
     public static ConnectAnswer refused(
         @Nullable PeerId peer, CloseReason refusal, String detail, long reading) {
       return new ConnectAnswer(Outcome.WRITTEN, null, peer, refusal, detail, List.of(), reading);
@@ -69,7 +69,7 @@ public sealed interface ServerAnswer extends BusRecord {
   }
 
   /**
-   * What came of telling which blocks there are.
+   * The result of a request to advertise blocks.
    *
    * @param outcome WRITTEN if the server has carried the command out, also if it refuses the blocks
    * @param problem empty if Pings say so from now on, else what is wrong and what would be right

@@ -15,9 +15,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a role or an application asks of a server. Commands about a connection carry its token, a
- * lease (or {@link Lease#NONE}) and a deadline in the server's own monotonic clock; commands about
- * a peer carry the deadline alone.
+ * Commands from a role or an application to a server. Commands about a connection carry its token,
+ * a lease (or {@link Lease#NONE}) and a deadline in the server's own monotonic clock; commands
+ * about a peer carry only the deadline.
  */
 public sealed interface ServerCommand extends BusRecord {
 
@@ -37,8 +37,7 @@ public sealed interface ServerCommand extends BusRecord {
   /**
    * One message for several connections.
    *
-   * @param position the place in gossip's journal that it comes from; negative if it comes from
-   *     none
+   * @param position its position in gossip's batch cache; negative for a control message
    */
   record Write(List<Target> targets, WireMessage message, long position) {}
 
@@ -57,11 +56,11 @@ public sealed interface ServerCommand extends BusRecord {
       implements ServerCommand {}
 
   /**
-   * Dials an address, or the addresses that a host name has now, one after the other; answered with
-   * a {@link ServerAnswer.ConnectAnswer} once it is LIVE or over.
+   * Dials an address, or the current addresses of a host name one after the other; answered with a
+   * {@link ServerAnswer.ConnectAnswer} once it is LIVE or has failed.
    *
-   * @param looks whether it is over, with {@link CloseReason#LOOKED}, as soon as the peer's
-   *     identity is proven; then it takes no place at the other end
+   * @param looks whether it is a probe, which closes with {@link CloseReason#LOOKED} as soon as the
+   *     peer has authenticated, and takes no slot there
    */
   record Connect(DialTarget target, long deadline, boolean looks) implements ServerCommand {
     /** Dials to stay. */
@@ -108,7 +107,7 @@ public sealed interface ServerCommand extends BusRecord {
    */
   record Open(PeerId peer, String topic, long end, long deadline) implements ServerCommand {}
 
-  /** What an application's end of a stream says to the peer's; it is not answered. */
+  /** Frames from an application's end of a stream to the peer's; it is not answered. */
   record Say(ConnectionToken token, List<WireMessage> messages) implements ServerCommand {}
 
   /** Asks for a {@link RoleMessage.Snapshot} of all connections as an answer, without leases. */

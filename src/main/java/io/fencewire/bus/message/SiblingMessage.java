@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the servers of one node tell each other, at the address of all of them, so that a peer that
- * is connected to two of them is found. Each carries a reading of the teller's monotonic clock, in
- * nanoseconds. One that is lost costs time: the next complete list makes it right.
+ * Broadcasts between the servers of one node, to detect a peer that is connected to two of them.
+ * Each carries a reading of the sender's monotonic clock, in nanoseconds. A lost one only costs
+ * time: the next complete list repairs it.
  */
 public sealed interface SiblingMessage extends BusRecord {
-  /** Which start of which server says this. */
+  /** The sender: one start of one server. */
   ServerId serverId();
 
-  /** The server's clock when it said this. */
+  /** The server's clock when it sent this. */
   long reading();
 
   /** This connection is LIVE. */

@@ -1,10 +1,9 @@
 package io.fencewire.bus.message;
 
 /**
- * Stands for a record that could not be read from the wire, or not be written to it. An exception
- * would not do: Vert.x decodes an answer after it has stopped the clock on it, and whoever waits
- * would wait for ever.
+ * Stands for a record that could not be decoded or encoded. An exception would not do: Vert.x
+ * decodes a reply after it has cancelled the timeout, so the caller would wait forever.
  *
- * @param what what was wrong, and what would be right
+ * @param what the cause
  */
 public record Undecodable(String what) implements BusRecord {}

@@ -1,6 +1,6 @@
 /**
- * What the parts of a node say to each other, and what an application is told: records and nothing
- * else.
+ * The records that the roles of a node and its applications exchange on the event bus. Their names
+ * and components are the wire format between JVMs.
  */
 @NullMarked
 package io.fencewire.bus.message;
