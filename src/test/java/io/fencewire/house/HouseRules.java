@@ -193,7 +193,7 @@ final class HouseRules {
           "BusCodec JobRegistry JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec RecordFilter RegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient StopWaitTracker TableService"
-              + " TimerSet VertxInternals WorkerSelector"),
+              + " SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
           "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream"

@@ -1,5 +1,6 @@
 package io.fencewire.service.history;
 
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.bus.NodeBus;
@@ -58,7 +59,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   private final Map<PeerId, Set<Bytes>> watchers = new BoundedMap<>(4_096);
 
   private boolean isReplica;
-  private long timer = -1;
+  private final SingleTimer timer;
   private long timerAt = ReplicaDiscovery.NEVER;
 
   DiscoveryAdapter(
@@ -68,6 +69,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
       LongSupplier millis,
       RandomGenerator random) {
     this.context = context;
+    this.timer = new SingleTimer(context.owner());
     this.bus = bus;
     this.peers = peers;
     this.millis = millis;
@@ -219,10 +221,10 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     if (time == timerAt) {
       return;
     }
-    context.owner().cancelTimer(timer);
+    timer.disarm();
     timerAt = time;
     if (time != ReplicaDiscovery.NEVER) {
-      timer = context.owner().setTimer(Math.max(1, time - millis.getAsLong()), due -> {
+      timer.arm(time - millis.getAsLong(), () -> {
         timerAt = ReplicaDiscovery.NEVER;
         discovery.wake();
       });

@@ -1,5 +1,6 @@
 package io.fencewire.service.history;
 
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerStream;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
@@ -24,11 +25,12 @@ final class LegacyStream {
   private final Queue<Bytes> frames = new ArrayDeque<>();
   private @Nullable Promise<Bytes> reader;
   private @Nullable Throwable failure;
-  private long timer = -1;
+  private final SingleTimer timer;
 
   /** The predicate gets the size of each chunk that arrives. If it refuses, reading fails. */
   LegacyStream(Vertx vertx, PeerStream stream, IntPredicate admits) {
     this.vertx = vertx;
+    this.timer = new SingleTimer(vertx);
     this.stream = stream;
     this.admits = admits;
     stream
@@ -66,7 +68,7 @@ final class LegacyStream {
   }
 
   private void deliver() {
-    vertx.cancelTimer(timer);
+    timer.disarm();
     Promise<Bytes> waiting = reader;
     if (waiting == null) {
       return;
@@ -78,8 +80,7 @@ final class LegacyStream {
       reader = null;
       waiting.fail(failure);
     } else {
-      timer = vertx.setTimer(
-          TIMEOUT_MILLIS, late -> fail(SyncException.temporary("the stream timed out")));
+      timer.arm(TIMEOUT_MILLIS, () -> fail(SyncException.temporary("the stream timed out")));
       stream.fetch(1);
     }
   }

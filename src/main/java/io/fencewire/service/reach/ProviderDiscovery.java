@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -228,7 +229,7 @@ final class ProviderDiscovery {
     private final Promise<Boolean> end = Promise.promise();
     private final Set<PeerId> answered = new LinkedHashSet<>();
     private @Nullable ProviderSearch search;
-    private long timer = -1;
+    private final SingleTimer timer = new SingleTimer(context.owner());
 
     private Errand(FindProviders wanted, List<PeerId> all) {
       this.wanted = wanted;
@@ -256,11 +257,11 @@ final class ProviderDiscovery {
     }
 
     private void arm(ProviderSearch current) {
-      context.owner().cancelTimer(timer);
+      timer.disarm();
       OptionalLong next = current.deadline();
       if (next.isPresent()) {
-        long millis = Math.max(1, (next.getAsLong() - now()) / 1_000_000 + 1);
-        timer = context.owner().setTimer(millis, fired -> turn(one -> one.wake(now())));
+        long millis = (next.getAsLong() - now()) / 1_000_000 + 1;
+        timer.arm(millis, () -> turn(one -> one.wake(now())));
       }
     }
 
@@ -307,7 +308,7 @@ final class ProviderDiscovery {
 
     @Override
     public void end(boolean isSure) {
-      context.owner().cancelTimer(timer);
+      timer.disarm();
       errands.remove(this);
       end.complete(isSure);
     }

@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerStream;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
@@ -107,7 +108,7 @@ final class RelayService {
   private final class Passage {
     private final PeerStream from;
     private final Buffer header = Buffer.buffer();
-    private long timer = -1;
+    private final SingleTimer timer = new SingleTimer(vertx);
     private final List<Direction> directions = new ArrayList<>();
     private boolean isEnding;
     private @Nullable PeerStream to;
@@ -121,14 +122,14 @@ final class RelayService {
     }
 
     private void begin() {
-      timer = vertx.setTimer(WORD_MILLIS, late -> cut());
+      timer.arm(WORD_MILLIS, this::cut);
       from.exceptionHandler(problem -> cut());
       from.endHandler(end -> cut());
       from.handler(bytes -> {
         header.appendBuffer(bytes);
         if (header.length() >= PeerId.SIZE) {
           from.pause();
-          vertx.cancelTimer(timer);
+          timer.disarm();
           onward
               .apply(PeerId.of(header.getBytes(0, PeerId.SIZE)))
               .onFailure(problem -> cut())
@@ -188,16 +189,16 @@ final class RelayService {
       var unused = target.end(); // a failure also reaches its exception handler
       if (isEnding) {
         passages.remove(this);
-        vertx.cancelTimer(timer);
+        timer.disarm();
       } else {
         isEnding = true;
-        timer = vertx.setTimer(WORD_MILLIS, late -> cut());
+        timer.arm(WORD_MILLIS, this::cut);
       }
     }
 
     private void cut() {
       if (passages.remove(this)) {
-        vertx.cancelTimer(timer);
+        timer.disarm();
         directions.forEach(one -> one.flow.clear());
         from.reset(0);
         if (to != null) {

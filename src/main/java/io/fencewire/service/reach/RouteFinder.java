@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -119,7 +120,7 @@ final class RouteFinder {
     private final Promise<Reached> end = Promise.promise();
     private @Nullable RouteLookup search;
     private boolean wasRefused;
-    private long timer = -1;
+    private final SingleTimer timer = new SingleTimer(context.owner());
 
     private Errand(PeerId peer) {
       this.peer = peer;
@@ -153,11 +154,11 @@ final class RouteFinder {
     }
 
     private void arm(RouteLookup current) {
-      context.owner().cancelTimer(timer);
+      timer.disarm();
       OptionalLong next = current.deadline(now());
       if (next.isPresent()) {
-        long millis = Math.max(1, (next.getAsLong() - now()) / 1_000_000 + 1);
-        timer = context.owner().setTimer(millis, fired -> turn(one -> one.wake(now())));
+        long millis = (next.getAsLong() - now()) / 1_000_000 + 1;
+        timer.arm(millis, () -> turn(one -> one.wake(now())));
       }
     }
 
@@ -212,7 +213,7 @@ final class RouteFinder {
 
     @Override
     public void end(boolean connected, String why) {
-      context.owner().cancelTimer(timer);
+      timer.disarm();
       errands.remove(peer, this);
       failed += connected ? 0 : 1;
       String hint = wasRefused && !connected ? "; a peer did not pass the search on, so retry" : "";

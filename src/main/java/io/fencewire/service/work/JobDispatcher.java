@@ -1,5 +1,6 @@
 package io.fencewire.service.work;
 
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
@@ -30,7 +31,7 @@ final class JobDispatcher implements JobQueue.Port {
   private final Service service;
   private final JobQueue jobs;
   private final List<Runnable> answers = new ArrayList<>();
-  private long timer = -1;
+  private final SingleTimer timer;
   private long millisLeft = NEVER;
   private long armedAt;
   private long open;
@@ -40,6 +41,7 @@ final class JobDispatcher implements JobQueue.Port {
 
   JobDispatcher(Context context, NodeBus bus, Service service) {
     this.context = context;
+    this.timer = new SingleTimer(context.owner());
     this.bus = bus;
     this.service = service;
     this.jobs = new JobQueue(this, now());
@@ -68,10 +70,9 @@ final class JobDispatcher implements JobQueue.Port {
     long millis = next.isPresent() ? Math.max(1, (next.getAsLong() - now) / 1_000_000 + 1) : NEVER;
     long armed = millisLeft == NEVER ? NEVER : millisLeft - (now - armedAt) / 1_000_000;
     if (millis < armed) {
-      context.owner().cancelTimer(timer);
       millisLeft = millis;
       armedAt = now;
-      timer = context.owner().setTimer(millis, fired -> {
+      timer.arm(millis, () -> {
         synchronized (this) {
           millisLeft = NEVER;
         }
