@@ -345,7 +345,7 @@ class StorageTest {
     Ear.failure(publish(full, "orders", "one"));
     assertThat(Ear.failure(asker.network().request("nobody", Buffer.buffer("job"))))
         .hasMessageContaining("NO_HANDLER");
-    assertThat(log.lines()).noneMatch(line -> line.contains("a search or its answer was lost"));
+    assertThat(log.lines()).noneMatch(line -> line.contains("a lookup message"));
   }
 
   @Test

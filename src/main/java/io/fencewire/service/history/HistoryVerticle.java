@@ -231,7 +231,7 @@ public final class HistoryVerticle extends VerticleBase {
           : legacyServer.provides(service)) {
         NodeBus.answer(message, new Taken());
       } else {
-        message.fail(NodeBus.ABSENT, "it is not provided here");
+        message.fail(NodeBus.ABSENT, "this JVM does not provide the service");
       }
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {

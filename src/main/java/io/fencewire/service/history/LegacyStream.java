@@ -37,7 +37,7 @@ final class LegacyStream {
         .pause()
         .handler(this::received)
         .exceptionHandler(this::fail)
-        .endHandler(end -> fail(SyncException.temporary("the stream ended early")));
+        .endHandler(end -> fail(SyncException.temporary("the history stream ended early")));
   }
 
   /** The next frame. */
@@ -51,7 +51,7 @@ final class LegacyStream {
   private void received(Buffer chunk) {
     try {
       if (!admits.test(chunk.length())) {
-        throw new WireException("the peer sends too much, or too slowly");
+        throw new WireException("the history stream exceeds its size or time limit");
       }
       frames.addAll(splitter.add(Bytes.wrap(chunk.getBytes())));
       deliver();
@@ -80,7 +80,7 @@ final class LegacyStream {
       reader = null;
       waiting.fail(failure);
     } else {
-      timer.arm(TIMEOUT_MILLIS, () -> fail(SyncException.temporary("the stream timed out")));
+      timer.arm(TIMEOUT_MILLIS, () -> fail(SyncException.temporary("the history stream timed out after " + TIMEOUT_MILLIS + " ms")));
       stream.fetch(1);
     }
   }

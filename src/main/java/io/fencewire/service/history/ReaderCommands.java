@@ -90,7 +90,7 @@ final class ReaderCommands {
     if (command instanceof ReaderCommand.Operation operation) {
       return explain(
               sync.fetch(call.topic(), call.name()),
-              "another JVM may know more of reader '" + call.name() + "', and does not answer")
+              "the state of reader '" + call.name() + "' could not be fetched from another JVM")
           .compose(fetched -> operate(require(call), operation));
     }
     return Future.succeededFuture(executeRunning(require(call), command));
@@ -206,8 +206,8 @@ final class ReaderCommands {
     readers.changed(store);
     String changed = "reader '" + store.name() + "' of '" + store.topic() + "' is changed, but ";
     return Future.join(
-            explain(readers.flush(store), changed + "that is not saved yet"),
-            explain(sync.send(store), changed + "another JVM has not confirmed that"))
+            explain(readers.flush(store), changed + "the change is not saved yet"),
+            explain(sync.send(store), changed + "another JVM has not confirmed the change"))
         .map(new Done(count));
   }
 

@@ -124,7 +124,7 @@ final class ReaderRegistry implements ReaderOffsets {
       all.put(new Key(store.topic(), store.name()), store);
     } catch (WireException damaged) {
       LOG.warn(
-          "{}: {} is damaged, so its reader starts over: {}", disk, name, damaged.getMessage());
+          "{}: {} is damaged, so its reader starts as a new one: {}", disk, name, damaged.getMessage());
     }
   }
 
@@ -166,7 +166,7 @@ final class ReaderRegistry implements ReaderOffsets {
       }
       if (asked.failed() && isFromNow) { // a later start than another JVM's would skip messages
         return Future.failedFuture(new IllegalStateException(
-            "another JVM may know reader '" + name + "', and could not be asked; try again",
+            "the state of reader '" + name + "' could not be fetched from another JVM; try again",
             asked.cause()));
       }
       ReaderStart start = isFromNow ? new ReaderStart(wallMillis.getAsLong(), 0) : null;
@@ -341,7 +341,7 @@ final class ReaderRegistry implements ReaderOffsets {
     Key key = new Key(topic, name);
     if (isRunning(key)) {
       return Future.failedFuture(new IllegalStateException(
-          "somebody reads '" + key.topic + "' as '" + key.name + "' now; cancel that first"));
+          "reader '" + key.name + "' of topic '" + key.topic + "' is running; cancel that first"));
     }
     ReaderStore store = all.remove(key);
     return vertx.executeBlocking(() -> {

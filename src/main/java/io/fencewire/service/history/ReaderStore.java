@@ -134,7 +134,7 @@ final class ReaderStore {
       }
     } catch (WireException damaged) {
       LOG.warn(
-          "{}: {} is damaged, so its reader forgets its start and its gaps: {}",
+          "{}: {} is damaged, so its reader loses its start position and its gaps: {}",
           disk,
           fileName,
           damaged.getMessage());

@@ -462,7 +462,7 @@ final class SyncCodec {
       byte[] utf8 = bytes.array(count("text length", TEXT_MAX), "text");
       String text = new String(utf8, StandardCharsets.UTF_8);
       if (!Arrays.equals(utf8, text.getBytes(StandardCharsets.UTF_8))) {
-        throw new WireException("a text is not UTF-8");
+        throw new WireException("a string is not UTF-8");
       }
       return text;
     }

@@ -118,7 +118,7 @@ final class SyncServer {
           ? Future.succeededFuture(bytes)
           : encode(
               fragments.add(peer, random.nextLong(), bytes, millis.getAsLong()),
-              "there is no room for a reply of " + bytes.size() + " bytes");
+              "the fragment buffer has no capacity for a reply of " + bytes.size() + " bytes");
     });
   }
 

@@ -45,7 +45,7 @@ record PeerRecord(List<PeerRoute> ways) {
     List<PeerRoute> own = ways(false);
     out.u8(own.size());
     for (PeerRoute way : own) {
-      out.address(Objects.requireNonNull(way.address(), "a way on a card has an address"));
+      out.address(Objects.requireNonNull(way.address(), "a route in a peer record needs an address"));
     }
     List<PeerRoute> peers = ways(true);
     out.u8(peers.size());

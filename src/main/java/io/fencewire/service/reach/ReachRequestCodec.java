@@ -57,9 +57,9 @@ enum ReachRequestCodec {
   /** Reads a question; fails if it is none that this version knows. */
   static Asked read(Buffer body) throws WireException {
     ByteReader in = new ByteReader(body.getBytes(), 0, body.length());
-    int kind = in.u8("question");
+    int kind = in.u8("request kind");
     if (kind < 1 || kind > ALL.length) {
-      throw new WireException("question " + kind + " is not known here");
+      throw new WireException("unknown reach request " + kind);
     }
     ReachRequestCodec question = ALL[kind - 1];
     return switch (question) {

@@ -208,7 +208,7 @@ public final class ReachVerticle extends VerticleBase {
         .all()
         .compose(all -> all.contains(peer)
             ? network.openStream(peer, COME)
-            : Future.failedFuture("it is no peer of ours"));
+            : Future.failedFuture("the relay target is not connected"));
   }
 
   private Future<Buffer> whoIs(PeerId asker, PeerId peer) {
@@ -239,7 +239,7 @@ public final class ReachVerticle extends VerticleBase {
             .map(relay -> neighbours
                 .ask(relay, ReachRequestCodec.WHO_IS.of(peer))
                 .compose(answer -> searches.dial(ReachRequestCodec.address(answer), peer)))
-            .orElseGet(() -> Future.failedFuture("it came by no relay")))
+            .orElseGet(() -> Future.failedFuture("the peer is not connected through a relay")))
         .transform(end -> Future.succeededFuture(yes(end.succeeded())));
   }
 
@@ -272,7 +272,7 @@ public final class ReachVerticle extends VerticleBase {
     if (!warnings.isOver(now())) {
       warnings.take(1, now());
       LOG.warn(
-          "{}: a search or its answer was lost ({} so far): {}", node, errors, problem.toString());
+          "{}: could not publish or receive a lookup message (failure {}): {}", node, errors, problem.toString());
     }
   }
 

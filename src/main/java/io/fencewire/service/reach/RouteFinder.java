@@ -216,7 +216,7 @@ final class RouteFinder {
       timer.disarm();
       errands.remove(peer, this);
       failed += connected ? 0 : 1;
-      String hint = wasRefused && !connected ? "; a peer did not pass the search on, so retry" : "";
+      String hint = wasRefused && !connected ? "; a peer did not forward the lookup, so retry" : "";
       end.tryComplete(new Reached(connected, why + hint)); // a way may have led there meanwhile
     }
   }
@@ -271,14 +271,14 @@ final class RouteFinder {
           false,
           ask == Ask.OFF
               ? "reach.ask is off"
-              : peer.equals(self) ? "it is this node" : "too many peers are being looked for"));
+              : peer.equals(self) ? "it is this node" : "the limit of " + SEARCHES_MAX + " concurrent route lookups is reached"));
     }
     Errand errand = new Errand(peer);
     errands.put(peer, errand);
     neighbours
         .all()
         .onSuccess(errand::begin)
-        .onFailure(problem -> errand.end(false, "the node stops"));
+        .onFailure(problem -> errand.end(false, "the node is stopping"));
     return errand.end.future();
   }
 
@@ -321,7 +321,7 @@ final class RouteFinder {
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
       if (address.port() == 0 || !reachable || !cards.mayDial(address, now())) {
-        return Future.failedFuture("not dialled");
+        return Future.failedFuture("the address is not dialable, or was dialled recently");
       }
       return guests.visit(address, there).compose(answer -> {
         if (answer.refusal() != null) {
@@ -351,10 +351,10 @@ final class RouteFinder {
   /** Dials a peer, for once; fails unless there is a connection. */
   Future<Void> dial(@Nullable ListenAddress address, PeerId peer) {
     return address == null
-        ? Future.failedFuture("it can't be dialled")
+        ? Future.failedFuture("the peer is not dialable")
         : visit(new PeerRoute(null, address), peer)
             .compose(answer -> answer.refusal() == null
                 ? Future.succeededFuture()
-                : Future.failedFuture("it can't be dialled"));
+                : Future.failedFuture("the peer is not dialable"));
   }
 }

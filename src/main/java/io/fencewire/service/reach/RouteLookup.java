@@ -159,7 +159,7 @@ final class RouteLookup {
         cardUntil = now + (publishers.isEmpty() ? LAST_CARD_NANOS : CARD_NANOS);
         port.askNetwork(next);
       } else if (tried.isEmpty() && asked.isEmpty()) {
-        end(false, "no way was found to it");
+        end(false, "no route was found");
       } else {
         return; // all that is under way ends by itself
       }

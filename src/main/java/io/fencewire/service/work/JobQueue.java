@@ -156,7 +156,7 @@ final class JobQueue {
     }
     askedAt = now;
     if (line.size() >= LINE_MAX) {
-      taker.accept(Choice.none(Failure.BUSY, LINE_MAX + " requests wait for a worker already"));
+      taker.accept(Choice.none(Failure.BUSY, "the job queue is full (limit " + LINE_MAX + " requests)"));
       return;
     }
     line.add(new Waiting(taker, now - age, now, now + timeoutNanos));
@@ -182,7 +182,7 @@ final class JobQueue {
   }
 
   private static Choice nobody() {
-    return Choice.none(Failure.NO_HANDLER, "no node that can be reached handles it");
+    return Choice.none(Failure.NO_HANDLER, "no reachable node handles this topic");
   }
 
   /** The request that this worker got has ended, see {@link WorkerPool#end}. */
@@ -308,18 +308,18 @@ final class JobQueue {
     if (!workers.mayHelp()) {
       return Choice.none(
           Failure.NOT_CONNECTED,
-          "the search for a handler did not finish in time; this node has no peers, or they refused"
+          "the search for a handler timed out; this node has no peers, or they refused"
               + " or were slow");
     }
-    return workers.areBusy() ? Choice.none(Failure.BUSY, "no node has taken it in time") : away();
+    return workers.areBusy() ? Choice.none(Failure.BUSY, "the request timed out in the job queue") : away();
   }
 
   private static Choice busy() {
-    return Choice.none(Failure.BUSY, "all nodes that handle it are busy");
+    return Choice.none(Failure.BUSY, "all nodes that handle this topic are busy");
   }
 
   private static Choice away() {
-    return Choice.none(Failure.NOT_CONNECTED, "the nodes that handle it can't be reached");
+    return Choice.none(Failure.NOT_CONNECTED, "the nodes that handle this topic are unreachable");
   }
 
   private boolean isTired(Waiting waiting, long now) {

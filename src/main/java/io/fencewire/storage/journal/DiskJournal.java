@@ -50,7 +50,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
       throws IOException {
     StorageDirectory folder =
-        StorageDirectory.folder(Objects.requireNonNull(options.folder(), "no folder"));
+        StorageDirectory.folder(Objects.requireNonNull(options.folder(), "gossip.folder is not set"));
     return open(folder, options, JournalContext.standalone(memory, wallMillis));
   }
 
@@ -96,13 +96,13 @@ public final class DiskJournal implements BatchStore, Closeable {
     if (options.keepBytes() - bytes() > free) {
       LOG.warn(
           "{}: gossip.keep is {} MiB, but the volume has space for {} MiB. Lower it, or the disk"
-              + " will be full before old messages are deleted",
+              + " will be full before old messages are evicted",
           disk,
           options.keepBytes() >> 20,
           (free + bytes()) >> 20);
     }
     if (damaged() > 0) {
-      LOG.warn("{}: {} bytes are damaged, and were left out; the rest is used", disk, damaged());
+      LOG.warn("{}: {} bytes are damaged and were skipped; the rest is used", disk, damaged());
     }
     thread = listener == null ? new Thread(writer::run, "fencewire-journal") : null;
     if (thread != null) {

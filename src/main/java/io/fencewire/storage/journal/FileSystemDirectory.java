@@ -89,7 +89,7 @@ final class FileSystemDirectory implements StorageDirectory {
   }
 
   private static IOException inUse() {
-    return new IOException("another node that is running has it; each needs a folder of its own");
+    return new IOException("it is locked by another running node; each node needs its own directory");
   }
 
   private FileChannel channel(String name, OpenOption... options) throws IOException {

@@ -337,7 +337,7 @@ final class JournalWriter {
       trouble = "";
     }
     if (!before.isEmpty()) {
-      LOG.info("{}: messages are kept on disk again", store.disk);
+      LOG.info("{}: the disk is writable again; messages are persisted", store.disk);
     }
   }
 
@@ -357,7 +357,7 @@ final class JournalWriter {
     }
     if (isNew) {
       LOG.error(
-          "{} can't be written: {}. Messages are kept in memory alone until that is mended",
+          "{} can't be written: {}. Messages stay in memory only until a retry succeeds",
           store.disk,
           why,
           problem);

@@ -80,7 +80,7 @@ final class SegmentStore {
     }
     if (retention.start(index.segments())) {
       LOG.warn(
-          "{}: by the clock, more than gossip.keepFor, or a rule's keepFor, has passed between two runs. Older messages"
+          "{}: the downtime exceeds gossip.keepFor or a rule's keepFor. Expired messages"
               + " are not delivered. The clock may be wrong, so they are deleted only later",
           disk);
     }
@@ -280,7 +280,7 @@ final class SegmentStore {
       failures.report(
           "read a stored message",
           new IOException(
-              bytes + " bytes of " + segment.name() + " are damaged, and were left out"));
+              bytes + " bytes of " + segment.name() + " are damaged and were skipped"));
     }
   }
 

@@ -63,7 +63,7 @@ final class SegmentSummary {
     summary.foreign = in.u64("batches of other networks");
     summary.damaged = in.u64("damaged bytes");
     summary.isFetchedOthers = in.flag("row");
-    for (int left = in.room(in.u32("notes"), 6, "notes"); left > 0; left--) {
+    for (int left = in.room(in.u32("metadata records"), 6, "metadata records"); left > 0; left--) {
       summary.decodeNote(in);
     }
     int slot = 0;
@@ -107,8 +107,8 @@ final class SegmentSummary {
   }
 
   void decodeNote(ByteReader in) throws WireException {
-    byte[] name = in.array(in.u16("length of a name"), "name of a note");
-    Bytes note = in.bytes(in.u32("length of a note"), "note");
+    byte[] name = in.array(in.u16("metadata name length"), "metadata name");
+    Bytes note = in.bytes(in.u32("metadata length"), "metadata");
     notes.put(new String(name, StandardCharsets.UTF_8), note);
   }
 }

@@ -116,7 +116,7 @@ final class SegmentWriter implements Closeable {
   void put(int kind, long time, int length, Consumer<ByteBuffer> body) throws IOException {
     if (length > BODY_MAX) {
       throw new IllegalArgumentException(
-          "a record has at most " + BODY_MAX + " bytes, not " + length);
+          "a journal record of " + length + " bytes exceeds the limit of " + BODY_MAX);
     }
     if (piece.remaining() < RECORD + length && piece.capacity() >= PIECE) {
       flush();

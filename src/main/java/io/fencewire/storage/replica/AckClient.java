@@ -495,7 +495,7 @@ final class AckClient {
         ? folders().stream().map(one -> one.address.peer()).toList()
         : quorum.replicas();
     if (ids.isEmpty()) {
-      return "no node with a folder is reachable that acknowledges messages";
+      return "no reachable node has a gossip.folder and acknowledges messages";
     }
     return ids.stream()
         .limit(8)
@@ -526,9 +526,9 @@ final class AckClient {
       if (!rest.isEmpty()) {
         return copy.declined.has(rest.last())
             ? "its validator or its retention has declined messages"
-            : copy.received.has(rest.last()) ? "it has not fsynced all" : "it has not received all";
+            : copy.received.has(rest.last()) ? "it has not fsynced all messages" : "it has not received all messages";
       }
     }
-    return "it has all";
+    return "it has all messages";
   }
 }

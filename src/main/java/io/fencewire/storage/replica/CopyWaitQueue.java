@@ -124,7 +124,7 @@ final class CopyWaitQueue {
     if (waiter.open.isEmpty()) {
       succeed(waiter);
     } else if (waiter.isFlush() && flushes > FLUSHES_MAX) {
-      fail(waiter, FLUSHES_MAX + " flushes are waiting already", 0);
+      fail(waiter, "the limit of " + FLUSHES_MAX + " concurrent flushes is reached", 0);
     } else {
       waiter.timeout.after(command.timeoutMillis());
       shortenIfLost(waiter);
@@ -227,8 +227,8 @@ final class CopyWaitQueue {
     if (hopeless.isEmpty()) {
       fail(
           waiter,
-          "the timeout of " + waiter.command.timeoutMillis() + " ms is over ("
-              + diagnosis.apply(waiter.quorum, waiter.open.keySet()) + "); replication goes on",
+          "timed out after " + waiter.command.timeoutMillis() + " ms ("
+              + diagnosis.apply(waiter.quorum, waiter.open.keySet()) + "); replication continues",
           0);
     } else {
       abandon(hopeless, "were evicted here, or declined by the replicas");

@@ -53,7 +53,7 @@ final class PullServer {
   void serve(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {
     long queued = queue.stream().filter(pull -> pull.from.equals(from)).count();
     if (queue.size() >= (queued == 0 ? PEERS_MAX : QUEUED_MAX) || queued >= QUEUED_PER_PEER) {
-      reply.accept(new SyncFailure(FailureKind.TEMPORARY, "too many pulls are waiting"));
+      reply.accept(new SyncFailure(FailureKind.TEMPORARY, "the replica's pull queue is full"));
     } else {
       queue.add(new QueuedPull(from, request, reply));
       task.soon();

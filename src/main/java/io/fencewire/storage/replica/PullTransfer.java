@@ -231,7 +231,7 @@ final class PullTransfer {
     if (validity == GossipView.Validity.TIMED_OUT) {
       timedOut.add(log.id);
       port.report("validate a fetched batch", "the validator of '" + batch.topic() + "' timed out");
-      log.topic.report("the validator did not answer in time, and is asked again");
+      log.topic.report("the validator timed out; validation is retried");
       return false;
     }
     bytes += batch.size();

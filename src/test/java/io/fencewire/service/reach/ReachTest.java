@@ -175,7 +175,7 @@ class ReachTest {
 
     assertThatThrownBy(() -> await(alice.network().request(nobody, "sum", QUESTION, BUSY_MACHINE)))
         .isInstanceOf(PeerException.class)
-        .hasMessage("NOT_CONNECTED: there is no connection to 00000000: no way was found to it");
+        .hasMessage("NOT_CONNECTED: there is no connection to 00000000: no route was found");
   }
 
   @Test

@@ -168,13 +168,13 @@ class RouteLookupTest {
     search.lost(THROUGH_ANN, now);
     later(search);
 
-    assertThat(events).containsExactly("ask 1", "through 1", "publish 1", "no way was found to it");
+    assertThat(events).containsExactly("ask 1", "through 1", "publish 1", "no route was found");
   }
 
   @Test
   void aNodeWithoutNeighboursFindsNobody() {
     search();
 
-    assertThat(events).containsExactly("no way was found to it");
+    assertThat(events).containsExactly("no route was found");
   }
 }

@@ -123,7 +123,7 @@ class WorkTest {
 
     assertThatThrownBy(() -> await(caller.network().request("resize", JOB)))
         .hasRootCauseInstanceOf(PeerException.class)
-        .hasRootCauseMessage("NO_HANDLER: 'resize': no node that can be reached handles it");
+        .hasRootCauseMessage("NO_HANDLER: 'resize': no reachable node handles this topic");
   }
 
   @Test
@@ -193,7 +193,7 @@ class WorkTest {
     Future<Buffer> patient = patiently(caller);
 
     assertThatThrownBy(() -> await(caller.network().request("resize", JOB)))
-        .hasRootCauseMessage("BUSY: 'resize': all nodes that handle it are busy");
+        .hasRootCauseMessage("BUSY: 'resize': all nodes that handle this topic are busy");
     assertThat(patient.isComplete()).isFalse();
     begun.get(0).complete(JOB);
     until(() -> begun.size() == 2, () -> begun.size() + " jobs have begun");
@@ -222,7 +222,7 @@ class WorkTest {
     assertThat(all)
         .allSatisfy(one -> assertThatThrownBy(() -> await(one))
             .rootCause()
-            .hasMessageMatching("(TIMEOUT|BUSY): .*in time"));
+            .hasMessageMatching("(TIMEOUT|BUSY): .*(in time|timed out).*"));
   }
 
   @Test
