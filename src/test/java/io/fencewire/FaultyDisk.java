@@ -13,7 +13,7 @@ public final class FaultyDisk {
 
   private FaultyDisk() {}
 
-  /** The predicate gets each operation that can fail, with its file's suffix: "force log". */
+  /** The predicate gets each operation that can fail, with its file's suffix: "fsync log". */
   public static StorageDirectory wrap(StorageDirectory disk, Predicate<String> fails) {
     return wrap(StorageDirectory.class, disk, "folder", fails);
   }

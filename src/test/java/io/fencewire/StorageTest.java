@@ -227,7 +227,7 @@ class StorageTest {
     assertThat(wrong).isEmpty();
     assertThat(injected)
         .contains(
-            "publish second force log",
+            "publish second fsync log",
             "replay read log",
             "read replace reader",
             "latest readAll table",
@@ -237,7 +237,7 @@ class StorageTest {
 
   @Test
   void aFailedFsyncFailsThePublishWithCauseAndId() {
-    Node node = await(start(in(folder), "force log"::equals));
+    Node node = await(start(in(folder), "fsync log"::equals));
     assertThatThrownBy(() -> await(publish(node, "orders", "one")))
         .cause()
         .isInstanceOfSatisfying(NotStoredException.class, problem -> {
@@ -251,7 +251,7 @@ class StorageTest {
 
   @Test
   void withoutRequireDiskThatPublishSucceeds() {
-    Node node = await(start(in(folder).set("gossip.requireDisk", false), "force log"::equals));
+    Node node = await(start(in(folder).set("gossip.requireDisk", false), "fsync log"::equals));
     await(publish(node, "orders", "one"));
     assertThat(replay(node, "orders")).containsExactly("one");
   }
@@ -339,7 +339,7 @@ class StorageTest {
 
   @Test
   void aSearchDoesNotDependOnTheDisk() {
-    Node full = await(start(in(folder), "force log"::equals));
+    Node full = await(start(in(folder), "fsync log"::equals));
     Node asker = start(new FencewireOptions());
     await(asker.network().connect(full.address()));
     Ear.failure(publish(full, "orders", "one"));

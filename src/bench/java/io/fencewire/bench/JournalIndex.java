@@ -91,7 +91,7 @@ public final class JournalIndex {
             digest -> Bytes.wrap(new byte[64]));
         journal.addLive(batch, now * BatchStore.ORDER_PER_MILLI, RetentionClass.WANTED, true);
         if (n % 10_000 == 0) {
-          journal.awaitKept();
+          journal.awaitFsync();
         }
       }
     }

@@ -143,8 +143,10 @@ final class BatchCache {
 
   /** Drops the batches that are too old for their retention class. */
   void expire(JournalOptions options, long now) {
-    for (long keepMillis :
-        options.rows().stream().mapToLong(options::keepMillis).distinct().toArray()) {
+    for (long keepMillis : options.retentionClasses().stream()
+        .mapToLong(options::keepMillis)
+        .distinct()
+        .toArray()) {
       long keepNanos = TimeUnit.MILLISECONDS.toNanos(keepMillis);
       CachedBatch next = from(expiredUpTo.getOrDefault(keepMillis, 0L));
       while (next != null && now - next.acceptedAt() > keepNanos) {

@@ -578,7 +578,7 @@ final class GossipEngine {
     }
 
     @Override
-    public RetentionClass row(String topic) {
+    public RetentionClass retentionClass(String topic) {
       return interest.row(topic, turnAt);
     }
 

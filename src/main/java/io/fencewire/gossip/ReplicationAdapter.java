@@ -117,7 +117,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void fsync(Runnable done) {
-    Objects.requireNonNull(journal).whenKept(() -> turns.accept(done));
+    Objects.requireNonNull(journal).afterFsync(() -> turns.accept(done));
   }
 
   @Override

@@ -39,7 +39,7 @@ final class TopicUsageTracker {
 
   /** An application uses it now. */
   void use(String topic, long now) {
-    if (rules.row(topic) != null) {
+    if (rules.retentionClass(topic) != null) {
       return; // so its first use after the rule is removed is news
     }
     Long before = used.get(topic);
@@ -56,7 +56,7 @@ final class TopicUsageTracker {
 
   /** The retention class of a topic. */
   RetentionClass row(String topic, long now) {
-    RetentionClass ofRule = rules.row(topic);
+    RetentionClass ofRule = rules.retentionClass(topic);
     if (ofRule != null || rules.hasTable(topic)) {
       return ofRule != null ? ofRule : RetentionClass.WANTED;
     }

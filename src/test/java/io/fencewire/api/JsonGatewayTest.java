@@ -111,7 +111,8 @@ class JsonGatewayTest {
             .put("lag", 2)
             .put("isReading", true));
     JsonObject forget = command("forget").put("topic", "orders").put("as", "billing");
-    assertThat(ask(forget).getString("error")).contains("reader 'billing' of topic 'orders' is running");
+    assertThat(ask(forget).getString("error"))
+        .contains("reader 'billing' of topic 'orders' is running");
   }
 
   @Test

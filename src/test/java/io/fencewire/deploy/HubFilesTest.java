@@ -88,7 +88,7 @@ class HubFilesTest {
     assertThat(hub.server().inboundMax()).isGreaterThanOrEqualTo(1_000);
     assertThat(hub.key()).isRelative();
     assertThat(hub.journal().folder()).isRelative();
-    assertThat(hub.journal().rules().rows()).isNotEmpty();
+    assertThat(hub.journal().rules().retentionClasses()).isNotEmpty();
     assertThat(hub.journal().rules().tables()).isNotEmpty();
     return hub;
   }

@@ -65,10 +65,10 @@ class StorageKeysTest {
     JournalOptions options = NodeOptions.fromJson(file).journal();
 
     assertThat(List.of("a", "ab", "abz", "ac"))
-        .extracting(topic -> options.keepMillis(options.rules().row(topic)))
+        .extracting(topic -> options.keepMillis(options.rules().retentionClass(topic)))
         .containsExactly(3_600_000L, Long.MAX_VALUE, Long.MAX_VALUE, 7_200_000L);
     assertThat(List.of("A", "aa", "acc", "b"))
-        .allMatch(topic -> options.rules().row(topic) == null);
+        .allMatch(topic -> options.rules().retentionClass(topic) == null);
   }
 
   @ParameterizedTest

@@ -204,7 +204,7 @@ final class ReplicaHost {
   /** The records of a topic that are on disk and have surely not expired. */
   List<BatchRecord> stored(String topic) {
     long keepMillis = journal.keepMillis(
-        Objects.requireNonNullElse(journal.rules().row(topic), RetentionClass.WANTED));
+        Objects.requireNonNullElse(journal.rules().retentionClass(topic), RetentionClass.WANTED));
     if (keepMillis != Long.MAX_VALUE && network.has(Fault.WRONG_CLOCK)) {
       return List.of(); // any of them may look too old
     }
@@ -222,7 +222,7 @@ final class ReplicaHost {
 
   boolean mayEvict() {
     return journal.keepBytes() < JournalOptions.NONE.keepBytes()
-        || !journal.rules().rows().isEmpty();
+        || !journal.rules().retentionClasses().isEmpty();
   }
 
   private void written(Batch batch) {

@@ -60,7 +60,7 @@ final class AsyncSteps {
     });
   }
 
-  /** Runs a task for each item, so many at a time. After a failure it starts no more. */
+  /** Runs a task for each item, this many at a time. After a failure it starts no more. */
   static <T> Future<Void> forEach(List<T> items, int parallel, Function<T, Future<?>> task) {
     Queue<T> left = new ArrayDeque<>(items);
     List<Future<Void>> lanes = new ArrayList<>();

@@ -173,7 +173,7 @@ final class DeadLetterFile {
     try (StorageDirectory.Output file = disk.update(name)) {
       file.truncate(size);
       file.write(ByteBuffer.wrap(records), size);
-      file.force();
+      file.fsync();
     }
     size += records.length;
   }

@@ -1,9 +1,9 @@
 package io.fencewire.service.history;
 
-import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Searched;

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryVerticle extends VerticleBase {
   private static final long TIMEOUT_MILLIS = 10_000;
 
-  /** Shorter than the timeout of a scrape, so that the other figures still arrive. */
+  /** Shorter than the timeout of a scrape, so that the other metrics still arrive. */
   private static final long STATS_TIMEOUT_MILLIS = 1_500;
 
   private static final long SECOND_MILLIS = 1_000;

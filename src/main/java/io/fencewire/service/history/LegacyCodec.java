@@ -45,7 +45,7 @@ final class LegacyCodec {
   /** What a released node asks. */
   sealed interface Query {}
 
-  /** Asks for a list that covers the newest so many messages; 0 for all. */
+  /** Asks for a list that covers the newest this many messages; 0 for all. */
   record ListQuery(long newest) implements Query {}
 
   /** Asks for batches. */

@@ -90,7 +90,7 @@ final class LegacyDiscovery {
     failures = 0;
   }
 
-  /** Nobody waits any more. */
+  /** No caller waits any more. */
   void release() {
     awaited.clear();
     awaitedIfSeen.clear();

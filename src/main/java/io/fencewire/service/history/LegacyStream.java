@@ -1,7 +1,7 @@
 package io.fencewire.service.history;
 
-import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
@@ -80,7 +80,10 @@ final class LegacyStream {
       reader = null;
       waiting.fail(failure);
     } else {
-      timer.arm(TIMEOUT_MILLIS, () -> fail(SyncException.temporary("the history stream timed out after " + TIMEOUT_MILLIS + " ms")));
+      timer.arm(
+          TIMEOUT_MILLIS,
+          () -> fail(SyncException.temporary(
+              "the history stream timed out after " + TIMEOUT_MILLIS + " ms")));
       stream.fetch(1);
     }
   }

@@ -21,7 +21,7 @@ final class ProbeCodec {
 
   private ProbeCodec() {}
 
-  /** What a probed peer says. */
+  /** The reply to a probe. */
   record ProbeReply(boolean hasOtherPeers, boolean isReplica) {}
 
   /** Stands for a peer without naming it. */

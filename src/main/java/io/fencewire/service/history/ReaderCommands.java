@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class ReaderCommands {
   private static final long TIMEOUT_MILLIS = 10_000;
 
-  /** The caller's clock may be ahead by so much. A time that is no later means now. */
+  /** The caller's clock may be ahead by this much. A time that is no later means now. */
   private static final long SKEW_MILLIS = 1_000;
 
   private final NodeBus bus;

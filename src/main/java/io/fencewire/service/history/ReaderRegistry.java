@@ -44,8 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The named readers that this JVM knows, and which of them run. {@link ReaderCommands} executes
- * commands for them, and {@link ReaderSync} keeps them equal in the JVMs of the node.
+ * The named readers (durable consumers) that this JVM knows, and which of them run.
+ * {@link ReaderCommands} executes commands for them, and {@link ReaderSync} replicates them between
+ * the JVMs of the node.
  */
 final class ReaderRegistry implements ReaderOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderRegistry.class);
@@ -53,7 +54,7 @@ final class ReaderRegistry implements ReaderOffsets {
   /** The lag metric is updated so often. */
   private static final int LAG_SECONDS = 15;
 
-  /** A reader in a JVM without the node counts as running for so long after its last commit. */
+  /** A reader in a JVM without the node counts as running for this long after its last commit. */
   private static final int REMOTE_LEASE_SECONDS = 5;
 
   private final Vertx vertx;
@@ -77,7 +78,7 @@ final class ReaderRegistry implements ReaderOffsets {
   private record Key(String topic, String name) implements Shareable {}
 
   /**
-   * Loads the readers of a folder. Blocks.
+   * Loads the readers of a directory. Blocks.
    *
    * @param folder null for memory
    * @param ends where the logs of a topic end that this node knows
@@ -124,7 +125,10 @@ final class ReaderRegistry implements ReaderOffsets {
       all.put(new Key(store.topic(), store.name()), store);
     } catch (WireException damaged) {
       LOG.warn(
-          "{}: {} is damaged, so its reader starts as a new one: {}", disk, name, damaged.getMessage());
+          "{}: {} is damaged, so its reader starts as a new one: {}",
+          disk,
+          name,
+          damaged.getMessage());
     }
   }
 

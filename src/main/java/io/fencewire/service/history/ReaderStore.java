@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One named reader's state and dead letters, and their files if the node has a folder. The files
+ * One named reader's state and dead letters, and their files if the node has a directory. The files
  * become durable in this order: dead letters, state, offsets. So an offset behind a gap or a dead
  * letter stays in memory until that is durable. Thread-safe.
  */
@@ -153,7 +153,7 @@ final class ReaderStore {
   static void delete(StorageDirectory disk, String topic, String name) throws IOException {
     for (String ending : List.of(OffsetFile.ENDING, STATE_ENDING, DeadLetterFile.ENDING)) {
       disk.delete(stem(topic, name) + ending);
-      disk.forceNames();
+      disk.fsyncDirectory();
     }
   }
 
@@ -360,7 +360,7 @@ final class ReaderStore {
           saveState(disk);
         } finally {
           if (file != null) { // it is only replaced under the save lock
-            file.force();
+            file.fsync();
           }
         }
       }

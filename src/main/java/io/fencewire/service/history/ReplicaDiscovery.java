@@ -21,23 +21,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to search the network for replicas. A search first probes the peers, and asks the
- * network only if there are nodes behind them. Questions and offers reach every node, so each node
+ * Decides when to search the network for replicas. A search first probes the peers, and queries the
+ * network only if there are nodes behind them. Queries and offers reach every node, so each node
  * also uses the searches of others. Times are in milliseconds.
  */
 public final class ReplicaDiscovery {
-  /** Provided by each node with a folder or an open table. */
+  /** Provided by each node with a directory or an open table. */
   public static final Service SERVICE = new Service(TopicMessage.OF_KEEPERS + "replica", false);
 
-  /** A node that has heard of so many replicas lately does not ask for more. */
+  /** A node that has heard of this many replicas lately does not ask for more. */
   static final int ENOUGH = 2 * FindProviders.REPLICA_OFFERS;
 
   private static final long RECENT_MILLIS = 30_000;
 
-  /** A search may join a question that was published so much earlier. */
+  /** A search may join a query that was published up to this much earlier. */
   private static final long JOIN_MILLIS = 1_000;
 
-  /** Before a gap, offers from behind slow links are awaited so much longer. */
+  /** Before a gap, offers from behind slow links are awaited this much longer. */
   private static final long GRACE_MILLIS = 2_000;
 
   private static final long SPACING_MILLIS = 8_000;
@@ -49,7 +49,7 @@ public final class ReplicaDiscovery {
   static final long NEVER = Long.MAX_VALUE;
   static final long LONG_AGO = Long.MIN_VALUE / 2;
 
-  /** What the peers have said. */
+  /** The result of probing the peers. */
   public enum Topology {
     /** There is no peer, and no address to dial. */
     ALONE,
@@ -63,7 +63,7 @@ public final class ReplicaDiscovery {
     UNKNOWN
   }
 
-  /** Effects. Nothing calls back in the same turn. */
+  /** The effects of discovery. None calls back synchronously. */
   public interface Port {
     /** Probes the peers. The result names those that are replicas. */
     void probe(long timeoutMillis, BiConsumer<Topology, List<PeerId>> result);
@@ -104,7 +104,7 @@ public final class ReplicaDiscovery {
     AWAIT_TOPICS
   }
 
-  /** It is a background search if nobody waits for it. */
+  /** One search. It runs in the background if no caller waits for it. */
   private static final class Search {
     private final List<Consumer<SyncMessage>> waiters = new ArrayList<>();
     private final Set<PeerId> peers = new LinkedHashSet<>();
@@ -292,7 +292,7 @@ public final class ReplicaDiscovery {
     }
   }
 
-  /** A replica is silent only after so many others have answered. With fewer offers, all have. */
+  /** A replica is silent only after this many others have answered. With fewer offers, all have. */
   private void searched(Search current, long askedAt, boolean isSure) {
     if (current != search) {
       return;

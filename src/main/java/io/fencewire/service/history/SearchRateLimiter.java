@@ -1,8 +1,8 @@
 package io.fencewire.service.history;
 
 /**
- * Limits the questions that discovery puts to the network. A peer passes on one per second and nine
- * at once; about half of that is left to the application.
+ * Limits the network queries of replica discovery. A peer publishes one per second, with a burst of
+ * nine; about half of that is left to the application.
  */
 final class SearchRateLimiter {
   private static final long INTERVAL_MILLIS = 2_000;
@@ -11,7 +11,7 @@ final class SearchRateLimiter {
 
   private long refilledAt = Long.MIN_VALUE / 2;
 
-  /** When the next question may be asked. */
+  /** When the next query may be sent. */
   long freeAt(boolean isBackground) {
     return refilledAt - ((isBackground ? BACKGROUND_BURST : BURST) - 1) * INTERVAL_MILLIS;
   }

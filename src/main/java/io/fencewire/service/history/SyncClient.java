@@ -93,7 +93,8 @@ final class SyncClient {
             IntStream.range(1, parts.length).boxed().toList(),
             FRAGMENTS_IN_FLIGHT,
             index -> millis.getAsLong() > deadline
-                ? Future.failedFuture("the sync reply timed out after " + FRAGMENTS_MILLIS / 1_000 + " s")
+                ? Future.failedFuture(
+                    "the sync reply timed out after " + FRAGMENTS_MILLIS / 1_000 + " s")
                 : call(peer, new FragmentCall(first.id(), index))
                     .compose(body -> AsyncSteps.decode(() -> {
                       Fragment next = SyncCodec.decodeFragment(body, index);

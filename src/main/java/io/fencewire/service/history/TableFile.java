@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of the latest messages, as it was when it was saved. docs/JOURNAL.md has the format. Where
- * it is missing or damaged, the table is made again from the journal and from other nodes.
+ * The snapshot file of a last-value table. docs/JOURNAL.md has the format. If it is missing or
+ * damaged, the table is rebuilt from the journal and from other nodes.
  */
 final class TableFile {
   /** What the names of these files end with. */

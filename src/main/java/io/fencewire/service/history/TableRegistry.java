@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
 final class TableRegistry implements TableService {
-  /** The pause after a background save: this, and a second for so many bytes. */
+  /** The pause after a background save: this, and a second for this many bytes. */
   private static final long SAVE_PAUSE_SECONDS = 10;
 
   private static final long SAVE_BYTES_PER_SECOND = 64 * 1024;
@@ -213,7 +213,7 @@ final class TableRegistry implements TableService {
   /** A pause ends early, before the journal expires or evicts what came during it. */
   private JournalTime pauseEnd(String topic, JournalTime now, long fileBytes) {
     RetentionClass row =
-        Objects.requireNonNullElse(options.rules().row(topic), RetentionClass.WANTED);
+        Objects.requireNonNullElse(options.rules().retentionClass(topic), RetentionClass.WANTED);
     long pause = SAVE_PAUSE_SECONDS + fileBytes / SAVE_BYTES_PER_SECOND;
     return new JournalTime(
         now.seconds + Math.min(pause, options.keepMillis(row) / 2_000),
@@ -224,7 +224,7 @@ final class TableRegistry implements TableService {
     return hasEnded ? null : holders.get(key);
   }
 
-  /** The node ends: each table is kept for the next start. */
+  /** The node stops: each table is saved for the next start. */
   void end() {
     Map<Key, Holder> all;
     List<Holder> open;
@@ -245,7 +245,7 @@ final class TableRegistry implements TableService {
     }
   }
 
-  /** How many there are, and which part of them has not found all, or no room for it. */
+  /** The gauges: how many tables are open, and which share of them is incomplete or full. */
   synchronized Map<String, Long> gauges() {
     long incomplete =
         holders.values().stream().filter(holder -> !holder.isComplete()).count();

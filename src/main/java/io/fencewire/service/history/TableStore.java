@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads, saves and deletes the table files of a folder, one at a time. The methods block. */
+/** Loads, saves and deletes the table files of a directory, one at a time. The methods block. */
 final class TableStore {
   private static final Logger LOG = LoggerFactory.getLogger(TableStore.class);
   private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
@@ -88,6 +88,6 @@ final class TableStore {
         }
       }
     }
-    disk.forceNames();
+    disk.fsyncDirectory();
   }
 }

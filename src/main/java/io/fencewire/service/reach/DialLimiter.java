@@ -5,40 +5,40 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /**
- * How many ways are taken at a time. Handshakes take the processor from each other: if too many are
- * under way, all of them are late. So each that comes to nothing halves their number, and each that
- * ends well allows one more. The others wait for their turn.
+ * Limits concurrent dials, and queues the rest. Handshakes compete for CPU time, so too many at
+ * once all time out. Each timeout halves the limit, and each other result raises it by one.
  */
 final class DialLimiter {
-  static final int AT_FIRST = 8;
-  static final int MOST = 32;
+  static final int INITIAL_LIMIT = 8;
+  static final int MAX_LIMIT = 32;
 
   private final Queue<Waiting> waiting = new ArrayDeque<>();
-  private int allowed = AT_FIRST;
-  private int busy;
+  private int limit = INITIAL_LIMIT;
+  private int inFlight;
 
   private record Waiting(BooleanSupplier isNeeded, Runnable task) {}
 
   /**
-   * Begins something now or later, unless it is not needed by then; {@link #ended} has to follow.
+   * Starts a dial now or later, unless it is no longer needed. The task must lead to
+   * {@link #ended}.
    */
   void begin(BooleanSupplier isNeeded, Runnable task) {
     waiting.add(new Waiting(isNeeded, task));
-    beginSome();
+    startQueued();
   }
 
-  /** Something that had begun has ended. */
-  void ended(boolean well) {
-    busy--;
-    allowed = well ? Math.min(MOST, allowed + 1) : Math.max(1, allowed / 2);
-    beginSome();
+  /** A started dial has ended; {@code inTime} is false if its handshake timed out. */
+  void ended(boolean inTime) {
+    inFlight--;
+    limit = inTime ? Math.min(MAX_LIMIT, limit + 1) : Math.max(1, limit / 2);
+    startQueued();
   }
 
-  private void beginSome() {
-    while (busy < allowed && !waiting.isEmpty()) {
+  private void startQueued() {
+    while (inFlight < limit && !waiting.isEmpty()) {
       Waiting next = waiting.remove();
       if (next.isNeeded.getAsBoolean()) {
-        busy++;
+        inFlight++;
         next.task.run();
       }
     }

@@ -6,17 +6,17 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * One rate for all flows. The flow that has had the least goes first. So a word of one does not
- * wait behind the long stream of another.
+ * Shares one byte rate fairly between flows. The flow that has sent the least goes first, so a
+ * short message does not wait behind another flow's long stream.
  */
 final class FairRateLimiter {
-  /** So much may go at once after a rest. */
+  /** The burst allowed after an idle period, as time at the full rate. */
   private static final long BURST_NANOS = 50_000_000L;
 
   private final double nanosPerByte;
   private final PriorityQueue<Flow> waiting = new PriorityQueue<>(
-      Comparator.comparingLong((Flow flow) -> flow.had).thenComparingLong(flow -> flow.since));
-  private long hadByLast;
+      Comparator.comparingLong((Flow flow) -> flow.sent).thenComparingLong(flow -> flow.since));
+  private long sentByLast;
   private long count;
   private long freeAt;
   private boolean begun;
@@ -25,21 +25,21 @@ final class FairRateLimiter {
     this.nanosPerByte = 1e9 / bytesPerSecond;
   }
 
-  private record Piece(int bytes, Runnable task) {}
+  private record Chunk(int bytes, Runnable task) {}
 
-  /** Pieces that keep their order. */
+  /** Chunks that are sent in order. */
   final class Flow {
-    private final Queue<Piece> pieces = new ArrayDeque<>();
-    private long had;
+    private final Queue<Chunk> chunks = new ArrayDeque<>();
+    private long sent;
     private long since;
 
-    /** The task passes so many bytes on, when it is their turn. */
+    /** Queues a task that sends this many bytes. */
     void add(int bytes, Runnable task) {
-      if (pieces.isEmpty()) {
-        had = Math.max(had, hadByLast); // a rest earns no lead over the others
+      if (chunks.isEmpty()) {
+        sent = Math.max(sent, sentByLast); // idle time earns no lead over other flows
         enter();
       }
-      pieces.add(new Piece(bytes, task));
+      chunks.add(new Chunk(bytes, task));
     }
 
     private void enter() {
@@ -47,29 +47,31 @@ final class FairRateLimiter {
       waiting.add(this);
     }
 
-    /** What waits is not needed any more. */
+    /** Drops the queued chunks. */
     void clear() {
       waiting.remove(this);
-      pieces.clear();
+      chunks.clear();
     }
   }
 
-  /** Lets all go that may go now. Answers after how many nanoseconds more may; 0 if none waits. */
-  long turn(long now) {
+  /**
+   * Runs the tasks that the rate allows. Returns the nanoseconds until the next; 0 if none waits.
+   */
+  long drain(long now) {
     if (!begun || now - BURST_NANOS - freeAt > 0) {
       freeAt = now - BURST_NANOS;
       begun = true;
     }
     while (!waiting.isEmpty() && freeAt - now <= 0) {
       Flow flow = waiting.remove();
-      Piece piece = flow.pieces.remove();
-      hadByLast = flow.had;
-      flow.had += piece.bytes;
-      freeAt += Math.round(piece.bytes * nanosPerByte);
-      if (!flow.pieces.isEmpty()) {
+      Chunk chunk = flow.chunks.remove();
+      sentByLast = flow.sent;
+      flow.sent += chunk.bytes;
+      freeAt += Math.round(chunk.bytes * nanosPerByte);
+      if (!flow.chunks.isEmpty()) {
         flow.enter();
       }
-      piece.task.run();
+      chunk.task.run();
     }
     return waiting.isEmpty() ? 0 : freeAt - now;
   }

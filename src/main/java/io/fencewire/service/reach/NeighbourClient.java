@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** The peers that know ways to others, and what they can be asked. */
+/** Lists the directly connected peers that support reach requests, and sends them requests. */
 final class NeighbourClient {
-  /** The topic of the questions. */
-  static final String QUESTIONS = TopicMessage.OF_NODES + "reach";
+  /** The topic of reach requests. */
+  static final String TOPIC = TopicMessage.OF_NODES + "reach";
 
-  /** The extension version of nodes that can be asked. */
+  /** The lowest extension version that supports reach requests. */
   private static final int EXTENSION_VERSION = 3;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** For so long the list of connections is good. */
-  private static final long LISTED_NANOS = 100_000_000L;
+  /** How long the list of connections is cached. */
+  private static final long CACHE_NANOS = 100_000_000L;
 
   private final PeerNetwork network;
   private final PeerId self;
@@ -41,31 +41,30 @@ final class NeighbourClient {
     this.environment = environment;
   }
 
-  /** Asks a peer. */
-  Future<Buffer> ask(PeerId peer, Buffer question) {
-    return network.request(peer, QUESTIONS, question, PATIENCE);
+  /** Sends a request to a peer. */
+  Future<Buffer> ask(PeerId peer, Buffer request) {
+    return network.request(peer, TOPIC, request, TIMEOUT);
   }
 
-  /** The connections of this node, as they were a moment ago. */
+  /** This node's connections, from a short-lived cache. */
   Future<List<PeerStatus>> peers() {
-    if (listedAt == Long.MIN_VALUE
-        || environment.nanoTime().getAsLong() - listedAt > LISTED_NANOS) {
+    if (listedAt == Long.MIN_VALUE || environment.nanoTime().getAsLong() - listedAt > CACHE_NANOS) {
       listedAt = environment.nanoTime().getAsLong();
       listed = network.peers();
     }
     return listed;
   }
 
-  /** A connection has begun or ended, so the last list is out of date. */
+  /** Invalidates the cache after a connection has opened or closed. */
   void changed() {
     listedAt = Long.MIN_VALUE;
   }
 
-  /** In any order. */
+  /** All neighbours, shuffled. */
   Future<List<PeerId>> all() {
     return peers().map(all -> {
       List<PeerId> some = new ArrayList<>(all.stream()
-          .filter(NeighbourClient::isOne)
+          .filter(NeighbourClient::isNeighbour)
           .map(one -> one.connection().peer())
           .distinct()
           .toList());
@@ -74,14 +73,14 @@ final class NeighbourClient {
     });
   }
 
-  /** A connection through a relay is none for others: a way has one relay at the most. */
-  static boolean isOne(PeerStatus peer) {
+  /** A relayed peer is no neighbour, because a route has at most one relay. */
+  static boolean isNeighbour(PeerStatus peer) {
     return peer.state() == ConnectionState.LIVE
         && !peer.connection().address().isThrough()
         && peer.connection().traits().extensions() >= EXTENSION_VERSION;
   }
 
-  /** Where a peer listens, as far as its connection tells. */
+  /** A peer's listen address, as known from its direct connection. */
   Future<@Nullable ListenAddress> addressOf(PeerId peer) {
     return peers()
         .map(all -> all.stream()
@@ -92,7 +91,7 @@ final class NeighbourClient {
             .orElse(null));
   }
 
-  /** Where we listen, as one of our peers sees us. */
+  /** This node's listen address, as one of its peers sees it. */
   Future<@Nullable ListenAddress> ownAddress() {
     return all()
         .compose(all -> all.isEmpty()

@@ -10,71 +10,71 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What a node tells the whole network when it is looked for. Its author has signed it, as every
- * message.
+ * The routes to a node, which it publishes when it is looked up. It is signed like every message.
  *
- * @param ways where to dial the node, and which peers pass on what comes for it
+ * @param routes the node's own addresses, and the peers that relay for it
  */
-record PeerRecord(List<PeerRoute> ways) {
-  /** Ways of each kind. */
-  static final int WAYS_MAX = 3;
+record PeerRecord(List<PeerRoute> routes) {
+  /** The limit for direct routes, and for relayed routes. */
+  static final int ROUTES_MAX = 3;
 
-  /** What a card begins with, and the question for one. */
-  static final int QUESTION = 1;
+  /** The type bytes of a query for a record, and of a record. */
+  static final int QUERY = 1;
 
-  static final int CARD = 2;
+  static final int RECORD = 2;
 
   PeerRecord {
-    ways = List.copyOf(ways);
+    routes = List.copyOf(routes);
   }
 
-  /** The question to everybody: who is this? */
-  static byte[] question(PeerId wanted) {
-    return new ByteWriter(1 + PeerId.SIZE).u8(QUESTION).bytes(wanted.toBytes()).toArray();
+  /** Encodes the network-wide query for a peer's record. */
+  static byte[] query(PeerId wanted) {
+    return new ByteWriter(1 + PeerId.SIZE).u8(QUERY).bytes(wanted.toBytes()).toArray();
   }
 
-  /** With its type in front. */
+  /** Encodes the record with its type byte. */
   byte[] encode() {
-    ByteWriter out = new ByteWriter(128).u8(CARD);
+    ByteWriter out = new ByteWriter(128).u8(RECORD);
     writeTo(out);
     return out.toArray();
   }
 
-  /** Addresses of its own, and peers with theirs. */
+  /** Writes the node's own addresses, then its relays with their addresses. */
   void writeTo(ByteWriter out) {
-    List<PeerRoute> own = ways(false);
+    List<PeerRoute> own = routes(false);
     out.u8(own.size());
-    for (PeerRoute way : own) {
-      out.address(Objects.requireNonNull(way.address(), "a route in a peer record needs an address"));
+    for (PeerRoute route : own) {
+      out.address(
+          Objects.requireNonNull(route.address(), "a route in a peer record needs an address"));
     }
-    List<PeerRoute> peers = ways(true);
+    List<PeerRoute> peers = routes(true);
     out.u8(peers.size());
-    for (PeerRoute way : peers) {
-      out.bytes(Objects.requireNonNull(way.relay()).toBytes())
-          .address(Objects.requireNonNull(way.address()));
+    for (PeerRoute route : peers) {
+      out.bytes(Objects.requireNonNull(route.relay()).toBytes())
+          .address(Objects.requireNonNull(route.address()));
     }
   }
 
-  private List<PeerRoute> ways(boolean throughPeers) {
-    return ways.stream()
-        .filter(way -> (way.relay() != null) == throughPeers)
-        .limit(WAYS_MAX)
+  private List<PeerRoute> routes(boolean relayed) {
+    return routes.stream()
+        .filter(route -> (route.relay() != null) == relayed)
+        .limit(ROUTES_MAX)
         .toList();
   }
 
-  /** Reads one from behind its type; those that are too many are left out. */
+  /** Decodes a record after its type byte. Routes above the limit are dropped. */
   static PeerRecord decode(ByteReader in) throws WireException {
-    List<PeerRoute> ways = new ArrayList<>();
+    List<PeerRoute> routes = new ArrayList<>();
     int own = in.u8("number of addresses");
     for (int i = 0; i < own; i++) {
-      ways.add(new PeerRoute(null, in.address()));
+      routes.add(new PeerRoute(null, in.address()));
     }
     int peers = in.u8("number of peers");
     for (int i = 0; i < peers; i++) {
-      ways.add(new PeerRoute(PeerId.of(in.array(PeerId.SIZE, "identity")), in.address()));
+      routes.add(new PeerRoute(PeerId.of(in.array(PeerId.SIZE, "identity")), in.address()));
     }
-    PeerRecord all = new PeerRecord(ways);
+    PeerRecord all = new PeerRecord(routes);
     return new PeerRecord(
-        Stream.concat(all.ways(false).stream(), all.ways(true).stream()).toList());
+        Stream.concat(all.routes(false).stream(), all.routes(true).stream()).toList());
   }
 }

@@ -8,33 +8,33 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cards that others have told, for a while, and the addresses in them that were dialled. A card
- * may name a victim: so an address is dialled only for an application that asks for its peer, and
- * only now and then unless that peer has proven to be there.
+ * Caches received peer records, and remembers which of their addresses were dialled. A record may
+ * name a victim's address. So an address is dialled only when an application needs its peer, and
+ * only once in ten minutes unless that peer has authenticated there.
  */
 final class PeerRecordCache {
-  static final int CARDS_MAX = 10_000;
+  static final int RECORDS_MAX = 10_000;
   static final long AGE_NANOS = 600_000_000_000L;
 
-  private final Map<PeerId, Told> cards = new BoundedMap<>(CARDS_MAX);
-  private final Map<ListenAddress, Long> dialled = new BoundedMap<>(CARDS_MAX);
+  private final Map<PeerId, Entry> records = new BoundedMap<>(RECORDS_MAX);
+  private final Map<ListenAddress, Long> dialled = new BoundedMap<>(RECORDS_MAX);
 
-  private record Told(PeerRecord card, long at) {}
+  private record Entry(PeerRecord peerRecord, long at) {}
 
-  /** A peer has told where it is. */
-  void told(PeerId author, PeerRecord card, long now) {
-    cards.remove(author);
-    cards.put(author, new Told(card, now));
+  /** Stores a received record. */
+  void add(PeerId author, PeerRecord peerRecord, long now) {
+    records.remove(author);
+    records.put(author, new Entry(peerRecord, now));
   }
 
-  /** The card of a peer, if it is not too old; or null. */
+  /** A peer's record; null if there is none, or it has expired. */
   @Nullable
   PeerRecord of(PeerId peer, long now) {
-    Told known = cards.get(peer);
-    return known != null && now - known.at < AGE_NANOS ? known.card : null;
+    Entry known = records.get(peer);
+    return known != null && now - known.at < AGE_NANOS ? known.peerRecord : null;
   }
 
-  /** Whether this address may be dialled now; then it counts as dialled. */
+  /** Whether this address may be dialled now. If so, it counts as dialled. */
   boolean mayDial(ListenAddress address, long now) {
     Long before = dialled.get(address);
     if (before != null && now - before < AGE_NANOS) {
@@ -45,13 +45,13 @@ final class PeerRecordCache {
     return true;
   }
 
-  /** The peer that was expected there has proven to be there. */
-  void proven(ListenAddress address) {
+  /** The expected peer has authenticated at this address, so it may be dialled again. */
+  void authenticated(ListenAddress address) {
     dialled.remove(address);
   }
 
-  /** How many are remembered. */
+  /** The numbers of records and of dialled addresses. */
   List<Integer> sizes() {
-    return List.of(cards.size(), dialled.size());
+    return List.of(records.size(), dialled.size());
   }
 }

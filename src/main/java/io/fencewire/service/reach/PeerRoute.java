@@ -5,9 +5,9 @@ import io.fencewire.peer.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way that may lead to a peer.
+ * A candidate route to a peer.
  *
- * @param relay the peer that passes the connection on; null if the peer itself is dialled
- * @param address where to dial; null if the relay is connected already
+ * @param relay the peer that relays the connection; null for a direct dial
+ * @param address where to dial; null if the relay is already connected
  */
 record PeerRoute(@Nullable PeerId relay, @Nullable ListenAddress address) {}

@@ -1,9 +1,9 @@
 package io.fencewire.service.reach;
 
-import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.ApplicationQuestion.Knock;
 import io.fencewire.bus.message.DirectMessage.AskService;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
@@ -29,22 +29,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that provide services: this one, its neighbours, and any others. Finds them for this
- * node, and answers for it when others look.
+ * Finds the nodes that provide a service: this node, its neighbours, or any other. It also replies
+ * to the queries of other nodes.
  */
 final class ProviderDiscovery {
-  private static final long KNOCK_MILLIS = 500;
+  private static final long PROBE_MILLIS = 500;
 
-  /** What others have told is good for so long. */
+  /** How long a received offer is cached. */
   private static final long AGE_NANOS = 600_000_000_000L;
 
-  private static final int TOLD_MAX = 10_000;
+  private static final int CACHE_MAX = 10_000;
 
-  /** Neighbours that may ask the network for us, one after the other. */
+  /** How many neighbours are asked in sequence to publish a query. */
   private static final int PUBLISHERS_MAX = 2;
 
-  /** A question that the network has heard so lately is not repeated. */
-  private static final long HEARD_NANOS = 1_000_000_000L;
+  /** A query that was published this recently is not repeated. */
+  private static final long RECENT_NANOS = 1_000_000_000L;
 
   private final Context context;
   private final NodeBus bus;
@@ -52,11 +52,11 @@ final class ProviderDiscovery {
   private final PeerId self;
   private final Ask ask;
   private final Function<byte[], Future<Boolean>> publish;
-  private final ReplySuppressor offers = new ReplySuppressor();
-  private final Map<Provider, Long> told = new BoundedMap<>(TOLD_MAX);
-  private final Map<ProviderQuery, Long> heard = new BoundedMap<>(TOLD_MAX);
+  private final ReplySuppressor suppressor = new ReplySuppressor();
+  private final Map<Provider, Long> cachedOffers = new BoundedMap<>(CACHE_MAX);
+  private final Map<ProviderQuery, Long> recentQueries = new BoundedMap<>(CACHE_MAX);
 
-  private final Set<Errand> errands = new LinkedHashSet<>();
+  private final Set<RunningSearch> searches = new LinkedHashSet<>();
 
   private long peersSeen;
 
@@ -81,12 +81,12 @@ final class ProviderDiscovery {
     return RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong();
   }
 
-  /** Whether an application of this node provides it, in any JVM that can. */
+  /** Whether an application of this node provides the service, in any JVM that can serve it. */
   Future<Boolean> isHere(Service service) {
     if (ProviderQuery.isOfHistory(service)) {
       return Future.any(histories()
               .filter(one -> !service.isStream() || one.jvm().equals(bus.jvm()))
-              .map(one -> bus.ask(one, new AskService(service), KNOCK_MILLIS, Taken.class)
+              .map(one -> bus.ask(one, new AskService(service), PROBE_MILLIS, Taken.class)
                   .recover(problem -> NodeBus.isTimeout(problem)
                       ? Future.succeededFuture()
                       : Future.failedFuture(problem)))
@@ -96,9 +96,9 @@ final class ProviderDiscovery {
     }
     Future<Knock> answer = service.isStream()
         ? bus.askHere(
-            bus.addresses().streams(service.topic()), new Knock(), KNOCK_MILLIS, Knock.class)
+            bus.addresses().streams(service.topic()), new Knock(), PROBE_MILLIS, Knock.class)
         : bus.askNear(
-            bus.addresses().handler(service.topic()), new Knock(), KNOCK_MILLIS, Knock.class);
+            bus.addresses().handler(service.topic()), new Knock(), PROBE_MILLIS, Knock.class);
     return answer.map(true).otherwise(NodeBus::isTimeout); // a slow handler is still a handler
   }
 
@@ -109,33 +109,33 @@ final class ProviderDiscovery {
         .map(jvm -> new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)));
   }
 
-  // What others want to know.
+  // Queries of other nodes.
 
   /**
-   * The whole network is asked.
+   * Handles a network-wide query.
    *
-   * @param question what it is called
-   * @param offer tells the network that this node provides the service
+   * @param queryId the id of the query's message
+   * @param offer publishes that this node provides the service
    */
-  void wanted(ProviderQuery wanted, String question, Consumer<Service> offer) {
-    heard.put(wanted, now());
+  void wanted(ProviderQuery wanted, String queryId, Consumer<Service> offer) {
+    recentQueries.put(wanted, now());
     if (ProviderQuery.isOfHistory(wanted.service()) && wanted.odds() < FindProviders.OTHERS) {
       histories().forEach(one -> bus.tell(one, new SearchOverheard(wanted.service())));
     }
     if (wanted.odds() == FindProviders.RELEASED) {
       return;
     }
-    if (wanted.odds() >= 0 && !ReplySuppressor.isDrawn(self, question, wanted.odds())) {
+    if (wanted.odds() >= 0 && !ReplySuppressor.isSampled(self, queryId, wanted.odds())) {
       return;
     }
-    long before = offers.heardOf(wanted.service());
+    long before = suppressor.offerCount(wanted.service());
     long millis = 1
         + ReplySuppressor.pause(RuntimeEnvironment.of(context.owner()).random().nextDouble())
             / 1_000_000;
     isHere(wanted.service()).onSuccess(isHere -> {
       if (isHere) {
         context.owner().setTimer(millis, due -> {
-          if (offers.answers(wanted, before, now())) {
+          if (suppressor.shouldReply(wanted, before, now())) {
             offer.accept(wanted.service());
           }
         });
@@ -143,72 +143,72 @@ final class ProviderDiscovery {
     });
   }
 
-  /** A node tells the network that it provides a service. */
+  /** Handles a node's network-wide offer of a service. */
   void offered(PeerId peer, Service service) {
-    offers.heard(service);
+    suppressor.offerReceived(service);
     if (ProviderQuery.isOfHistory(service)) { // it has a cache of its own
-      histories().forEach(one -> tell(one, peer, service, true));
+      histories().forEach(one -> report(one, peer, service, true));
       return;
     }
     Provider provider = new Provider(peer, service);
-    told.remove(provider);
-    told.put(provider, now());
+    cachedOffers.remove(provider);
+    cachedOffers.put(provider, now());
     String work = bus.addresses().work(bus.jvm());
-    tell(new NodeBus.RemoteListener(bus.jvm(), work), peer, service, true);
-    for (Errand errand : errands) {
-      if (errand.wanted.service().equals(service) && !errand.wanted.address().equals(work)) {
-        tell(errand.wanted, peer, true);
+    report(new NodeBus.RemoteListener(bus.jvm(), work), peer, service, true);
+    for (RunningSearch running : searches) {
+      if (running.wanted.service().equals(service) && !running.wanted.address().equals(work)) {
+        report(running.wanted, peer, true);
       }
     }
   }
 
-  // What this node wants to know.
+  // Searches of this node.
 
-  private void tell(FindProviders wanted, PeerId peer, boolean isSure) {
-    tell(
+  private void report(FindProviders wanted, PeerId peer, boolean isSure) {
+    report(
         new NodeBus.RemoteListener(wanted.jvm(), wanted.address()), peer, wanted.service(), isSure);
   }
 
-  private void tell(NodeBus.RemoteListener asker, PeerId peer, Service service, boolean isSure) {
+  private void report(NodeBus.RemoteListener asker, PeerId peer, Service service, boolean isSure) {
     bus.tell(asker, new Provides(peer, service, isSure));
   }
 
-  /** There is a new peer, who may provide anything. */
+  /** A peer has connected, and may provide any service. */
   void connected() {
     peersSeen++;
   }
 
   /**
-   * Looks for nodes; each is told when it is found. Done when all have had their time, with whether
-   * it reached all that it was to ask, and no new peer came meanwhile. History asks its peers by
-   * itself, new ones too.
+   * Searches for providers, and reports each one when it is found. Completes with true if all
+   * intended recipients were reached and no peer connected meanwhile. The history verticle queries
+   * its peers by itself, including new ones.
    */
   Future<Boolean> find(FindProviders wanted) {
     long seen = peersSeen;
     Service service = wanted.service();
-    told.forEach((provider, at) -> {
+    cachedOffers.forEach((provider, at) -> {
       if (provider.service.equals(service) && now() - at < AGE_NANOS) {
-        // Where everybody is asked anew, an old offer must not outweigh a later denial.
-        tell(wanted, provider.peer, wanted.odds() != FindProviders.FEW);
+        // In a fresh search of all nodes, a cached offer must not outweigh a later denial.
+        report(wanted, provider.peer, wanted.odds() != FindProviders.FEW);
       }
     });
     return isHere(service)
         .onSuccess(isHere -> {
           if (isHere && !service.isStream()) { // a stream needs another node
-            tell(wanted, self, true);
+            report(wanted, self, true);
           }
         })
         .compose(isHere -> neighbours.peers())
         .compose(peers -> {
           peers.stream()
-              .filter(one -> isSilent(one, ask))
-              .forEach(one -> tell(wanted, one.connection().peer(), false));
+              .filter(one -> isUnqueryable(one, ask))
+              .forEach(one -> report(wanted, one.connection().peer(), false));
           if (peers.stream().noneMatch(one -> one.state() == ConnectionState.LIVE)) {
-            return Future.succeededFuture(false); // nobody would hear us
+            return Future.succeededFuture(false); // no peer would receive a query
           }
           return neighbours
               .all()
-              .compose(all -> new Errand(wanted, ask == Ask.OFF ? List.of() : all)
+              .compose(all -> new RunningSearch(wanted, ask == Ask.OFF ? List.of() : all)
                   .end
                   .future()
                   .map(isSure ->
@@ -216,24 +216,27 @@ final class ProviderDiscovery {
         });
   }
 
-  /** It may provide the service, but can't be asked for that: the first request will show it. */
-  private static boolean isSilent(PeerStatus peer, Ask ask) {
+  /**
+   * Whether a peer may provide the service but can't be queried. The first request will show it.
+   */
+  private static boolean isUnqueryable(PeerStatus peer, Ask ask) {
     return peer.state() == ConnectionState.LIVE
         && peer.connection().traits().hasExtensions()
         && (ask == Ask.OFF
-            || (!NeighbourClient.isOne(peer) && !peer.connection().address().isThrough()));
+            || (!NeighbourClient.isNeighbour(peer)
+                && !peer.connection().address().isThrough()));
   }
 
-  private final class Errand implements ProviderSearch.Port {
+  private final class RunningSearch implements ProviderSearch.Port {
     private final FindProviders wanted;
     private final Promise<Boolean> end = Promise.promise();
     private final Set<PeerId> answered = new LinkedHashSet<>();
     private @Nullable ProviderSearch search;
     private final SingleTimer timer = new SingleTimer(context.owner());
 
-    private Errand(FindProviders wanted, List<PeerId> all) {
+    private RunningSearch(FindProviders wanted, List<PeerId> all) {
       this.wanted = wanted;
-      errands.add(this); // it may end at once
+      searches.add(this); // it may end immediately
       List<PeerId> publishers = ask != Ask.NETWORK || !wanted.network()
           ? List.of()
           : all.isEmpty() ? List.of(self) : all.stream().limit(PUBLISHERS_MAX).toList();
@@ -247,8 +250,8 @@ final class ProviderDiscovery {
       arm(begun);
     }
 
-    private void turn(Consumer<ProviderSearch> event) {
-      context.runOnContext(turn -> {
+    private void dispatch(Consumer<ProviderSearch> event) {
+      context.runOnContext(unused -> {
         if (search != null && !end.future().isComplete()) {
           event.accept(search);
           arm(search);
@@ -261,30 +264,30 @@ final class ProviderDiscovery {
       OptionalLong next = current.deadline();
       if (next.isPresent()) {
         long millis = (next.getAsLong() - now()) / 1_000_000 + 1;
-        timer.arm(millis, () -> turn(one -> one.wake(now())));
+        timer.arm(millis, () -> dispatch(one -> one.wake(now())));
       }
     }
 
     @Override
     public void ask(PeerId neighbour) {
-      ProviderQuery question = new ProviderQuery(wanted.service(), FindProviders.FEW);
-      neighbours.ask(neighbour, ReachRequestCodec.DO_YOU.of(question)).onComplete(answer -> {
+      ProviderQuery query = new ProviderQuery(wanted.service(), FindProviders.FEW);
+      neighbours.ask(neighbour, ReachRequestCodec.DO_YOU.of(query)).onComplete(answer -> {
         if (answer.failed()) {
-          turn(one -> one.failed(neighbour, now()));
+          dispatch(one -> one.failed(neighbour, now()));
           return;
         }
         boolean does = ReachRequestCodec.isYes(answer.result());
         if (does && answered.add(neighbour)) {
-          tell(wanted, neighbour, true);
+          report(wanted, neighbour, true);
         }
-        turn(one -> one.answered(neighbour, does, now()));
+        dispatch(one -> one.answered(neighbour, does, now()));
       });
     }
 
     @Override
     public void askNetwork(PeerId neighbour) {
       publishThrough(neighbour)
-          .onComplete(sent -> turn(one -> {
+          .onComplete(sent -> dispatch(one -> {
             if (sent.succeeded() && sent.result()) {
               one.published(now());
             } else {
@@ -294,22 +297,22 @@ final class ProviderDiscovery {
     }
 
     private Future<Boolean> publishThrough(PeerId neighbour) {
-      ProviderQuery question = new ProviderQuery(wanted.service(), wanted.odds());
-      Long lately = heard.get(question);
-      if (wanted.odds() < 0 && lately != null && now() - lately < HEARD_NANOS) {
-        return Future.succeededFuture(true); // the answers to that one are good for us, too
+      ProviderQuery query = new ProviderQuery(wanted.service(), wanted.odds());
+      Long seenAt = recentQueries.get(query);
+      if (wanted.odds() < 0 && seenAt != null && now() - seenAt < RECENT_NANOS) {
+        return Future.succeededFuture(true); // the replies to that query serve this search too
       }
       return neighbour.equals(self)
-          ? publish.apply(question.encode())
+          ? publish.apply(query.encode())
           : neighbours
-              .ask(neighbour, ReachRequestCodec.ASK_NETWORK_WHO_DOES.of(question))
+              .ask(neighbour, ReachRequestCodec.ASK_NETWORK_WHO_DOES.of(query))
               .map(ReachRequestCodec::isYes);
     }
 
     @Override
     public void end(boolean isSure) {
       timer.disarm();
-      errands.remove(this);
+      searches.remove(this);
       end.complete(isSure);
     }
   }

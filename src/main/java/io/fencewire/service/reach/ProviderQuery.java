@@ -7,14 +7,14 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 
 /**
- * The question for nodes that provide a service, and what they tell the whole network.
+ * A query for the providers of a service, and the encoding of their offers.
  *
- * @param odds of the nodes that do, one of 2^odds is to answer, whatever the others do; -1 if a few
- *     answers are enough
+ * @param odds one in 2^odds providers must reply, whatever the others do; -1 if a few replies are
+ *     enough
  */
 record ProviderQuery(Service service, int odds) {
-  /** What the question to everybody begins with, and the answer. */
-  static final int QUESTION = 3;
+  /** The type bytes of a network-wide query and of an offer. */
+  static final int QUERY = 3;
 
   static final int OFFER = 4;
 
@@ -23,9 +23,9 @@ record ProviderQuery(Service service, int odds) {
     return service.topic().startsWith(TopicMessage.OF_KEEPERS);
   }
 
-  /** The odds, the kind of the service, and its topic. */
+  /** Writes the odds, the kind of service and its topic. */
   void writeTo(ByteWriter out) {
-    out.u8((odds + 1) & 0xff); // a few are 255
+    out.u8((odds + 1) & 0xff); // FEW is encoded as 255
     write(service, out);
   }
 
@@ -44,18 +44,18 @@ record ProviderQuery(Service service, int odds) {
     return new Service(TopicMessage.decode(in), isStream);
   }
 
-  /** The question to everybody. */
+  /** Encodes the network-wide query. */
   byte[] encode() {
-    ByteWriter out = new ByteWriter(64).u8(QUESTION);
+    ByteWriter out = new ByteWriter(64).u8(QUERY);
     writeTo(out);
     return out.toArray();
   }
 
-  /** A node provides a service, and says where it is. */
-  static byte[] offer(Service service, PeerRecord card) {
+  /** Encodes an offer: the service and the provider's peer record. */
+  static byte[] offer(Service service, PeerRecord peerRecord) {
     ByteWriter out = new ByteWriter(256).u8(OFFER);
     write(service, out);
-    card.writeTo(out);
+    peerRecord.writeTo(out);
     return out.toArray();
   }
 }

@@ -9,23 +9,24 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Looks for nodes that provide a service. The neighbours are asked, a few at a time, until one of
- * them does. If none does, or more are wanted, one neighbour asks the whole network.
+ * The state machine of one search for the providers of a service. It queries the neighbours, a few
+ * at a time, until one provides it. If none does, or more are wanted, one neighbour publishes the
+ * query to the network.
  */
 final class ProviderSearch {
-  /** Neighbours that are asked together. */
-  static final int AT_ONCE = 8;
+  /** How many neighbours are queried concurrently. */
+  static final int CONCURRENCY = 8;
 
-  /** After so long the next ones are asked, too. */
+  /** The delay before the next group is queried as well. */
   static final long STEP_NANOS = 100_000_000L;
 
-  /** How long the last ones may take before the network is asked. */
+  /** How long the last group may take before the network is queried. */
   static final long ANSWER_NANOS = 200_000_000L;
 
-  /** How long the answers of the network are waited for, plus two round trips. */
+  /** The wait for replies from the network, plus two round trips. */
   static final long NETWORK_NANOS = 1_200_000_000L;
 
-  /** Longer than the timeout of a question to a neighbour. */
+  /** Longer than the timeout of a request to a neighbour. */
   private static final long TIMEOUT_NANOS = 2_500_000_000L;
 
   private final boolean needsNetwork;
@@ -42,27 +43,27 @@ final class ProviderSearch {
   private boolean found;
   private boolean over;
 
-  /** What a search does. Nothing calls back in the same turn. */
+  /** The effects of a search. None calls back synchronously. */
   interface Port {
     /** Asks a neighbour whether it provides the service; {@link #answered} or {@link #failed} follows. */
     void ask(PeerId neighbour);
 
-    /** Has a neighbour ask the network; {@link #published} or {@link #refused} follows. */
+    /** Has a neighbour publish the query; {@link #published} or {@link #refused} follows. */
     void askNetwork(PeerId neighbour);
 
     /**
-     * The search is over.
+     * Reports the end of the search.
      *
-     * @param isSure false if a timeout or a refusal may be why it found nobody
+     * @param isSure false if a timeout or a refusal may explain an empty result
      */
     void end(boolean isSure);
   }
 
   /**
-   * Begins.
+   * Starts the search.
    *
-   * @param publishers those that may ask the network, one after the other if they refuse
-   * @param isThorough whether the network is asked also if a neighbour provides the service
+   * @param publishers the peers that may publish the query, tried in order
+   * @param isThorough whether to query the network even if a neighbour provides the service
    */
   ProviderSearch(
       List<PeerId> neighbours, List<PeerId> publishers, boolean isThorough, Port port, long now) {
@@ -76,7 +77,7 @@ final class ProviderSearch {
     settle(now);
   }
 
-  /** A neighbour has answered. */
+  /** A neighbour has replied. */
   void answered(PeerId neighbour, boolean provides, long now) {
     asked.remove(neighbour);
     unanswered--;
@@ -84,19 +85,19 @@ final class ProviderSearch {
     settle(now);
   }
 
-  /** The question to a neighbour has failed. */
+  /** The request to a neighbour has failed. */
   void failed(PeerId neighbour, long now) {
     asked.remove(neighbour);
     settle(now);
   }
 
-  /** The question is on its way through the network. Slow links get more time for the answers. */
+  /** The query was published. Slow links get more time for the replies. */
   void published(long now) {
     reachedNetwork = true;
     until = now + NETWORK_NANOS + 2 * (now - networkAskedAt);
   }
 
-  /** The neighbour does not ask the network. */
+  /** The neighbour has refused to publish the query. */
   void refused(long now) {
     if (awaitsNetwork) {
       awaitsNetwork = false;
@@ -115,7 +116,7 @@ final class ProviderSearch {
       if (found && !isThorough) {
         end();
       } else if (!neighbours.isEmpty()) {
-        for (int i = 0; i < AT_ONCE && !neighbours.isEmpty(); i++) {
+        for (int i = 0; i < CONCURRENCY && !neighbours.isEmpty(); i++) {
           PeerId next = neighbours.remove();
           asked.add(next);
           port.ask(next);
@@ -143,7 +144,7 @@ final class ProviderSearch {
     }
   }
 
-  /** When it has to look again; nothing if it is over. */
+  /** When {@link #wake} is due; empty after the end. */
   OptionalLong deadline() {
     return over ? OptionalLong.empty() : OptionalLong.of(until);
   }

@@ -1,32 +1,32 @@
 package io.fencewire.service.reach;
 
 /**
- * How far a node goes to reach a peer, and what it does for others.
+ * The {@code reach.*} options: route lookup and relaying.
  *
- * @param ask whom it asks for a way
- * @param passBytes how many bytes a second it passes on for others; 0 for none
- * @param card what it tells the network when it is looked for
+ * @param ask which nodes are asked for a route
+ * @param passBytes the bytes per second that this node relays for others; 0 disables relaying
+ * @param card what this node's peer record contains
  */
 public record ReachOptions(Ask ask, long passBytes, Tells card) {
-  /** Whom a node asks for a way to a peer. */
+  /** Which nodes are asked for a route to a peer. */
   public enum Ask {
-    /** Its peers, and if none knows a way the whole network. */
+    /** The connected peers, then the whole network if none has a route. */
     NETWORK,
-    /** Its peers alone. */
+    /** Only the connected peers. */
     PEERS,
-    /** Nobody: only connected peers can be asked. */
+    /** No lookup: requests reach only connected peers. */
     OFF
   }
 
-  /** What a node tells the whole network when it is looked for. */
+  /** What a node publishes in its peer record. */
   public enum Tells {
-    /** Which peers it has dialled: they pass on what comes for it. */
+    /** The peers that it has dialled, which relay for it. */
     PEERS,
     /** Its own address, too. */
     ADDRESSES
   }
 
-  /** What a node does unless it is told otherwise. */
+  /** The defaults. */
   public static final ReachOptions DEFAULT =
       new ReachOptions(Ask.NETWORK, 1024 * 1024, Tells.PEERS);
 }

@@ -8,30 +8,32 @@ import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
-/** What nodes ask each other to reach a peer: a kind, and an identity or an address. */
+/**
+ * The kinds of reach request and their encoding: a kind byte, then a peer id or a provider query.
+ */
 enum ReachRequestCodec {
-  /** Are you connected to this peer, and do you pass on what comes for it? */
+  /** Are you connected to this peer, and do you relay for it? */
   WHERE,
-  /** Ask the network for this peer. */
+  /** Publish a query for this peer's record. */
   ASK_NETWORK,
   /**
-   * At which address do you know this peer? Answered to the peer itself, and to one with which it
-   * speaks through the node that is asked.
+   * At which address do you see this peer? Only the peer itself gets the address, or a node that
+   * has a circuit to it through the recipient.
    */
   WHO_IS,
-  /** Where can you be dialled? Asked over a connection that runs through another peer. */
+  /** Where can you be dialled? Sent over a relayed connection. */
   WHERE_ARE_YOU,
-  /** I can't dial you: dial me. Said over such a connection. */
+  /** I can't dial you, so dial me. Sent over a relayed connection. */
   DIAL_ME,
   /** Do you provide this service? */
   DO_YOU,
-  /** Ask the network who does. */
+  /** Publish a query for the providers of this service. */
   ASK_NETWORK_WHO_DOES;
 
   private static final ReachRequestCodec[] ALL = values();
 
-  /** What is asked, with its kind. */
-  record Asked(
+  /** A decoded request. */
+  record Request(
       ReachRequestCodec kind,
       @Nullable PeerId peer,
       @Nullable ProviderQuery wanted) {}
@@ -54,35 +56,35 @@ enum ReachRequestCodec {
     return Buffer.buffer(out.toArray());
   }
 
-  /** Reads a question; fails if it is none that this version knows. */
-  static Asked read(Buffer body) throws WireException {
+  /** Decodes a request; fails for an unknown kind. */
+  static Request read(Buffer body) throws WireException {
     ByteReader in = new ByteReader(body.getBytes(), 0, body.length());
     int kind = in.u8("request kind");
     if (kind < 1 || kind > ALL.length) {
       throw new WireException("unknown reach request " + kind);
     }
-    ReachRequestCodec question = ALL[kind - 1];
-    return switch (question) {
+    ReachRequestCodec request = ALL[kind - 1];
+    return switch (request) {
       case WHERE, ASK_NETWORK, WHO_IS ->
-        new Asked(question, PeerId.of(in.array(PeerId.SIZE, "identity")), null);
-      case WHERE_ARE_YOU, DIAL_ME -> new Asked(question, null, null);
-      case DO_YOU, ASK_NETWORK_WHO_DOES -> new Asked(question, null, ProviderQuery.read(in));
+        new Request(request, PeerId.of(in.array(PeerId.SIZE, "identity")), null);
+      case WHERE_ARE_YOU, DIAL_ME -> new Request(request, null, null);
+      case DO_YOU, ASK_NETWORK_WHO_DOES -> new Request(request, null, ProviderQuery.read(in));
     };
   }
 
-  /** Whether the answer is yes. */
+  /** Whether the reply is yes. */
   static boolean isYes(Buffer answer) {
     return answer.length() > 0 && answer.getByte(0) == 1;
   }
 
-  /** An address as an answer; empty for none. */
+  /** Encodes an address as a reply; empty for none. */
   static Buffer answer(@Nullable ListenAddress address) {
     return address == null || address.port() == 0
         ? Buffer.buffer()
         : buffer(new ByteWriter(20).address(address));
   }
 
-  /** Reads such an answer. */
+  /** Decodes an address reply; null if it is empty or malformed. */
   static @Nullable ListenAddress address(Buffer answer) {
     try {
       return answer.length() == 0

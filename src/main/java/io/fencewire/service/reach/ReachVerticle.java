@@ -42,28 +42,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds ways for applications of this node to peers that are not connected, and passes on what
- * others have for its own peers. Nothing is sent while nobody asks.
+ * Finds routes to peers that are not connected, finds the providers of services, and relays
+ * circuits for its own peers. It sends nothing until a node needs it.
  */
 public final class ReachVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(ReachVerticle.class);
 
-  static final String CARDS = TopicMessage.OF_NODES + "cards";
+  static final String RECORDS = TopicMessage.OF_NODES + "cards";
   static final String PASS = TopicMessage.OF_NODES + "pass";
   private static final String COME = TopicMessage.OF_NODES + "come";
 
-  /** Peers whose questions to the network are counted one by one. */
+  /** How many per-peer rate limits for published queries are kept. */
   private static final int ASKERS_MAX = 256;
 
   private final String node;
   private final PeerId self;
   private final ReachOptions options;
-  private final Guests guests;
+  private final Guests onDemand;
 
-  // What others have this node do: ask the network for them, tell where it is, and dial them.
-  private final Map<PeerId, Budget> questions = new HashMap<>();
-  private final Budget ownCards = new Budget(1, 3);
-  private final Budget dialsBack = new Budget(1, 3);
+  // Rate limits on work for other nodes: publishing queries and records, and dialling back.
+  private final Map<PeerId, Budget> queryLimits = new HashMap<>();
+  private final Budget recordLimit = new Budget(1, 3);
+  private final Budget dialBackLimit = new Budget(1, 3);
 
   @SuppressWarnings("NullAway.Init") // set by start()
   private PeerNetwork network;
@@ -72,38 +72,38 @@ public final class ReachVerticle extends VerticleBase {
   private NeighbourClient neighbours;
 
   @SuppressWarnings("NullAway.Init")
-  private RouteFinder searches;
+  private RouteFinder routes;
 
   @SuppressWarnings("NullAway.Init")
   private RelayService relay;
 
   @SuppressWarnings("NullAway.Init")
-  private ProviderDiscovery handlers;
+  private ProviderDiscovery providers;
 
   private final Budget warnings = new Budget(1, 1);
-  private long questionsRefused;
+  private long queriesRefused;
   private long errors;
 
-  /** Reach for the node with this name and identity. */
-  public ReachVerticle(String node, PeerId self, ReachOptions options, Guests guests) {
+  /** Creates the verticle for the node with this name and identity. */
+  public ReachVerticle(String node, PeerId self, ReachOptions options, Guests onDemand) {
     this.node = node;
     this.self = self;
     this.options = options;
-    this.guests = guests;
+    this.onDemand = onDemand;
   }
 
-  /** The servers for connections that are there for a request, and for no other reason. */
+  /** The servers for on-demand connections, which exist only to carry requests. */
   public interface Guests {
-    /** A peer comes by this stream, through another one. */
+    /** Accepts a relayed connection on this stream. */
     void accept(PeerStream stream);
 
-    /** Goes to a peer by this stream; answers once there is a LIVE connection, or none. */
+    /** Connects over this relay stream; completes when the connection is LIVE or has failed. */
     Future<ConnectAnswer> connect(PeerStream stream, PeerId peer);
 
-    /** Dials a peer; answers once there is a LIVE connection, or none. */
+    /** Dials a peer; completes when the connection is LIVE or has failed. */
     Future<ConnectAnswer> visit(ListenAddress address, PeerId peer);
 
-    /** The servers that there are. */
+    /** The running servers. */
     List<ServerId> servers();
   }
 
@@ -111,66 +111,66 @@ public final class ReachVerticle extends VerticleBase {
   public Future<?> start() {
     network = PeerNetwork.of(vertx, node);
     neighbours = new NeighbourClient(network, self, RuntimeEnvironment.of(vertx));
-    searches =
-        new RouteFinder(context, network, neighbours, self, options.ask(), guests, this::publish);
+    routes =
+        new RouteFinder(context, network, neighbours, self, options.ask(), onDemand, this::publish);
     relay = new RelayService(
         vertx, options.passBytes(), this::onward, RuntimeEnvironment.of(vertx).nanoTime());
     NodeBus bus = new NodeBus(vertx, node);
-    handlers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);
+    providers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);
     MessageConsumer<DirectMessage> wanted =
         bus.listen(bus.addresses().reach(), DirectMessage.class, this::find);
-    MessageConsumer<RoleQuestion> figures = bus.listen(
+    MessageConsumer<RoleQuestion> metrics = bus.listen(
         bus.addresses().reach(bus.jvm()),
         RoleQuestion.class,
         message -> NodeBus.answer(
             message,
             message.body() instanceof AskServers
-                ? new ServersAnswer(guests.servers())
-                : figures()));
-    network.subscribe(CARDS).exceptionHandler(this::failed).handler(this::heard);
+                ? new ServersAnswer(onDemand.servers())
+                : metrics()));
+    network.subscribe(RECORDS).exceptionHandler(this::failed).handler(this::received);
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
         neighbours.changed();
-        searches.connected(now.connection().peer(), now.connection().address().isThrough());
-        handlers.connected();
+        routes.connected(now.connection().peer(), now.connection().address().isThrough());
+        providers.connected();
       } else if (event instanceof PeerEvent.Disconnected) {
         neighbours.changed();
       }
     });
     return Future.all(
         wanted.completion(),
-        figures.completion(),
-        network.handle(NeighbourClient.QUESTIONS, this::answer),
-        network.onStream(PASS, relay::pass),
-        network.onStream(COME, guests::accept));
+        metrics.completion(),
+        network.handle(NeighbourClient.TOPIC, this::answer),
+        network.onStream(PASS, relay::open),
+        network.onStream(COME, onDemand::accept));
   }
 
   private void find(io.vertx.core.eventbus.Message<DirectMessage> message) {
     if (message.body() instanceof Reach reach) {
       (reach.isForSync()
-              ? searches.reachForSync(reach.peer(), reach.millis() / 2)
-              : searches.reach(reach.peer()))
+              ? routes.reachForSync(reach.peer(), reach.millis() / 2)
+              : routes.reach(reach.peer()))
           .onSuccess(reached -> NodeBus.answer(message, reached));
     } else if (message.body() instanceof BypassRelay bypass) {
-      searches.bypassRelay(bypass.peer());
+      routes.bypassRelay(bypass.peer());
     } else if (message.body() instanceof AnnounceService announce) {
       if (options.ask() == ReachOptions.Ask.NETWORK) {
         offer(announce.service());
       }
-    } else if (message.body() instanceof FindProviders providers) {
-      handlers
-          .find(providers)
+    } else if (message.body() instanceof FindProviders search) {
+      providers
+          .find(search)
           .onComplete(
               end -> NodeBus.answer(message, new Searched(end.succeeded() && end.result())));
     }
   }
 
-  private RoleStats figures() {
+  private RoleStats metrics() {
     Map<String, Long> counters = new HashMap<>(relay.counters());
-    counters.putAll(searches.counters());
-    counters.put("questions_refused", questionsRefused);
+    counters.putAll(routes.counters());
+    counters.put("questions_refused", queriesRefused);
     counters.put("errors", errors);
-    return new RoleStats(Map.of("streams", relay.streams(), "searches", searches.size()), counters);
+    return new RoleStats(Map.of("streams", relay.streams(), "searches", routes.size()), counters);
   }
 
   private long now() {
@@ -182,7 +182,7 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   private Future<Buffer> answer(PeerRequest request) {
-    ReachRequestCodec.Asked asked;
+    ReachRequestCodec.Request asked;
     try {
       asked = ReachRequestCodec.read(request.body());
     } catch (WireException problem) {
@@ -192,12 +192,12 @@ public final class ReachVerticle extends VerticleBase {
       case WHERE ->
         neighbours.all().map(all -> yes(options.passBytes() > 0 && all.contains(asked.peer())));
       case ASK_NETWORK ->
-        askNetwork(request.from(), PeerRecord.question(Objects.requireNonNull(asked.peer())));
+        askNetwork(request.from(), PeerRecord.query(Objects.requireNonNull(asked.peer())));
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
       case WHERE_ARE_YOU -> neighbours.ownAddress().map(ReachRequestCodec::answer);
       case DIAL_ME -> dialBack(request.from());
       case DO_YOU ->
-        handlers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
+        providers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
       case ASK_NETWORK_WHO_DOES ->
         askNetwork(request.from(), Objects.requireNonNull(asked.wanted()).encode());
     };
@@ -219,18 +219,18 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   /**
-   * Dials a peer that can't dial us, at the address at which the relay sees it. A peer that could
-   * name one itself would have us dial others.
+   * Dials a peer that can't dial this node, at the address that the relay sees. If the peer could
+   * name the address, it could make this node dial a victim.
    */
   private Future<Buffer> dialBack(PeerId peer) {
-    if (dialsBack.isOver(now())) {
+    if (dialBackLimit.isOver(now())) {
       return Future.succeededFuture(yes(false));
     }
-    dialsBack.take(1, now());
+    dialBackLimit.take(1, now());
     return neighbours
         .peers()
         .compose(all -> all.stream()
-            .filter(NeighbourClient::isOne)
+            .filter(NeighbourClient::isNeighbour)
             .map(one -> one.connection().peer())
             .filter(relay -> all.stream()
                 .anyMatch(one -> one.connection().peer().equals(peer)
@@ -238,78 +238,87 @@ public final class ReachVerticle extends VerticleBase {
             .findFirst()
             .map(relay -> neighbours
                 .ask(relay, ReachRequestCodec.WHO_IS.of(peer))
-                .compose(answer -> searches.dial(ReachRequestCodec.address(answer), peer)))
+                .compose(answer -> routes.dial(ReachRequestCodec.address(answer), peer)))
             .orElseGet(() -> Future.failedFuture("the peer is not connected through a relay")))
         .transform(end -> Future.succeededFuture(yes(end.succeeded())));
   }
 
-  /** The question is in our name: no other node learns who asks. */
-  private Future<Buffer> askNetwork(PeerId asker, byte[] question) {
-    if (questions.size() > ASKERS_MAX) {
-      questions.values().removeIf(budget -> !budget.isOver(now()) && budget.busyNanos(now()) == 0);
+  /** Publishes the query in this node's name, so no other node learns who asked. */
+  private Future<Buffer> askNetwork(PeerId asker, byte[] query) {
+    if (queryLimits.size() > ASKERS_MAX) {
+      queryLimits
+          .values()
+          .removeIf(budget -> !budget.isOver(now()) && budget.busyNanos(now()) == 0);
     }
-    Budget budget = questions.computeIfAbsent(asker, none -> new Budget(1, 8));
-    if (budget.isOver(now()) || questions.size() > 2 * ASKERS_MAX) {
-      questionsRefused++;
+    Budget budget = queryLimits.computeIfAbsent(asker, none -> new Budget(1, 8));
+    if (budget.isOver(now()) || queryLimits.size() > 2 * ASKERS_MAX) {
+      queriesRefused++;
       return Future.succeededFuture(yes(false));
     }
     budget.take(1, now());
-    return publish(question).map(ReachVerticle::yes);
+    return publish(query).map(ReachVerticle::yes);
   }
 
   /** Completes with whether it was published. */
   private Future<Boolean> publish(byte[] body) {
     return network
-        .publish(CARDS, Buffer.buffer(body))
+        .publish(RECORDS, Buffer.buffer(body))
         .onFailure(this::failed)
         .map(true)
         .otherwise(false);
   }
 
-  /** Counts a failure that has no caller to be told. */
+  /** Counts and logs a failure that has no caller to report to. */
   private void failed(Throwable problem) {
     errors++;
     if (!warnings.isOver(now())) {
       warnings.take(1, now());
       LOG.warn(
-          "{}: could not publish or receive a lookup message (failure {}): {}", node, errors, problem.toString());
+          "{}: could not publish or receive a lookup message (failure {}): {}",
+          node,
+          errors,
+          problem.toString());
     }
   }
 
-  /** Somebody looks for a peer, or a peer tells where it is. */
-  private void heard(Message<Buffer> message) {
+  /** Handles a network-wide query, peer record or offer. */
+  private void received(Message<Buffer> message) {
     ByteReader in = new ByteReader(message.body().getBytes(), 0, message.body().length());
     try {
       int kind = in.u8("kind");
-      if (kind == PeerRecord.CARD) {
-        searches.told(message.author(), PeerRecord.decode(in));
+      if (kind == PeerRecord.RECORD) {
+        routes.recordReceived(message.author(), PeerRecord.decode(in));
       } else if (kind == ProviderQuery.OFFER) {
         Service service = ProviderQuery.readService(in);
-        searches.told(message.author(), PeerRecord.decode(in));
-        handlers.offered(message.author(), service);
-      } else if (kind == ProviderQuery.QUESTION) {
-        handlers.wanted(ProviderQuery.read(in), message.id().toString(), this::offer);
-      } else if (kind == PeerRecord.QUESTION
+        routes.recordReceived(message.author(), PeerRecord.decode(in));
+        providers.offered(message.author(), service);
+      } else if (kind == ProviderQuery.QUERY) {
+        providers.wanted(ProviderQuery.read(in), message.id().toString(), this::offer);
+      } else if (kind == PeerRecord.QUERY
           && self.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))
-          && !ownCards.isOver(now())) {
-        ownCards.take(1, now());
-        card().onSuccess(card -> publish(card.encode())).onFailure(this::failed);
+          && !recordLimit.isOver(now())) {
+        recordLimit.take(1, now());
+        peerRecord().onSuccess(peerRecord -> publish(peerRecord.encode())).onFailure(this::failed);
       }
     } catch (WireException broken) {
-      // a later version may say more
+      // a later version may send other formats
     }
   }
 
   private void offer(Service service) {
-    card().onSuccess(card -> publish(ProviderQuery.offer(service, card))).onFailure(this::failed);
+    peerRecord()
+        .onSuccess(peerRecord -> publish(ProviderQuery.offer(service, peerRecord)))
+        .onFailure(this::failed);
   }
 
-  /** Peers that we have dialled can be dialled by others; of those that dialled us, some can. */
-  private Future<PeerRecord> card() {
+  /**
+   * Builds this node's record. Outbound peers come first, because they are known to be dialable.
+   */
+  private Future<PeerRecord> peerRecord() {
     return neighbours.peers().compose(all -> {
       Stream<PeerRoute> dialled = all.stream()
-          .filter(
-              one -> NeighbourClient.isOne(one) && one.connection().address().port() != 0)
+          .filter(one ->
+              NeighbourClient.isNeighbour(one) && one.connection().address().port() != 0)
           .sorted(Comparator.comparing(one -> one.connection().direction() != Direction.OUTBOUND))
           .map(one -> new PeerRoute(one.connection().peer(), one.connection().address()));
       return options.card() == Tells.ADDRESSES

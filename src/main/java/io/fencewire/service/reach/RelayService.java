@@ -1,7 +1,7 @@
 package io.fencewire.service.reach;
 
-import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -17,95 +17,96 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on what a peer has for another one. It sees bytes that only the two can read. All that is
- * passed on shares one rate, and nothing is cut off for its length.
+ * Relays circuits between two peers. It sees only bytes that are encrypted end to end. All circuits
+ * share one rate limit, and none is closed because of its length.
  */
 final class RelayService {
-  /** Streams at a time. */
+  /** The limit of concurrent circuits. */
   static final int STREAMS_MAX = 64;
 
-  /** Streams of one peer at a time. */
-  static final int STREAMS_OF_ONE_MAX = 8;
+  /** The limit of concurrent circuits from one peer. */
+  static final int STREAMS_PER_PEER_MAX = 8;
 
-  /** Pieces of a stream that wait here at a time. */
-  private static final int PIECES_MAX = 8;
+  /** How many chunks of a stream are buffered here. */
+  private static final int CHUNKS_MAX = 8;
 
-  /** A stream that does not say where it goes, or one of whose ends is over, has this time. */
-  private static final long WORD_MILLIS = 2_000;
+  /** The timeout for a circuit's header, and for a half-closed circuit. */
+  private static final long TIMEOUT_MILLIS = 2_000;
 
   private final Vertx vertx;
   private final long rate;
-  private final FairRateLimiter pace;
+  private final FairRateLimiter limiter;
   private final Function<PeerId, Future<PeerStream>> onward;
   private final LongSupplier nanoTime;
-  private final Set<Passage> passages = new HashSet<>();
+  private final Set<Circuit> circuits = new HashSet<>();
   private long begun;
   private long refused;
-  private long passed;
-  private boolean isPassing;
+  private long relayedBytes;
+  private boolean isDraining;
 
   /**
-   * Passes nothing on yet.
+   * Creates a relay without circuits.
    *
-   * @param rate bytes a second; 0 for none at all
+   * @param rate bytes per second; 0 disables relaying
    * @param onward opens a stream to a peer
    */
   RelayService(
       Vertx vertx, long rate, Function<PeerId, Future<PeerStream>> onward, LongSupplier nanoTime) {
     this.vertx = vertx;
     this.rate = rate;
-    this.pace = new FairRateLimiter(Math.max(1, rate));
+    this.limiter = new FairRateLimiter(Math.max(1, rate));
     this.onward = onward;
     this.nanoTime = nanoTime;
   }
 
-  /** A peer has something for another one; it begins with the identity of that one. */
-  void pass(PeerStream from) {
+  /** Opens a circuit for this stream, which begins with the target's peer id. */
+  void open(PeerStream from) {
     long ofThisPeer =
-        passages.stream().filter(one -> one.from.peer().equals(from.peer())).count();
-    if (rate == 0 || passages.size() >= STREAMS_MAX || ofThisPeer >= STREAMS_OF_ONE_MAX) {
+        circuits.stream().filter(one -> one.from.peer().equals(from.peer())).count();
+    if (rate == 0 || circuits.size() >= STREAMS_MAX || ofThisPeer >= STREAMS_PER_PEER_MAX) {
       refused++;
       from.reset(0);
     } else {
       begun++;
-      Passage passage = new Passage(from);
-      passages.add(passage);
-      passage.begin();
+      Circuit circuit = new Circuit(from);
+      circuits.add(circuit);
+      circuit.begin();
     }
   }
 
-  /** Whether something is passed on between these two. */
+  /** Whether a circuit connects these two peers. */
   boolean joins(PeerId one, PeerId other) {
-    return passages.stream().anyMatch(passage -> passage.joins(one, other));
+    return circuits.stream().anyMatch(circuit -> circuit.joins(one, other));
   }
 
-  /** Streams that are passed on now. */
+  /** The number of open circuits. */
   long streams() {
-    return passages.size();
+    return circuits.size();
   }
 
-  /** What it has counted, by name. */
+  /** The counters, by name. */
   Map<String, Long> counters() {
-    return Map.of("streams_passed", begun, "streams_refused", refused, "bytes_passed", passed);
+    return Map.of(
+        "streams_passed", begun, "streams_refused", refused, "bytes_passed", relayedBytes);
   }
 
-  private void passOn() {
-    if (!isPassing) { // else it follows in this turn, or when the rate allows it
-      isPassing = true;
-      long nanos = pace.turn(nanoTime.getAsLong());
+  private void drain() {
+    if (!isDraining) { // else the running drain, or its timer, sends it
+      isDraining = true;
+      long nanos = limiter.drain(nanoTime.getAsLong());
       if (nanos == 0) {
-        isPassing = false;
+        isDraining = false;
       } else {
         vertx.timer(nanos, TimeUnit.NANOSECONDS).onSuccess(fired -> {
-          isPassing = false;
-          passOn();
+          isDraining = false;
+          drain();
         });
       }
     }
   }
 
-  /** Two streams made one. */
-  private final class Passage {
+  /** Two streams, spliced together. */
+  private final class Circuit {
     private final PeerStream from;
     private final Buffer header = Buffer.buffer();
     private final SingleTimer timer = new SingleTimer(vertx);
@@ -113,7 +114,7 @@ final class RelayService {
     private boolean isEnding;
     private @Nullable PeerStream to;
 
-    private Passage(PeerStream from) {
+    private Circuit(PeerStream from) {
       this.from = from;
     }
 
@@ -122,9 +123,9 @@ final class RelayService {
     }
 
     private void begin() {
-      timer.arm(WORD_MILLIS, this::cut);
-      from.exceptionHandler(problem -> cut());
-      from.endHandler(end -> cut());
+      timer.arm(TIMEOUT_MILLIS, this::abort);
+      from.exceptionHandler(problem -> abort());
+      from.endHandler(end -> abort());
       from.handler(bytes -> {
         header.appendBuffer(bytes);
         if (header.length() >= PeerId.SIZE) {
@@ -132,31 +133,31 @@ final class RelayService {
           timer.disarm();
           onward
               .apply(PeerId.of(header.getBytes(0, PeerId.SIZE)))
-              .onFailure(problem -> cut())
+              .onFailure(problem -> abort())
               .onSuccess(this::join);
         }
       });
     }
 
     private void join(PeerStream opened) {
-      if (!passages.contains(this)) { // the first one has ended meanwhile
+      if (!circuits.contains(this)) { // the incoming stream has ended meanwhile
         opened.reset(0);
         return;
       }
       to = opened;
       if (header.length() > PeerId.SIZE) {
-        opened.write(header.getBuffer(PeerId.SIZE, header.length())).onFailure(problem -> cut());
+        opened.write(header.getBuffer(PeerId.SIZE, header.length())).onFailure(problem -> abort());
       }
       directions.add(new Direction(from, opened));
       directions.add(new Direction(opened, from));
       directions.forEach(Direction::begin);
     }
 
-    /** What one end says, on its way to the other. */
+    /** One direction of the circuit. */
     private final class Direction {
       private final PeerStream source;
       private final PeerStream target;
-      private final FairRateLimiter.Flow flow = pace.new Flow();
+      private final FairRateLimiter.Flow flow = limiter.new Flow();
       private Future<Void> written = Future.succeededFuture();
 
       private Direction(PeerStream source, PeerStream target) {
@@ -165,39 +166,39 @@ final class RelayService {
       }
 
       private void begin() {
-        source.exceptionHandler(problem -> cut());
-        source.endHandler(end -> add(0, () -> written.onSuccess(all -> Passage.this.end(target))));
+        source.exceptionHandler(problem -> abort());
+        source.endHandler(end -> add(0, () -> written.onSuccess(all -> Circuit.this.end(target))));
         source.pause();
         source.handler(bytes -> add(bytes.length(), () -> write(bytes)));
-        source.fetch(PIECES_MAX);
+        source.fetch(CHUNKS_MAX);
       }
 
       private void add(int bytes, Runnable task) {
         flow.add(bytes, task);
-        passOn();
+        drain();
       }
 
       private void write(Buffer bytes) {
-        passed += bytes.length();
+        relayedBytes += bytes.length();
         written = target.write(bytes);
-        written.onSuccess(left -> source.fetch(1)).onFailure(problem -> cut());
+        written.onSuccess(left -> source.fetch(1)).onFailure(problem -> abort());
       }
     }
 
-    /** One end has said its last word; the other one may say it, too. */
+    /** Forwards the end of one direction. The other direction then has a limited time to end. */
     private void end(PeerStream target) {
       var unused = target.end(); // a failure also reaches its exception handler
       if (isEnding) {
-        passages.remove(this);
+        circuits.remove(this);
         timer.disarm();
       } else {
         isEnding = true;
-        timer.arm(WORD_MILLIS, this::cut);
+        timer.arm(TIMEOUT_MILLIS, this::abort);
       }
     }
 
-    private void cut() {
-      if (passages.remove(this)) {
+    private void abort() {
+      if (circuits.remove(this)) {
         timer.disarm();
         directions.forEach(one -> one.flow.clear());
         from.reset(0);

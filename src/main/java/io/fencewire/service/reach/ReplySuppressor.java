@@ -9,17 +9,17 @@ import io.fencewire.protocol.wire.ByteWriter;
 import java.util.Map;
 
 /**
- * Whether this node answers when the whole network is asked who provides a service. A thousand may:
- * so each waits for a while, and is silent once a few others have answered.
+ * Decides whether this node replies to a network-wide provider query. A thousand nodes may provide
+ * the service, so each waits a random delay, and stays silent once a few others have replied.
  */
 final class ReplySuppressor {
-  /** So many answers are enough. */
+  /** The number of replies that suppresses further ones. */
   static final int ENOUGH = 3;
 
-  /** For so long a node does not answer again if others are wanted, so that these have their turn. */
+  /** How long a node stays silent on queries for other providers after it has replied. */
   static final long AGAIN_NANOS = 30_000_000_000L;
 
-  /** The longest pause. Most of the nodes wait nearly so long, and a few answer early. */
+  /** The longest delay. Most nodes wait nearly this long, and a few reply early. */
   static final long PAUSE_NANOS = 500_000_000L;
 
   private static final double STEEPNESS = 7;
@@ -28,9 +28,9 @@ final class ReplySuppressor {
   private final Map<Service, Known> known = new BoundedMap<>(SERVICES_MAX, true);
 
   private static final class Known {
-    private long answers;
-    private boolean isTold;
-    private long toldAt;
+    private long offers;
+    private boolean hasReplied;
+    private long repliedAt;
   }
 
   private Known of(Service service) {
@@ -38,52 +38,52 @@ final class ReplySuppressor {
   }
 
   /**
-   * After how long to look whether an answer is still wanted.
+   * The delay before deciding whether to reply.
    *
-   * @param luck from 0 to 1
+   * @param random uniform, from 0 to 1
    */
-  static long pause(double luck) {
-    return (long) (PAUSE_NANOS / STEEPNESS * Math.log(1 + (Math.exp(STEEPNESS) - 1) * luck));
+  static long pause(double random) {
+    return (long) (PAUSE_NANOS / STEEPNESS * Math.log(1 + (Math.exp(STEEPNESS) - 1) * random));
   }
 
-  /** Another node has told that it provides the service. */
-  void heard(Service service) {
-    of(service).answers++;
+  /** Counts another node's offer of the service. */
+  void offerReceived(Service service) {
+    of(service).offers++;
   }
 
-  /** How many have told so. */
-  long heardOf(Service service) {
-    return of(service).answers;
+  /** The number of offers received for the service. */
+  long offerCount(Service service) {
+    return of(service).offers;
   }
 
   /**
-   * Whether an answer is wanted now; then it counts as given.
+   * Whether to reply now. If so, the reply counts as sent.
    *
-   * @param before how many had answered when the question came; a question for some that are drawn
-   *     wants them all
+   * @param before the number of offers when the query arrived; ignored by a query with odds, which
+   *     wants every sampled node
    */
-  boolean answers(ProviderQuery wanted, long before, long now) {
+  boolean shouldReply(ProviderQuery wanted, long before, long now) {
     Known service = of(wanted.service());
-    boolean isKnown = service.isTold && now - service.toldAt < AGAIN_NANOS;
+    boolean isKnown = service.hasReplied && now - service.repliedAt < AGAIN_NANOS;
     boolean isMeant = wanted.odds() != FindProviders.OTHERS || !isKnown;
     boolean isForReplicas =
         ProviderQuery.isOfHistory(wanted.service()) && !wanted.service().isStream();
     int enough = isForReplicas ? FindProviders.REPLICA_OFFERS : ENOUGH;
-    if (wanted.odds() < 0 && (!isMeant || service.answers - before >= enough)) {
+    if (wanted.odds() < 0 && (!isMeant || service.offers - before >= enough)) {
       return false;
     }
-    service.isTold = true;
-    service.toldAt = now;
+    service.hasReplied = true;
+    service.repliedAt = now;
     return true;
   }
 
   /**
-   * Whether a node is one of those that a question draws: it can't choose that by itself.
+   * Whether a query samples this node. A node can't choose to be sampled.
    *
-   * @param number what the question is called, which its author can't know before
+   * @param queryId the id of the query's message, which its author can't know in advance
    */
-  static boolean isDrawn(PeerId self, String number, int odds) {
-    byte[] name = number.getBytes(java.nio.charset.StandardCharsets.UTF_8);
+  static boolean isSampled(PeerId self, String queryId, int odds) {
+    byte[] name = queryId.getBytes(java.nio.charset.StandardCharsets.UTF_8);
     byte[] hash = Sha256.of(new ByteWriter(64).bytes(self.toBytes()).bytes(name).toArray());
     return odds >= 0 && odds < 8 * Integer.BYTES && lowest(hash, odds) == 0;
   }

@@ -1,9 +1,9 @@
 package io.fencewire.service.reach;
 
-import io.fencewire.bus.SingleTimer;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.common.BoundedMap;
@@ -30,34 +30,34 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The peers for which applications of this node look, and the connections that are made to them. */
+/** Runs the {@link RouteLookup}s of this node, and opens the connections that they choose. */
 final class RouteFinder {
-  /** Peers that are looked for at a time. */
-  static final int SEARCHES_MAX = 256;
+  /** The limit of concurrent lookups. */
+  static final int LOOKUPS_MAX = 256;
 
-  /** After so many promises in a row that led nowhere a neighbour is tried last. */
-  private static final int DOUBTS_MAX = 3;
+  /** After this many consecutive failed routes, a neighbour is tried last as a relay. */
+  private static final int RELAY_FAILURES_MAX = 3;
 
-  /** A connection that has won over another one is there after this time. */
-  private static final long ANOTHER_MILLIS = 2_000;
+  /** How long to wait for the connection that won a tie-break. */
+  private static final long TIE_BREAK_MILLIS = 2_000;
 
   private static final long SLOT_POLL_MILLIS = 250;
 
   private static final Set<CloseReason> LATE =
       Set.of(CloseReason.HANDSHAKE_TIMEOUT, CloseReason.SOCKET_CLOSED, CloseReason.SOCKET_FAILED);
 
-  private final DialLimiter turns = new DialLimiter();
+  private final DialLimiter dials = new DialLimiter();
   private final Context context;
   private final PeerNetwork network;
   private final NeighbourClient neighbours;
   private final PeerId self;
   private final Ask ask;
-  private final ReachVerticle.Guests guests;
+  private final ReachVerticle.Guests onDemand;
   private final Consumer<byte[]> publish;
-  private final PeerRecordCache cards = new PeerRecordCache();
-  private final Map<PeerId, Errand> errands = new HashMap<>();
-  private final Map<PeerId, Integer> doubts = new BoundedMap<>(SEARCHES_MAX);
-  private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * SEARCHES_MAX));
+  private final PeerRecordCache records = new PeerRecordCache();
+  private final Map<PeerId, RunningLookup> lookups = new HashMap<>();
+  private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
+  private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * LOOKUPS_MAX));
   private long failed;
   private long refused;
 
@@ -67,14 +67,14 @@ final class RouteFinder {
       NeighbourClient neighbours,
       PeerId self,
       Ask ask,
-      ReachVerticle.Guests guests,
+      ReachVerticle.Guests onDemand,
       Consumer<byte[]> publish) {
     this.context = context;
     this.network = network;
     this.neighbours = neighbours;
     this.self = self;
     this.ask = ask;
-    this.guests = guests;
+    this.onDemand = onDemand;
     this.publish = publish;
   }
 
@@ -82,47 +82,47 @@ final class RouteFinder {
     return RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong();
   }
 
-  /** A peer tells where it is. */
-  void told(PeerId author, PeerRecord card) {
-    cards.told(author, card, now());
-    Errand errand = errands.get(author);
-    if (errand != null) {
-      errand.turn(search -> search.told(card, now()));
+  /** Handles a received peer record. */
+  void recordReceived(PeerId author, PeerRecord peerRecord) {
+    records.add(author, peerRecord, now());
+    RunningLookup running = lookups.get(author);
+    if (running != null) {
+      running.dispatch(lookup -> lookup.recordReceived(peerRecord, now()));
     }
   }
 
-  /** There is a connection to a peer, whichever end has found the way. */
+  /** A peer has connected, whichever end found the route. */
   void connected(PeerId peer, boolean isRelayed) {
     if (isRelayed) {
       relayed.add(peer);
     } else {
       relayed.remove(peer);
     }
-    Errand errand = errands.get(peer);
-    if (errand != null) {
-      errand.connected();
+    RunningLookup running = lookups.get(peer);
+    if (running != null) {
+      running.connected();
     }
   }
 
-  /** How many there are. */
+  /** The number of running lookups. */
   long size() {
-    return errands.size();
+    return lookups.size();
   }
 
-  /** What came to nothing, or was not begun. */
+  /** The counters of failed and refused lookups. */
   Map<String, Long> counters() {
     return Map.of("searches_failed", failed, "searches_refused", refused);
   }
 
-  /** A peer that is looked for. */
-  private final class Errand implements RouteLookup.Port {
+  /** The I/O and the timer of one lookup. */
+  private final class RunningLookup implements RouteLookup.Port {
     private final PeerId peer;
     private final Promise<Reached> end = Promise.promise();
-    private @Nullable RouteLookup search;
+    private @Nullable RouteLookup lookup;
     private boolean wasRefused;
     private final SingleTimer timer = new SingleTimer(context.owner());
 
-    private Errand(PeerId peer) {
+    private RunningLookup(PeerId peer) {
       this.peer = peer;
     }
 
@@ -133,24 +133,24 @@ final class RouteFinder {
       List<PeerId> publishers =
           ask != Ask.NETWORK ? List.of() : neighbours.isEmpty() ? List.of(self) : neighbours;
       RouteLookup begun =
-          new RouteLookup(neighbours, publishers, RouteFinder.this::isDoubtful, this, now());
-      PeerRecord known = cards.of(peer, now());
-      if (ask == Ask.NETWORK && known != null && !known.ways().isEmpty()) {
-        begun.remember(known.ways().get(0));
+          new RouteLookup(neighbours, publishers, RouteFinder.this::isUnreliable, this, now());
+      PeerRecord known = records.of(peer, now());
+      if (ask == Ask.NETWORK && known != null && !known.routes().isEmpty()) {
+        begun.remember(known.routes().get(0));
       }
-      search = begun;
+      lookup = begun;
       arm(begun);
     }
 
-    private void turn(Consumer<RouteLookup> event) {
-      if (search != null && !end.future().isComplete()) {
-        event.accept(search);
-        arm(search);
+    private void dispatch(Consumer<RouteLookup> event) {
+      if (lookup != null && !end.future().isComplete()) {
+        event.accept(lookup);
+        arm(lookup);
       }
     }
 
     private void later(Runnable event) {
-      context.runOnContext(turn -> event.run());
+      context.runOnContext(unused -> event.run());
     }
 
     private void arm(RouteLookup current) {
@@ -158,7 +158,7 @@ final class RouteFinder {
       OptionalLong next = current.deadline(now());
       if (next.isPresent()) {
         long millis = (next.getAsLong() - now()) / 1_000_000 + 1;
-        timer.arm(millis, () -> turn(one -> one.wake(now())));
+        timer.arm(millis, () -> dispatch(one -> one.wake(now())));
       }
     }
 
@@ -166,14 +166,14 @@ final class RouteFinder {
     public void ask(PeerId neighbour) {
       neighbours
           .ask(neighbour, ReachRequestCodec.WHERE.of(peer))
-          .onComplete(answer -> later(() -> turn(one -> one.answered(
+          .onComplete(answer -> later(() -> dispatch(one -> one.answered(
               neighbour, answer.succeeded() && ReachRequestCodec.isYes(answer.result()), now()))));
     }
 
     @Override
     public void askNetwork(PeerId neighbour) {
       if (neighbour.equals(self)) {
-        publish.accept(PeerRecord.question(peer));
+        publish.accept(PeerRecord.query(peer));
       } else {
         neighbours
             .ask(neighbour, ReachRequestCodec.ASK_NETWORK.of(peer))
@@ -183,24 +183,26 @@ final class RouteFinder {
     }
 
     @Override
-    public void take(PeerRoute way) {
-      later(() -> turns.begin(() -> !end.future().isComplete(), () -> takeNow(way)));
+    public void tryRoute(PeerRoute route) {
+      later(() -> dials.begin(() -> !end.future().isComplete(), () -> tryRouteNow(route)));
     }
 
-    private void takeNow(PeerRoute way) {
-      Future<ConnectAnswer> taken = way.address() == null
-          ? through(Objects.requireNonNull(way.relay()), peer)
-          : visit(way, peer);
-      taken.onComplete(answer -> later(() -> turns.ended(!isLate(answer))));
-      taken.onComplete(answer -> later(() -> turn(one -> {
+    private void tryRouteNow(PeerRoute route) {
+      Future<ConnectAnswer> taken = route.address() == null
+          ? connectThrough(Objects.requireNonNull(route.relay()), peer)
+          : dialRoute(route, peer);
+      taken.onComplete(answer -> later(() -> dials.ended(!timedOut(answer))));
+      taken.onComplete(answer -> later(() -> dispatch(one -> {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
         if (answer.succeeded() && refusal == null) {
           one.found();
-        } else if (refusal != null && refusal.isLostToAnother()) { // the peer looks for us, too
-          context.owner().setTimer(ANOTHER_MILLIS, late -> turn(same -> same.lost(way, now())));
+        } else if (refusal != null && refusal.isLostToAnother()) { // the peer is dialling us too
+          context
+              .owner()
+              .setTimer(TIE_BREAK_MILLIS, late -> dispatch(same -> same.routeFailed(route, now())));
         } else {
-          doubt(way);
-          one.lost(way, now());
+          countFailure(route);
+          one.routeFailed(route, now());
         }
       })));
     }
@@ -214,22 +216,22 @@ final class RouteFinder {
     @Override
     public void end(boolean connected, String why) {
       timer.disarm();
-      errands.remove(peer, this);
+      lookups.remove(peer, this);
       failed += connected ? 0 : 1;
       String hint = wasRefused && !connected ? "; a peer did not forward the lookup, so retry" : "";
-      end.tryComplete(new Reached(connected, why + hint)); // a way may have led there meanwhile
+      end.tryComplete(new Reached(connected, why + hint)); // a route may have succeeded meanwhile
     }
   }
 
-  /** Whether an end has waited in vain for the handshake; the one that is told sees it cut off. */
-  private static boolean isLate(AsyncResult<ConnectAnswer> answer) {
+  /** Whether the handshake timed out. If it did so at the peer, this end sees a closed socket. */
+  private static boolean timedOut(AsyncResult<ConnectAnswer> answer) {
     CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
     return refusal != null && LATE.contains(refusal);
   }
 
   /**
-   * As {@link #reach}, but first waits up to so long for a free stream at the relays, and leaves one
-   * to applications. A full relay would make a replica look unreachable.
+   * Like {@link #reach}, but first waits up to {@code waitMillis} for a free circuit at the relays,
+   * and leaves one to applications. A full relay would make a replica look unreachable.
    */
   Future<Reached> reachForSync(PeerId peer, long waitMillis) {
     return neighbours.peers().otherwise(List.of()).compose(all -> {
@@ -243,10 +245,10 @@ final class RouteFinder {
           streams.merge(Objects.requireNonNull(connection.address().relay()), 1, Integer::sum);
         }
       }
-      int taken = errands.size() + streams.values().stream().reduce(0, Math::max);
-      if (taken < RelayService.STREAMS_OF_ONE_MAX - 1
+      int taken = lookups.size() + streams.values().stream().reduce(0, Math::max);
+      if (taken < RelayService.STREAMS_PER_PEER_MAX - 1
           || waitMillis <= 0
-          || errands.containsKey(peer)) {
+          || lookups.containsKey(peer)) {
         return reach(peer);
       }
       Promise<Reached> later = Promise.promise();
@@ -259,83 +261,89 @@ final class RouteFinder {
     });
   }
 
-  /** Looks for a way to this peer. */
+  /** Finds a route to this peer and connects to it. */
   Future<Reached> reach(PeerId peer) {
-    Errand known = errands.get(peer);
+    RunningLookup known = lookups.get(peer);
     if (known != null) {
       return known.end.future();
     }
-    if (ask == Ask.OFF || peer.equals(self) || errands.size() >= SEARCHES_MAX) {
+    if (ask == Ask.OFF || peer.equals(self) || lookups.size() >= LOOKUPS_MAX) {
       refused++;
       return Future.succeededFuture(new Reached(
           false,
           ask == Ask.OFF
               ? "reach.ask is off"
-              : peer.equals(self) ? "it is this node" : "the limit of " + SEARCHES_MAX + " concurrent route lookups is reached"));
+              : peer.equals(self)
+                  ? "it is this node"
+                  : "the limit of " + LOOKUPS_MAX + " concurrent route lookups is reached"));
     }
-    Errand errand = new Errand(peer);
-    errands.put(peer, errand);
+    RunningLookup running = new RunningLookup(peer);
+    lookups.put(peer, running);
     neighbours
         .all()
-        .onSuccess(errand::begin)
-        .onFailure(problem -> errand.end(false, "the node is stopping"));
-    return errand.end.future();
+        .onSuccess(running::begin)
+        .onFailure(problem -> running.end(false, "the node is stopping"));
+    return running.end.future();
   }
 
-  /** A neighbour has said that it is connected to a peer, and nothing came of it. */
-  private void doubt(PeerRoute way) {
-    if (way.address() == null && way.relay() != null) {
-      doubts.merge(way.relay(), 1, Integer::sum);
+  /** Counts a failed route through a neighbour that claimed to be connected to the peer. */
+  private void countFailure(PeerRoute route) {
+    if (route.address() == null && route.relay() != null) {
+      relayFailures.merge(route.relay(), 1, Integer::sum);
     }
   }
 
-  private boolean isDoubtful(PeerId neighbour) {
-    return doubts.getOrDefault(neighbour, 0) >= DOUBTS_MAX;
+  private boolean isUnreliable(PeerId neighbour) {
+    return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
-  private Future<ConnectAnswer> through(PeerId relay, PeerId peer) {
+  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
     return network
         .openStream(relay, ReachVerticle.PASS)
         .compose(stream -> {
           var unused = stream.write(Buffer.buffer(peer.toBytes())); // else connect fails, too
-          return guests.connect(stream, peer);
+          return onDemand.connect(stream, peer);
         })
         .onSuccess(answer -> {
           if (answer.refusal() == null) {
-            doubts.remove(relay);
+            relayFailures.remove(relay);
           }
         });
   }
 
-  /** The address is that of the peer, or of one that passes on what comes for it. */
-  private Future<ConnectAnswer> visit(PeerRoute way, PeerId peer) {
-    ListenAddress address = Objects.requireNonNull(way.address());
-    PeerId there = way.relay() == null ? peer : way.relay();
+  /** Dials the route's address, which is that of the peer or of its relay. */
+  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer) {
+    ListenAddress address = Objects.requireNonNull(route.address());
+    PeerId there = route.relay() == null ? peer : route.relay();
     return neighbours.peers().compose(all -> {
-      if (way.relay() != null
+      if (route.relay() != null
           && all.stream()
-              .anyMatch(
-                  one -> NeighbourClient.isOne(one) && one.connection().peer().equals(there))) {
-        return through(there, peer); // on a slow link, a second connection would replace the first
+              .anyMatch(one ->
+                  NeighbourClient.isNeighbour(one) && one.connection().peer().equals(there))) {
+        return connectThrough(
+            there, peer); // on a slow link, a second connection would replace the first
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
-      if (address.port() == 0 || !reachable || !cards.mayDial(address, now())) {
+      if (address.port() == 0 || !reachable || !records.mayDial(address, now())) {
         return Future.failedFuture("the address is not dialable, or was dialled recently");
       }
-      return guests.visit(address, there).compose(answer -> {
+      return onDemand.visit(address, there).compose(answer -> {
         if (answer.refusal() != null) {
           return Future.succeededFuture(answer);
         }
-        cards.proven(address);
-        return way.relay() == null ? Future.succeededFuture(answer) : through(way.relay(), peer);
+        records.authenticated(address);
+        return route.relay() == null
+            ? Future.succeededFuture(answer)
+            : connectThrough(route.relay(), peer);
       });
     });
   }
 
   /**
-   * Where one end can be dialled, the other dials it: then no relay is needed. It is tried once for
-   * each relayed connection, and not for the polls of an idle node, which would dial every replica.
+   * Replaces a relayed connection with a direct one, if either end is dialable. It is tried once
+   * per relayed connection. The polls of an idle node don't trigger it, or it would dial every
+   * replica.
    */
   void bypassRelay(PeerId peer) {
     if (ask == Ask.OFF || !relayed.remove(peer)) {
@@ -348,11 +356,11 @@ final class RouteFinder {
             hidden -> neighbours.ask(peer, ReachRequestCodec.DIAL_ME.alone()).mapEmpty());
   }
 
-  /** Dials a peer, for once; fails unless there is a connection. */
+  /** Dials a peer on demand; fails unless it connects. */
   Future<Void> dial(@Nullable ListenAddress address, PeerId peer) {
     return address == null
         ? Future.failedFuture("the peer is not dialable")
-        : visit(new PeerRoute(null, address), peer)
+        : dialRoute(new PeerRoute(null, address), peer)
             .compose(answer -> answer.refusal() == null
                 ? Future.succeededFuture()
                 : Future.failedFuture("the peer is not dialable"));

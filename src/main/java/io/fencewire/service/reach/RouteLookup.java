@@ -15,75 +15,75 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a way to one peer. All neighbours are asked whether they are connected to it. If none
- * is, the way is tried that led there lately, or may have. If there is none, or it brings nothing,
- * one neighbour asks the whole network, and the peer's card names ways. The first way is taken at
- * once; when nothing comes of it for a while, the next one is tried as well. The first connection
- * that is LIVE ends the search.
+ * The state machine that finds a route to one peer. It asks all neighbours whether they are
+ * connected to the peer. If none is, it tries a cached route. If that is missing or fails, a
+ * neighbour queries the network for the peer's record, which lists routes. The first route is tried
+ * immediately, and the next one concurrently after a delay. The first LIVE connection ends the
+ * lookup.
  */
 final class RouteLookup {
-  /** A way that has brought no connection after this time gets company. */
-  static final long PATIENCE_NANOS = 500_000_000L;
+  /** The delay after which the next route is tried concurrently. */
+  static final long HEDGE_NANOS = 500_000_000L;
 
-  /** How long the neighbours may take to answer. */
+  /** How long the neighbours may take to reply. */
   static final long ANSWER_NANOS = 300_000_000L;
 
-  /** When no card has come for so long, another neighbour asks the network. */
-  static final long CARD_NANOS = 800_000_000L;
+  /** The wait for the peer's record before another neighbour queries the network. */
+  static final long RECORD_NANOS = 800_000_000L;
 
-  /** The last one has more time: nobody comes after it. */
-  static final long LAST_CARD_NANOS = 3_000_000_000L;
+  /** The wait after the last query, which is longer because no retry follows. */
+  static final long LAST_RECORD_NANOS = 3_000_000_000L;
 
-  /** How many of them do so, one after the other. */
+  /** How many neighbours query the network, one after the other. */
   static final int PUBLISHERS_MAX = 2;
 
   private final Port port;
-  private final Predicate<PeerId> isDoubtful;
+  private final Predicate<PeerId> isUnreliable;
   private final Set<PeerId> asked = new LinkedHashSet<>();
   private final Queue<PeerId> publishers = new ArrayDeque<>();
-  private final Deque<PeerRoute> ways = new ArrayDeque<>();
+  private final Deque<PeerRoute> routes = new ArrayDeque<>();
   private final Set<PeerRoute> seen = new HashSet<>();
   private final Set<PeerRoute> tried = new HashSet<>();
 
-  // Ways through a relay that is being tried. A second connection would replace the first.
+  // Routes through a relay that is being tried. A second connection would replace the first.
   private final List<PeerRoute> deferred = new ArrayList<>();
   private @Nullable PeerRoute remembered;
   private final long answersUntil;
-  private long nextWayAt;
-  private long cardUntil;
-  private boolean awaitsCard;
+  private long nextRouteAt;
+  private long recordUntil;
+  private boolean awaitsRecord;
   private boolean over;
 
-  /** What a search does. Nothing calls back in the same turn. */
+  /** The effects of a lookup. None calls back synchronously. */
   interface Port {
     /** Asks a neighbour whether it is connected to the peer; {@link RouteLookup#answered} follows. */
     void ask(PeerId neighbour);
 
-    /** Has a neighbour ask the network; {@link RouteLookup#told} may follow. */
+    /** Has a neighbour query the network; {@link RouteLookup#recordReceived} may follow. */
     void askNetwork(PeerId neighbour);
 
-    /** Takes this way; {@link RouteLookup#found} or {@link RouteLookup#lost} follows. */
-    void take(PeerRoute way);
+    /** Tries this route; {@link RouteLookup#found} or {@link RouteLookup#routeFailed} follows. */
+    void tryRoute(PeerRoute route);
 
-    /** There is a connection, or there is none, and a sentence says why. */
+    /** Reports the result; {@code why} explains a failure. */
     void end(boolean connected, String why);
   }
 
   /**
-   * Begins.
+   * Starts the lookup.
    *
-   * @param neighbours those that may pass something on, in any order
-   * @param publishers those that may ask the network if no neighbour knows the peer
-   * @param isDoubtful whether a neighbour has promised ways lately that led nowhere
+   * @param neighbours the possible relays, in any order
+   * @param publishers the peers that may query the network if no neighbour knows the peer
+   * @param isUnreliable whether a neighbour's recent routes have failed
    */
   RouteLookup(
       List<PeerId> neighbours,
       List<PeerId> publishers,
-      Predicate<PeerId> isDoubtful,
+      Predicate<PeerId> isUnreliable,
       Port port,
       long now) {
     this.port = port;
-    this.isDoubtful = isDoubtful;
+    this.isUnreliable = isUnreliable;
     this.answersUntil = now + ANSWER_NANOS;
     asked.addAll(neighbours);
     publishers.stream().limit(PUBLISHERS_MAX).forEach(this.publishers::add);
@@ -92,43 +92,43 @@ final class RouteLookup {
   }
 
   /**
-   * A way that is known from before. Only one: if it is over, others of that time may be, too, and
-   * the network knows better.
+   * Sets the cached route. Only one is used: if it is stale, others of its age may be too, and the
+   * network knows better.
    */
-  void remember(PeerRoute way) {
-    remembered = way;
+  void remember(PeerRoute route) {
+    remembered = route;
   }
 
-  /** A neighbour has answered, or can't. */
+  /** A neighbour has replied, or its request has failed. */
   void answered(PeerId neighbour, boolean isConnected, long now) {
     asked.remove(neighbour);
-    PeerRoute way = new PeerRoute(neighbour, null);
-    if (isConnected && seen.add(way)) {
-      if (isDoubtful.test(neighbour)) {
-        ways.addLast(way);
+    PeerRoute route = new PeerRoute(neighbour, null);
+    if (isConnected && seen.add(route)) {
+      if (isUnreliable.test(neighbour)) {
+        routes.addLast(route);
       } else {
-        ways.addFirst(way); // no way is shorter
+        routes.addFirst(route); // no route is shorter
       }
     }
     settle(now);
   }
 
-  /** The peer's card is here. */
-  void told(PeerRecord card, long now) {
-    awaitsCard = false;
-    card.ways().stream().filter(seen::add).forEach(ways::add);
+  /** The peer's record has arrived. */
+  void recordReceived(PeerRecord peerRecord, long now) {
+    awaitsRecord = false;
+    peerRecord.routes().stream().filter(seen::add).forEach(routes::add);
     settle(now);
   }
 
-  /** A way has led to the peer. */
+  /** A route has connected. */
   void found() {
     end(true, "");
   }
 
-  /** A way has led nowhere. */
-  void lost(PeerRoute way, long now) {
-    tried.remove(way);
-    ways.addAll(deferred);
+  /** A route has failed. */
+  void routeFailed(PeerRoute route, long now) {
+    tried.remove(route);
+    routes.addAll(deferred);
     deferred.clear();
     settle(now);
   }
@@ -140,34 +140,34 @@ final class RouteLookup {
 
   private void settle(long now) {
     while (!over && !waits(now)) {
-      if (ways.isEmpty() && remembered != null) {
-        PeerRoute way = remembered;
+      if (routes.isEmpty() && remembered != null) {
+        PeerRoute route = remembered;
         remembered = null;
-        if (seen.add(way)) {
-          ways.add(way);
+        if (seen.add(route)) {
+          routes.add(route);
         }
-      } else if (!ways.isEmpty() && isRelayInUse(ways.element())) {
-        deferred.add(ways.remove());
-      } else if (!ways.isEmpty()) {
-        PeerRoute way = ways.remove();
-        tried.add(way);
-        nextWayAt = now + PATIENCE_NANOS;
-        port.take(way);
+      } else if (!routes.isEmpty() && isRelayInUse(routes.element())) {
+        deferred.add(routes.remove());
+      } else if (!routes.isEmpty()) {
+        PeerRoute route = routes.remove();
+        tried.add(route);
+        nextRouteAt = now + HEDGE_NANOS;
+        port.tryRoute(route);
       } else if (!publishers.isEmpty()) {
         PeerId next = publishers.remove();
-        awaitsCard = true;
-        cardUntil = now + (publishers.isEmpty() ? LAST_CARD_NANOS : CARD_NANOS);
+        awaitsRecord = true;
+        recordUntil = now + (publishers.isEmpty() ? LAST_RECORD_NANOS : RECORD_NANOS);
         port.askNetwork(next);
       } else if (tried.isEmpty() && asked.isEmpty()) {
         end(false, "no route was found");
       } else {
-        return; // all that is under way ends by itself
+        return; // every attempt in flight has its own timeout
       }
     }
   }
 
-  private boolean isRelayInUse(PeerRoute way) {
-    PeerId relay = way.relay();
+  private boolean isRelayInUse(PeerRoute route) {
+    PeerId relay = route.relay();
     return relay != null && tried.stream().anyMatch(other -> relay.equals(other.relay()));
   }
 
@@ -182,21 +182,21 @@ final class RouteLookup {
     }
   }
 
-  /** When it has to look again; nothing if it waits for no time. */
+  /** When {@link #wake} is due; empty if no timer is needed. */
   OptionalLong deadline(long now) {
     if (over) {
       return OptionalLong.empty();
     }
     LongStream.Builder times = LongStream.builder();
     if (!tried.isEmpty()) {
-      times.add(nextWayAt);
+      times.add(nextRouteAt);
     }
-    if (ways.isEmpty()) {
+    if (routes.isEmpty()) {
       if (!asked.isEmpty()) {
         times.add(answersUntil);
       }
-      if (awaitsCard) {
-        times.add(cardUntil);
+      if (awaitsRecord) {
+        times.add(recordUntil);
       }
     }
     return times.build().filter(time -> now - time < 0).max();

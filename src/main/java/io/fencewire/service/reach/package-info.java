@@ -1,6 +1,6 @@
 /**
- * Finds a way to a peer that is not connected: through another one, which passes bytes on and can't
- * read them.
+ * Route lookup, relaying and provider discovery. It connects to peers that are not neighbours, also
+ * behind NAT. A relay forwards encrypted bytes and can't read them.
  */
 @NullMarked
 package io.fencewire.service.reach;

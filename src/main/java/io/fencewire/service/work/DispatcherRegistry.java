@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The desks of one node in this JVM, for all its applications there. */
+/**
+ * The {@link JobDispatcher}s of one node in this JVM, one per service, shared by all applications.
+ */
 final class DispatcherRegistry implements WorkerSelector {
   private static final int SERVICES_MAX = 1_000;
 
@@ -34,27 +36,28 @@ final class DispatcherRegistry implements WorkerSelector {
       int tries,
       long age,
       long timeoutNanos,
-      Consumer<Choice> asker) {
-    JobDispatcher desk = of(service);
-    desk.choose(without, tries, age, timeoutNanos, choice -> {
+      Consumer<Choice> callback) {
+    JobDispatcher dispatcher = of(service);
+    dispatcher.choose(without, tries, age, timeoutNanos, choice -> {
       WorkerState worker = choice.worker();
-      asker.accept(new Choice(
+      callback.accept(new Choice(
           worker == null ? null : worker.peer(),
           worker != null && self.equals(worker.peer()),
           choice.isRestarting(),
           choice.slowNanos() / 1_000_000,
           choice.failure(),
           choice.why(),
-          (failure, way, isHandedBack) -> desk.ended(choice, failure, way, isHandedBack)));
+          (failure, transitNanos, isHandedBack) ->
+              dispatcher.ended(choice, failure, transitNanos, isHandedBack)));
     });
   }
 
-  /** The first request opens a desk. */
+  /** The first request for a service creates its dispatcher. */
   private synchronized JobDispatcher of(Service service) {
     return all.computeIfAbsent(service, none -> new JobDispatcher(context, bus, none));
   }
 
-  /** The desk of a service that applications have asked for; or null. */
+  /** The dispatcher of a service; null if no application has used it. */
   synchronized @Nullable JobDispatcher known(Service service) {
     return all.get(service);
   }

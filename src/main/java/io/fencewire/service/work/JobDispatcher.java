@@ -1,8 +1,8 @@
 package io.fencewire.service.work;
 
-import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Searched;
 import io.fencewire.peer.Failure;
@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link JobQueue} of one service, for callers on any thread. What they are told comes when the turn
- * is over.
+ * The thread-safe adapter of one service's {@link JobQueue}. Callbacks run after its lock is
+ * released.
  */
 final class JobDispatcher implements JobQueue.Port {
-  /** A search ends long before. */
+  /** The bus timeout of a search, which normally ends much earlier. */
   private static final long SEARCH_MILLIS = 10_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -30,7 +30,7 @@ final class JobDispatcher implements JobQueue.Port {
   private final NodeBus bus;
   private final Service service;
   private final JobQueue jobs;
-  private final List<Runnable> answers = new ArrayList<>();
+  private final List<Runnable> callbacks = new ArrayList<>();
   private final SingleTimer timer;
   private long millisLeft = NEVER;
   private long armedAt;
@@ -51,19 +51,19 @@ final class JobDispatcher implements JobQueue.Port {
     return RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong();
   }
 
-  /** Does something, and then tells what came of it. */
-  private void turn(Consumer<JobQueue> event) {
-    List<Runnable> told;
+  /** Applies an event under the lock, then runs the resulting callbacks. */
+  private void dispatch(Consumer<JobQueue> event) {
+    List<Runnable> due;
     synchronized (this) {
       event.accept(jobs);
       arm();
-      told = answers.isEmpty() ? List.of() : List.copyOf(answers);
-      answers.clear();
+      due = callbacks.isEmpty() ? List.of() : List.copyOf(callbacks);
+      callbacks.clear();
     }
-    told.forEach(Runnable::run);
+    due.forEach(Runnable::run);
   }
 
-  /** One timer, which is set anew only if it would fire too late. */
+  /** Re-arms the timer only if it would fire too late. */
   private void arm() {
     long now = now();
     OptionalLong next = jobs.deadline(now);
@@ -76,71 +76,74 @@ final class JobDispatcher implements JobQueue.Port {
         synchronized (this) {
           millisLeft = NEVER;
         }
-        turn(same -> same.wake(now()));
+        dispatch(same -> same.wake(now()));
       });
     }
   }
 
   /**
-   * Chooses a node for a request.
+   * Chooses a worker for a request.
    *
-   * @param without those that have it already; then the answer comes at once
-   * @param tries how many nodes have had it
-   * @param age how long ago the application has made it, in nanoseconds
-   * @param timeoutNanos how long it still waits; with 0 it only asks why it has no node, and is not counted
+   * @param without the workers that already have it; if there are any, the callback runs
+   *     immediately
+   * @param tries how many workers have had it
+   * @param age the time since the application made it, in nanoseconds
+   * @param timeoutNanos its remaining timeout; with 0 it only asks why it has no worker, and is not
+   *     counted
    */
   void choose(
       Collection<PeerId> without,
       int tries,
       long age,
       long timeoutNanos,
-      Consumer<JobQueue.Choice> asker) {
-    Consumer<JobQueue.Choice> taker = choice -> {
+      Consumer<JobQueue.Choice> callback) {
+    Consumer<JobQueue.Choice> counted = choice -> {
       open += choice.worker() == null ? 0 : 1;
       refused += choice.worker() == null && without.isEmpty() && timeoutNanos > 0 ? 1 : 0;
       redelivered += choice.worker() == null || tries == 0 ? 0 : 1;
-      answers.add(() -> asker.accept(choice));
+      callbacks.add(() -> callback.accept(choice));
     };
-    turn(same -> {
+    dispatch(same -> {
       requests += tries == 0 && timeoutNanos > 0 ? 1 : 0;
       if (without.isEmpty()) {
-        same.choose(taker, age, timeoutNanos, now());
+        same.choose(counted, age, timeoutNanos, now());
       } else {
-        same.chooseSecond(without, taker, now());
+        same.chooseHedge(without, counted, now());
       }
     });
   }
 
   /**
-   * The request has ended at the node that was chosen.
+   * The request has ended at the chosen worker.
    *
-   * @param failure null if it was answered
-   * @param way how much of the time its bytes were under way, in nanoseconds
+   * @param failure null if it got a reply
+   * @param transitNanos the part of its time that was spent on the network
    */
-  void ended(JobQueue.Choice choice, @Nullable Failure failure, long way, boolean isHandedBack) {
-    turn(same -> {
+  void ended(
+      JobQueue.Choice choice, @Nullable Failure failure, long transitNanos, boolean isHandedBack) {
+    dispatch(same -> {
       open--;
       if (isHandedBack) {
         same.handedBack(choice, now());
       } else {
-        same.ended(choice, failure, way, now());
+        same.ended(choice, failure, transitNanos, now());
       }
     });
   }
 
   /** A node has closed its connection because it stops. */
   void stopped(PeerId peer) {
-    turn(same -> same.stopped(peer, now()));
+    dispatch(same -> same.stopped(peer, now()));
   }
 
   /** A node provides the service, or may do so. */
   void found(PeerId peer, boolean isSure) {
-    turn(same -> same.found(peer, isSure, now()));
+    dispatch(same -> same.found(peer, isSure, now()));
   }
 
   @Override
   public void search(JobQueue.Reach reach, int odds) {
-    context.runOnContext(turn -> bus.askNear(
+    context.runOnContext(unused -> bus.askNear(
             bus.addresses().reach(),
             new FindProviders(
                 service,
@@ -151,12 +154,12 @@ final class JobDispatcher implements JobQueue.Port {
                 odds),
             SEARCH_MILLIS,
             Searched.class)
-        .onComplete(
-            end -> turn(same -> same.searched(end.succeeded() && end.result().isSure(), now()))));
+        .onComplete(end ->
+            dispatch(same -> same.searched(end.succeeded() && end.result().isSure(), now()))));
   }
 
-  /** What it has counted: open, waiting, requests, redelivered, refused. */
-  synchronized long[] figures() {
+  /** The metrics, in this order: open, waiting, requests, redelivered, refused. */
+  synchronized long[] metrics() {
     return new long[] {open, jobs.waiting(), requests, redelivered, refused};
   }
 }

@@ -12,20 +12,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of this node for one service: each gets a worker, or waits in line for one. While
- * there is work, further workers are looked for.
+ * Queues this node's requests for one service, and assigns each to a worker. While there are
+ * requests, it searches for more workers.
  */
 final class JobQueue {
-  /** So many may wait in line. */
-  static final int LINE_MAX = 16_384;
+  /** The limit of queued requests. */
+  static final int QUEUE_MAX = 16_384;
 
-  /** When all workers are full or away, and none has answered for so long, requests fail. */
+  /** Requests fail when all workers are full or unreachable, and none has replied for this long. */
   static final long BUSY_TIMEOUT_NANOS = 2_000_000_000L;
 
-  /** With so many workers no more are looked for. */
+  /** With this many reachable workers, searches become rare. */
   static final int ENOUGH = 16;
 
-  /** While there is work, the peers are asked so often; and after no node was found. */
+  /** The interval between queries to the peers, while there is work or no worker was found. */
   static final long SOON_NANOS = 1_000_000_000L;
 
   /** The pause before a failed search is retried, while no worker is known. */
@@ -37,27 +37,27 @@ final class JobQueue {
    */
   static final long GRACE_NANOS = 2_000_000_000L;
 
-  /** The network is asked after twice the pause each time that this brings nothing, up to this. */
+  /** The longest backoff between network queries. It doubles after each that finds nothing new. */
   static final long LATER_NANOS = 300_000_000_000L;
 
-  /** A slow worker gets company, and never before half a second. */
-  private static final long SLOW_NANOS_MIN = 500_000_000L;
+  /** The shortest delay before a hedged request. */
+  private static final long HEDGE_NANOS_MIN = 500_000_000L;
 
-  /** Of so many requests, one may have a second worker. */
-  private static final int SECONDS_EACH = 10;
+  /** At most one in this many requests is hedged. */
+  private static final int REQUESTS_PER_HEDGE = 10;
 
   /**
-   * What a question says when none of those that answered has done any work: one of so many, as a
-   * power of two, is to answer it whatever the others do. So liars can't silence all others.
+   * The odds of successive queries while no worker that made an offer has done any work. One in
+   * 2^odds providers must reply whatever the others do, so false offers can't suppress all others.
    */
   private static final int[] ODDS = {8, 5, 2, 0};
 
-  /** So many answers keep others from answering. */
-  private static final int SILENCERS = 3;
+  /** The number of offers that suppresses further ones. */
+  private static final int SUPPRESSING_OFFERS = 3;
 
   private final WorkerPool workers;
   private final Port port;
-  private final PriorityQueue<Waiting> line = new PriorityQueue<>();
+  private final PriorityQueue<Waiting> queue = new PriorityQueue<>();
 
   // At most two: a full search is followed by a pause of SOON_NANOS.
   private final ArrayDeque<GracePeriod> gracePeriods = new ArrayDeque<>();
@@ -73,13 +73,13 @@ final class JobQueue {
   private Reach reach = Reach.IF_NEEDED;
   private long networkPause = SOON_NANOS;
   private long networkAt;
-  private long heardAt;
+  private long repliedAt;
   private long askedAt;
   private int silent;
-  private long seconds;
-  private long given;
+  private long hedges;
+  private long assigned;
 
-  /** Whether the network is asked, too, and not only the peers. */
+  /** The scope of a search: the peers alone, or the network too. */
   enum Reach {
     PEERS,
     /** If no peer provides the service. */
@@ -87,14 +87,14 @@ final class JobQueue {
     ALL
   }
 
-  /** What it has done. */
+  /** The effects of the queue. */
   interface Port {
     /**
-     * Looks for workers; {@link JobQueue#found} may follow, and {@link JobQueue#searched} will.
+     * Searches for workers; {@link JobQueue#found} may follow, and {@link JobQueue#searched} will.
      *
-     * @param reach how far it goes
-     * @param odds one of 2^odds is to answer, whatever the others do; or {@link FindProviders#FEW}, or
-     *     {@link FindProviders#OTHERS}
+     * @param reach the scope of the search
+     * @param odds one in 2^odds providers must reply, whatever the others do; or
+     *     {@link FindProviders#FEW}, or {@link FindProviders#OTHERS}
      */
     void search(Reach reach, int odds);
   }
@@ -102,8 +102,8 @@ final class JobQueue {
   /**
    * A worker for a request, or the reason why there is none.
    *
-   * @param begun when it got the request
-   * @param slowNanos after so long, another one may be asked as well
+   * @param begun when the request was assigned
+   * @param slowNanos the delay after which the request may be hedged
    * @param isRestarting whether the worker has drained, and is not known to be back
    */
   record Choice(
@@ -119,12 +119,13 @@ final class JobQueue {
   }
 
   /**
-   * A request in line.
+   * A queued request.
    *
-   * @param asked when the application has made it: a worker without room must not cost it its place
-   * @param until when its time is over
+   * @param asked when the application made it, so that a refusal by a full worker keeps its
+   *     position
+   * @param until its deadline
    */
-  private record Waiting(Consumer<Choice> taker, long asked, long since, long until)
+  private record Waiting(Consumer<Choice> callback, long asked, long since, long until)
       implements Comparable<Waiting> {
     @Override
     public int compareTo(Waiting other) {
@@ -135,62 +136,64 @@ final class JobQueue {
   /** The wait for late answers to a full search. At its end the result is confirmed. */
   private record GracePeriod(long searchBegan, long until) {}
 
-  /** Nobody is known yet. */
+  /** Creates a queue without workers. */
   JobQueue(Port port, long now) {
     this.port = port;
     this.workers = new WorkerPool(now);
-    this.heardAt = now - BUSY_TIMEOUT_NANOS;
+    this.repliedAt = now - BUSY_TIMEOUT_NANOS;
     this.askedAt = now - SOON_NANOS;
   }
 
   /**
-   * A request wants a worker.
+   * Queues a request.
    *
-   * @param age how long ago the application has made it
-   * @param timeoutNanos how long it still waits for an answer; with 0 it only learns why it has no worker
+   * @param age the time since the application made it
+   * @param timeoutNanos its remaining timeout; with 0 it only learns why it has no worker
    */
-  void choose(Consumer<Choice> taker, long age, long timeoutNanos, long now) {
+  void choose(Consumer<Choice> callback, long age, long timeoutNanos, long now) {
     if (timeoutNanos <= 0) {
-      taker.accept(expired(now - age));
+      callback.accept(expired(now - age));
       return;
     }
     askedAt = now;
-    if (line.size() >= LINE_MAX) {
-      taker.accept(Choice.none(Failure.BUSY, "the job queue is full (limit " + LINE_MAX + " requests)"));
+    if (queue.size() >= QUEUE_MAX) {
+      callback.accept(
+          Choice.none(Failure.BUSY, "the job queue is full (limit " + QUEUE_MAX + " requests)"));
       return;
     }
-    line.add(new Waiting(taker, now - age, now, now + timeoutNanos));
+    queue.add(new Waiting(callback, now - age, now, now + timeoutNanos));
     settle(now);
   }
 
   /**
-   * A request is slow and may be repeated: is there another worker for it, at once?
+   * Chooses a worker for a hedged request, without waiting.
    *
-   * @param without those that have it
+   * @param without the workers that already have it
    */
-  void chooseSecond(Collection<PeerId> without, Consumer<Choice> taker, long now) {
+  void chooseHedge(Collection<PeerId> without, Consumer<Choice> callback, long now) {
     askedAt = now;
-    WorkerState worker = seconds * SECONDS_EACH < given ? workers.choose(without, now) : null;
-    seconds += worker == null ? 0 : 1;
-    taker.accept(worker == null ? Choice.none(Failure.BUSY, "") : choice(worker, now));
+    WorkerState worker =
+        hedges * REQUESTS_PER_HEDGE < assigned ? workers.choose(without, now) : null;
+    hedges += worker == null ? 0 : 1;
+    callback.accept(worker == null ? Choice.none(Failure.BUSY, "") : choice(worker, now));
     settle(now);
   }
 
   private Choice choice(WorkerState worker, long now) {
-    long slow = Math.max(SLOW_NANOS_MIN, (long) (WorkerState.SLOW * worker.usual()));
+    long slow = Math.max(HEDGE_NANOS_MIN, (long) (WorkerState.SLOW * worker.usual()));
     return new Choice(worker, now, slow, workers.isRestarting(worker, now), null, "");
   }
 
-  private static Choice nobody() {
+  private static Choice noHandler() {
     return Choice.none(Failure.NO_HANDLER, "no reachable node handles this topic");
   }
 
   /** The request that this worker got has ended, see {@link WorkerPool#end}. */
-  void ended(Choice choice, @Nullable Failure failure, long way, long now) {
+  void ended(Choice choice, @Nullable Failure failure, long transitNanos, long now) {
     if (choice.worker != null) {
-      workers.end(choice.worker, choice.begun, failure, way, now);
+      workers.end(choice.worker, choice.begun, failure, transitNanos, now);
       if (failure == null || failure == Failure.REFUSED) {
-        heardAt = now;
+        repliedAt = now;
       }
       settle(now);
     }
@@ -219,9 +222,9 @@ final class JobQueue {
   }
 
   /**
-   * The search is over.
+   * The search has ended.
    *
-   * @param isSure whether it reached all that it was to ask, and no new peer came meanwhile
+   * @param isSure whether it reached all intended recipients, and no peer connected meanwhile
    */
   void searched(boolean isSure, long now) {
     searching = false;
@@ -237,7 +240,7 @@ final class JobQueue {
       networkPause = foundMore || !isSure ? SOON_NANOS : Math.min(most, 2 * networkPause);
       networkAt = now;
     }
-    silent = workers.size() >= SILENCERS && !workers.haveAnswered() ? silent + 1 : 0;
+    silent = workers.size() >= SUPPRESSING_OFFERS && !workers.haveAnswered() ? silent + 1 : 0;
     settle(now);
   }
 
@@ -255,24 +258,24 @@ final class JobQueue {
   private void serve(long now) {
     WorkerState worker = next(now);
     while (worker != null) {
-      given++;
-      line.remove().taker.accept(choice(worker, now));
+      assigned++;
+      queue.remove().callback.accept(choice(worker, now));
       worker = next(now);
     }
   }
 
-  /** The worker for the first in line that it can help; null if there is none. */
+  /** The worker for the first request that can still finish in time; null if there is none. */
   private @Nullable WorkerState next(long now) {
-    while (!line.isEmpty() && isTooLate(line.element(), now)) {
-      Waiting late = line.remove();
-      late.taker.accept(expired(late.asked));
+    while (!queue.isEmpty() && isTooLate(queue.element(), now)) {
+      Waiting late = queue.remove();
+      late.callback.accept(expired(late.asked));
     }
-    return line.isEmpty() ? null : workers.choose(List.of(), now);
+    return queue.isEmpty() ? null : workers.choose(List.of(), now);
   }
 
   /**
    * Work that ends after its timeout only delays other work. Earlier jobs may have been much longer
-   * than this one, so their duration counts only once it has spent half its time in line.
+   * than this one, so their duration counts only once it has spent half its timeout in the queue.
    */
   private boolean isTooLate(Waiting waiting, long now) {
     long left = waiting.until - now;
@@ -283,12 +286,12 @@ final class JobQueue {
     while (!gracePeriods.isEmpty() && now - gracePeriods.element().until >= 0) {
       confirmedSearchBegan = OptionalLong.of(gracePeriods.remove().searchBegan);
     }
-    while (!line.isEmpty()) {
-      long asked = line.element().asked;
+    while (!queue.isEmpty()) {
+      long asked = queue.element().asked;
       if (hasNoHandler(confirmedSearchBegan, asked) && !workers.expectRestart(asked)) {
-        line.remove().taker.accept(nobody());
-      } else if (isTired(line.element(), now)) {
-        line.remove().taker.accept(workers.areBusy() ? busy() : expired(asked));
+        queue.remove().callback.accept(noHandler());
+      } else if (isOverdue(queue.element(), now)) {
+        queue.remove().callback.accept(workers.areBusy() ? busy() : expired(asked));
       } else {
         return;
       }
@@ -300,10 +303,10 @@ final class JobQueue {
     return !workers.mayHelp() && began.isPresent() && began.getAsLong() - asked >= 0;
   }
 
-  /** Why a request got no worker in its time. */
+  /** Why a request got no worker before its timeout. */
   private Choice expired(long asked) {
     if (hasNoHandler(fullSearchBegan, asked)) {
-      return nobody();
+      return noHandler();
     }
     if (!workers.mayHelp()) {
       return Choice.none(
@@ -311,26 +314,28 @@ final class JobQueue {
           "the search for a handler timed out; this node has no peers, or they refused"
               + " or were slow");
     }
-    return workers.areBusy() ? Choice.none(Failure.BUSY, "the request timed out in the job queue") : away();
+    return workers.areBusy()
+        ? Choice.none(Failure.BUSY, "the request timed out in the job queue")
+        : unreachable();
   }
 
   private static Choice busy() {
     return Choice.none(Failure.BUSY, "all nodes that handle this topic are busy");
   }
 
-  private static Choice away() {
+  private static Choice unreachable() {
     return Choice.none(Failure.NOT_CONNECTED, "the nodes that handle this topic are unreachable");
   }
 
-  private boolean isTired(Waiting waiting, long now) {
-    return now - tiredAt(waiting) >= 0;
+  private boolean isOverdue(Waiting waiting, long now) {
+    return now - failsAt(waiting) >= 0;
   }
 
-  private long tiredAt(Waiting waiting) {
-    if (!workers.mayHelp() || workers.mayHaveRoom() || workers.expectRestart(waiting.asked)) {
+  private long failsAt(Waiting waiting) {
+    if (!workers.mayHelp() || workers.mayHaveCapacity() || workers.expectRestart(waiting.asked)) {
       return waiting.until;
     }
-    return (waiting.since - heardAt > 0 ? waiting.since : heardAt) + BUSY_TIMEOUT_NANOS;
+    return (waiting.since - repliedAt > 0 ? waiting.since : repliedAt) + BUSY_TIMEOUT_NANOS;
   }
 
   private void search(long now) {
@@ -350,25 +355,26 @@ final class JobQueue {
   }
 
   private boolean isWanted(long now) {
-    return !line.isEmpty() || now - askedAt < SOON_NANOS;
+    return !queue.isEmpty() || now - askedAt < SOON_NANOS;
   }
 
   private long searchAt() {
     if (!searched) {
       return askedAt;
     }
-    boolean enough = workers.size() >= ENOUGH && workers.areThere();
+    boolean enough = workers.size() >= ENOUGH && workers.anyReachable();
     return searchedAt
         + (enough ? LATER_NANOS : isSure || workers.mayHelp() ? SOON_NANOS : AGAIN_NANOS);
   }
 
-  /** When it has to look again; nothing if it waits for no time. */
+  /** When {@link #wake} is due; empty if no timer is needed. */
   OptionalLong deadline(long now) {
     long left = Long.MAX_VALUE;
-    if (!line.isEmpty()) {
-      OptionalLong room = workers.roomAt();
-      left =
-          Math.min(tiredAt(line.element()) - now, room.isPresent() ? room.getAsLong() - now : left);
+    if (!queue.isEmpty()) {
+      OptionalLong capacityAt = workers.capacityAt();
+      left = Math.min(
+          failsAt(queue.element()) - now,
+          capacityAt.isPresent() ? capacityAt.getAsLong() - now : left);
       if (!gracePeriods.isEmpty()) {
         left = Math.min(left, gracePeriods.element().until - now);
       }
@@ -379,8 +385,8 @@ final class JobQueue {
     return left == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(now + left);
   }
 
-  /** Requests that wait in line. */
+  /** The number of queued requests. */
   int waiting() {
-    return line.size();
+    return queue.size();
   }
 }

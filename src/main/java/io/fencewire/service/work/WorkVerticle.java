@@ -22,30 +22,30 @@ import io.vertx.core.eventbus.Message;
 import java.util.Map;
 
 /**
- * Opens the {@link DispatcherRegistry} of a node for applications in this JVM, and answers on the bus for those
- * in JVMs in which the node does not run.
+ * Offers a node's {@link DispatcherRegistry} to applications: directly in this JVM, and over the
+ * event bus to JVMs that don't run the node.
  */
 public final class WorkVerticle extends VerticleBase {
-  private static final int GIVEN_MAX = 65_536;
+  private static final int ASSIGNMENTS_MAX = 65_536;
 
-  /** An application that has gone never says what became of its requests. */
-  private static final long GONE_MILLIS = 5_000;
+  /** The expiry of assignments. An application that has exited never reports their results. */
+  private static final long EXPIRY_MILLIS = 5_000;
 
   private final String node;
   private final PeerId self;
-  private final Map<Long, Given> given = new BoundedMap<>(GIVEN_MAX);
+  private final Map<Long, Assignment> assignments = new BoundedMap<>(ASSIGNMENTS_MAX);
   private long count;
 
-  /** A node for a request of another JVM, and until when that waits for an answer. */
-  private record Given(WorkerSelector.Choice choice, long until) {}
+  /** The worker assigned to another JVM's request, and that request's deadline. */
+  private record Assignment(WorkerSelector.Choice choice, long until) {}
 
   @SuppressWarnings("NullAway.Init") // set by start()
-  private DispatcherRegistry desks;
+  private DispatcherRegistry dispatchers;
 
   @SuppressWarnings("NullAway.Init")
   private NodeBus bus;
 
-  /** For the node with this name and identity. */
+  /** Creates the verticle for the node with this name and identity. */
   public WorkVerticle(String node, PeerId self) {
     this.node = node;
     this.self = self;
@@ -54,13 +54,13 @@ public final class WorkVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     bus = new NodeBus(vertx, node);
-    desks = new DispatcherRegistry(context, bus, self);
-    WorkerSelector.all(vertx).put(node, desks);
-    vertx.setPeriodic(GONE_MILLIS, due -> forgetGone());
+    dispatchers = new DispatcherRegistry(context, bus, self);
+    WorkerSelector.all(vertx).put(node, dispatchers);
+    vertx.setPeriodic(EXPIRY_MILLIS, due -> expireAssignments());
     return Future.all(
-        bus.onEvent(this::noteStop).completion(),
+        bus.onEvent(this::onPeerEvent).completion(),
         bus.listen(bus.addresses().work(), Choose.class, this::choose).completion(),
-        bus.listen(bus.addresses().work(bus.jvm()), this::heard).completion());
+        bus.listen(bus.addresses().work(bus.jvm()), this::received).completion());
   }
 
   @Override
@@ -69,48 +69,50 @@ public final class WorkVerticle extends VerticleBase {
     return Future.succeededFuture();
   }
 
-  private void heard(Message<BusRecord> message) {
+  private void received(Message<BusRecord> message) {
     if (message.body() instanceof Provides found) {
-      JobDispatcher desk = desks.known(found.service());
-      if (desk != null) {
-        desk.found(found.peer(), found.isSure());
+      JobDispatcher dispatcher = dispatchers.known(found.service());
+      if (dispatcher != null) {
+        dispatcher.found(found.peer(), found.isSure());
       }
     } else if (message.body() instanceof Done done) {
-      Given request = given.remove(done.number());
+      Assignment request = assignments.remove(done.number());
       if (request != null) {
         request.choice.ending().told(done.failure(), done.way(), done.isHandedBack());
       }
     } else if (message.body() instanceof RoleQuestion) {
-      NodeBus.answer(message, figures());
+      NodeBus.answer(message, metrics());
     }
   }
 
   /** A worker that stops between two jobs hands none back. */
-  private void noteStop(PeerEvent event) {
+  private void onPeerEvent(PeerEvent event) {
     if (event instanceof PeerEvent.Disconnected ended
         && ended.reason() == CloseReason.SHUTDOWN
         && ended.origin() == CloseOrigin.PEER) {
-      desks.list().forEach(desk -> desk.stopped(ended.connection().peer()));
+      dispatchers
+          .list()
+          .forEach(dispatcher -> dispatcher.stopped(ended.connection().peer()));
     }
   }
 
-  private void forgetGone() {
-    long over = RuntimeEnvironment.of(vertx).nanoTime().getAsLong() - GONE_MILLIS * 1_000_000;
-    given.values().removeIf(request -> {
-      boolean isGone = over - request.until > 0;
-      if (isGone) {
+  private void expireAssignments() {
+    long over = RuntimeEnvironment.of(vertx).nanoTime().getAsLong() - EXPIRY_MILLIS * 1_000_000;
+    assignments.values().removeIf(request -> {
+      boolean isExpired = over - request.until > 0;
+      if (isExpired) {
         request.choice.ending().told(Failure.NOT_SENT, 0, false);
       }
-      return isGone;
+      return isExpired;
     });
   }
 
-  private RoleStats figures() {
+  private RoleStats metrics() {
     long[] sums = new long[5];
-    for (JobDispatcher desk : desks.list()) {
-      long[] figures = desk.figures();
+    for (JobDispatcher dispatcher : dispatchers.list()) {
+      long[] metrics = dispatcher.metrics();
       for (int i = 0; i < sums.length; i++) {
-        sums[i] += figures[i];
+        sums[i] += metrics[i];
       }
     }
     return new RoleStats(
@@ -120,7 +122,7 @@ public final class WorkVerticle extends VerticleBase {
 
   private void choose(Message<Choose> message) {
     Choose choose = message.body();
-    desks.choose(
+    dispatchers.choose(
         choose.service(),
         choose.without(),
         choose.tries(),
@@ -128,9 +130,9 @@ public final class WorkVerticle extends VerticleBase {
         choose.timeoutNanos(),
         choice -> context.runOnContext(turn -> {
           if (choice.peer() != null) {
-            given.put(
+            assignments.put(
                 ++count,
-                new Given(
+                new Assignment(
                     choice,
                     RuntimeEnvironment.of(vertx).nanoTime().getAsLong() + choose.timeoutNanos()));
           }

@@ -11,24 +11,24 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that provide one service. The one that has spent the least time on requests of this node
- * gets the next. So a slow one gets few, a near one no more than a far one, and one that fails at
- * once gains nothing by it.
+ * Balances load over the providers of one service. The worker that has spent the least time on this
+ * node's requests gets the next one. So a slow worker gets few, a near one no more than a far one,
+ * and one that fails immediately gains nothing.
  */
 final class WorkerPool {
-  /** So many are known at a time. */
+  /** The limit of known workers. */
   static final int MAX = 64;
 
   private static final double SECOND = 1e9;
 
-  /** After so long, half of what the others have spent more is forgotten. */
+  /** The half-life of the differences in time spent. */
   private static final double HALF_LIFE = 30 * SECOND;
 
   private final Map<PeerId, WorkerState> all = new LinkedHashMap<>();
   private final long epoch;
   private double settledAt;
 
-  /** Nobody is known yet. */
+  /** Creates an empty pool. */
   WorkerPool(long now) {
     this.epoch = now;
   }
@@ -46,18 +46,18 @@ final class WorkerPool {
     WorkerState known = all.get(peer);
     if (known != null) {
       if (isSure) {
-        known.saysSo();
+        known.markOffered();
       }
       return false;
     }
-    if (all.size() >= MAX && !makeRoom()) {
+    if (all.size() >= MAX && !evictOne()) {
       return false;
     }
     all.put(peer, new WorkerState(peer, isSure, least(null, time(now))));
     return true;
   }
 
-  private boolean makeRoom() {
+  private boolean evictOne() {
     return all.values().stream()
         .filter(one -> one.isAway() && one.isIdle())
         .findFirst()
@@ -65,18 +65,20 @@ final class WorkerPool {
         .orElse(false);
   }
 
-  /** A newcomer, or one that has rested, begins with what the least busy other one has spent. */
-  private double least(@Nullable WorkerState newcomer, double time) {
+  /**
+   * The least time spent by another worker. A new worker, or one after a backoff, starts with it.
+   */
+  private double least(@Nullable WorkerState except, double time) {
     double least = Double.MAX_VALUE;
     for (WorkerState one : all.values()) {
-      if (one != newcomer && one.restsUntil() < 0) {
+      if (one != except && one.backoffUntil() < 0) {
         least = Math.min(least, one.spent(time));
       }
     }
     return least == Double.MAX_VALUE ? 0 : least;
   }
 
-  /** Who gets the next request; null if nobody has room now. It has to {@link #end}. */
+  /** The worker for the next request; null if none has capacity. {@link #end} must follow. */
   @Nullable
   WorkerState choose(Collection<PeerId> without, long now) {
     double time = time(now);
@@ -96,28 +98,28 @@ final class WorkerPool {
   }
 
   private static boolean mayHave(WorkerState one, double time) {
-    return one.hasRoom() || (one.moreAt() >= 0 && time >= one.moreAt());
+    return one.hasCapacity() || (one.moreAt() >= 0 && time >= one.moreAt());
   }
 
   private static boolean isBetter(WorkerState one, WorkerState other, double time) {
-    if (one.hasRoom() != other.hasRoom()) {
-      return one.hasRoom();
+    if (one.hasCapacity() != other.hasCapacity()) {
+      return one.hasCapacity();
     }
     return one.isSure() == other.isSure() ? one.spent(time) < other.spent(time) : one.isSure();
   }
 
-  /** Old work is forgotten, and who has rested is there again. */
+  /** Ends expired backoffs, and decays the differences in time spent. */
   private void settle(double time) {
     for (WorkerState one : all.values()) {
-      if (one.restsUntil() >= 0 && time >= one.restsUntil()) {
-        one.comeBack(least(one, time));
+      if (one.backoffUntil() >= 0 && time >= one.backoffUntil()) {
+        one.endBackoff(least(one, time));
       }
     }
     if (time - settledAt > SECOND) {
       double most =
           all.values().stream().mapToDouble(one -> one.spent(time)).max().orElse(0);
-      double kept = Math.pow(0.5, (time - settledAt) / HALF_LIFE);
-      all.values().forEach(one -> one.forget(most, kept));
+      double factor = Math.pow(0.5, (time - settledAt) / HALF_LIFE);
+      all.values().forEach(one -> one.decay(most, factor));
       settledAt = time;
     }
   }
@@ -125,11 +127,11 @@ final class WorkerPool {
   /**
    * A request has ended.
    *
-   * @param failure null if it was answered
-   * @param way how much of the time its bytes were under way
+   * @param failure null if it got a reply
+   * @param transitNanos the part of its time that was spent on the network
    */
-  void end(WorkerState worker, long begun, @Nullable Failure failure, long way, long now) {
-    double took = Math.max(1, now - begun - way);
+  void end(WorkerState worker, long begun, @Nullable Failure failure, long transitNanos, long now) {
+    double took = Math.max(1, now - begun - transitNanos);
     double usual = failure == null ? 0 : average(WorkerState::usual);
     worker.end(time(begun), failure, took, usual, time(now));
   }
@@ -157,25 +159,25 @@ final class WorkerPool {
     return any(one -> one.isRestarting(time(asked)));
   }
 
-  /** How long a caller waits for an answer, on the average of those not away; 0 if nobody knows. */
+  /** The mean latency of the reachable workers, including the round trip; 0 if unknown. */
   double usualWait() {
-    return average(one -> one.isAway() ? 0 : one.withWay());
+    return average(one -> one.isAway() ? 0 : one.latency());
   }
 
-  private double average(ToDoubleFunction<WorkerState> figure) {
+  private double average(ToDoubleFunction<WorkerState> metric) {
     return all.values().stream()
-        .mapToDouble(figure)
+        .mapToDouble(metric)
         .filter(one -> one > 0)
         .average()
         .orElse(0);
   }
 
-  /** How many are known. */
+  /** The number of known workers. */
   int size() {
     return all.size();
   }
 
-  /** Whether one of them provides the service, or may do so, also if it is away now. */
+  /** Whether a worker provides the service, or may do so, even if it is unreachable now. */
   boolean mayHelp() {
     return any(one -> one.isSure() || !one.isAway());
   }
@@ -186,21 +188,21 @@ final class WorkerPool {
   }
 
   /** Whether one of them can be reached, and is not known to be full. */
-  boolean mayHaveRoom() {
+  boolean mayHaveCapacity() {
     return any(one -> !one.isAway() && !one.isFull());
   }
 
   /** Whether any of them can be reached, as far as is known. */
-  boolean areThere() {
+  boolean anyReachable() {
     return any(one -> !one.isAway());
   }
 
-  /** Whether any of them can be reached, and has no time. */
+  /** Whether a worker is reachable, or is backed off only because it timed out. */
   boolean areBusy() {
     return any(one -> !one.isAway() || one.isSilent());
   }
 
-  /** Whether any of them has ever answered. */
+  /** Whether a worker has ever replied. */
   boolean haveAnswered() {
     return any(WorkerState::hasAnswered);
   }
@@ -214,10 +216,10 @@ final class WorkerPool {
     return false;
   }
 
-  /** When the next one has rested, or may get one more. */
-  OptionalLong roomAt() {
+  /** When the next backoff ends, or a worker's concurrency limit may grow. */
+  OptionalLong capacityAt() {
     double first = all.values().stream()
-        .mapToDouble(one -> Math.max(one.restsUntil(), one.moreAt()))
+        .mapToDouble(one -> Math.max(one.backoffUntil(), one.moreAt()))
         .filter(until -> until >= 0)
         .min()
         .orElse(-1);

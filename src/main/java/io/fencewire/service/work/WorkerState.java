@@ -5,55 +5,57 @@ import io.fencewire.peer.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that provides a service, with the time that it has spent on requests of this node. All times
- * are in nanoseconds.
+ * One worker's load, latency, concurrency limit and backoff, as this node sees them. All times are
+ * in nanoseconds.
  */
 final class WorkerState {
   private static final double SECOND = 1e9;
 
-  /** One that takes so many times as long as usual may have gone. */
+  /** A worker that takes this many times its usual duration may be down. */
   static final int SLOW = 4;
 
-  /** A failed handler costs as much as so many answers, and a second at least. */
+  /** A failed handler costs as much as this many replies, and at least a second. */
   private static final double FAILURE_ANSWERS = 10;
 
-  /** A connection has room for so many at a time. */
-  private static final double ROOM_MAX = 64;
+  /** The limit of concurrent requests on a connection. */
+  private static final double LIMIT_MAX = 64;
 
-  /** One that has refused nothing for so long gets one more, however long its jobs take. */
+  /**
+   * After this long without a refusal, a worker gets one more request, however long its jobs take.
+   */
   private static final double QUIET = SECOND / 5;
 
-  /** After each refusal it is tried half as often, up to this. */
+  /** That interval doubles after each refusal, up to this. */
   private static final double QUIET_MAX = 60 * SECOND;
 
-  /** One that is full with jobs of other callers is retried after this at the latest. */
+  /** The longest backoff of a worker that is full with the jobs of other callers. */
   private static final double RETRY_MAX = SECOND / 2;
 
-  /** For so long after a drain it is expected to come back. */
+  /** How long after a drain a worker is expected to come back. */
   private static final double RESTART = 30 * SECOND;
 
   private final PeerId peer;
-  private boolean hasSaidSo;
+  private boolean hasOffered;
   private boolean isSure;
   private double spent;
   private double usual;
-  private double withWay;
-  private double lastWithWay;
+  private double latency;
+  private double lastLatency;
   private boolean hasAnswered;
 
-  // What is open: how many, and the sum of the times at which they began.
+  // The requests in flight: their number, and the sum of their start times.
   private int open;
   private double begun;
 
-  // How many it may have: one more after each answer, and after a refusal slowly.
-  private double room = 1;
+  // The concurrency limit. It grows by one with each reply, and slowly after a refusal.
+  private double limit = 1;
   private double refusedAt = -1;
   private double quiet = QUIET;
   private double moreAt;
   private boolean hasRefused;
 
-  // It gets nothing until then; and whether it was lost, or has only no room.
-  private double restsUntil = -1;
+  // The end of its backoff, and whether it is unreachable or only full.
+  private double backoffUntil = -1;
   private boolean isAway;
   private boolean isSilent;
   private int failures;
@@ -66,7 +68,7 @@ final class WorkerState {
   WorkerState(PeerId peer, boolean isSure, double spent) {
     this.peer = peer;
     this.isSure = isSure;
-    this.hasSaidSo = isSure;
+    this.hasOffered = isSure;
     this.spent = spent;
   }
 
@@ -74,34 +76,34 @@ final class WorkerState {
     return peer;
   }
 
-  /** Whether it has said that it provides the service, and has not denied it since. */
+  /** Whether it has offered the service, and has not denied it since. */
   boolean isSure() {
     return isSure;
   }
 
-  /** Whether it has said so, or shown it by answering. */
+  /** Whether it has offered the service, or has proved it by replying. */
   boolean isProvider() {
     return isSure || (hasAnswered && failures == 0);
   }
 
   /** Whether it is known to take no further request now. */
   boolean isFull() {
-    return hasRefused || open >= ROOM_MAX;
+    return hasRefused || open >= LIMIT_MAX;
   }
 
-  void saysSo() {
+  void markOffered() {
     isSure = true;
-    hasSaidSo = true;
+    hasOffered = true;
   }
 
-  /** How long it takes for an answer; 0 if that is not known. */
+  /** The moving average of its processing time; 0 if unknown. */
   double usual() {
     return usual;
   }
 
-  /** The same with the round trip, but no more than the last answer took. */
-  double withWay() {
-    return Math.min(withWay, lastWithWay);
+  /** The same including the round trip, but no more than the last request took. */
+  double latency() {
+    return Math.min(latency, lastLatency);
   }
 
   boolean hasAnswered() {
@@ -112,7 +114,7 @@ final class WorkerState {
     return isAway;
   }
 
-  /** Whether it is away because it did not answer in time. */
+  /** Whether it is backed off because a request timed out. */
   boolean isSilent() {
     return isSilent;
   }
@@ -122,37 +124,39 @@ final class WorkerState {
     return time - drainedAt < RESTART;
   }
 
-  /** Until when it gets nothing; negative if it does. */
-  double restsUntil() {
-    return restsUntil;
+  /** The end of its backoff; negative if it has none. */
+  double backoffUntil() {
+    return backoffUntil;
   }
 
   boolean isIdle() {
     return open == 0;
   }
 
-  boolean hasRoom() {
-    return restsUntil < 0 && open < (int) room;
+  boolean hasCapacity() {
+    return backoffUntil < 0 && open < (int) limit;
   }
 
-  /** When it may have room for one more than it is known to have; never, if that is negative. */
+  /** When it may get one request above its concurrency limit; negative for never. */
   double moreAt() {
-    return restsUntil < 0 && open < ROOM_MAX ? moreAt : -1;
+    return backoffUntil < 0 && open < LIMIT_MAX ? moreAt : -1;
   }
 
-  /** With what is open now: each counts as usual, and more once it takes longer. */
+  /**
+   * The time spent. A request in flight counts as the usual duration, or more once it takes longer.
+   */
   double spent(double time) {
     return spent + Math.max(open * usual, open * time - begun);
   }
 
-  /** Half of what the others have spent more is forgotten after a while. */
-  void forget(double most, double kept) {
-    spent = most - (most - spent) * kept;
+  /** Shrinks the difference to the busiest worker by this factor. */
+  void decay(double most, double factor) {
+    spent = most - (most - spent) * factor;
   }
 
-  /** It has rested, and has no lead over the others. */
-  void comeBack(double least) {
-    restsUntil = -1;
+  /** Ends its backoff, without a lead over the other workers. */
+  void endBackoff(double least) {
+    backoffUntil = -1;
     isAway = false;
     isSilent = false;
     spent = Math.max(spent, least);
@@ -163,7 +167,7 @@ final class WorkerState {
     hasRefused = false;
     open++;
     begun += time;
-    room = Math.max(room, open);
+    limit = Math.max(limit, open);
     moreAt = time + quiet;
   }
 
@@ -174,22 +178,22 @@ final class WorkerState {
     drains(time);
   }
 
-  /** A request tries it twice a second, until it is back. */
+  /** It drains. It is retried twice a second until it is back. */
   void drains(double time) {
     drainedAt = time;
-    room = 1;
+    limit = 1;
     moreAt = time + RETRY_MAX;
     refusedAt = -1;
     quiet = QUIET;
-    leave(time, RETRY_MAX, RETRY_MAX);
+    backOff(time, RETRY_MAX, RETRY_MAX);
   }
 
   /**
    * A request has ended.
    *
-   * @param failure null if it was answered
-   * @param took how long the node was at work on it
-   * @param usualOfAll how long an answer takes, on the average of all workers
+   * @param failure null if it got a reply
+   * @param took the worker's processing time
+   * @param usualOfAll the mean processing time of all workers
    */
   void end(double began, @Nullable Failure failure, double took, double usualOfAll, double time) {
     open--;
@@ -198,11 +202,11 @@ final class WorkerState {
     if (failure == null) {
       spent += took;
       usual += (took - usual) / (usual == 0 ? 1 : 8);
-      lastWithWay = time - began;
-      withWay += (lastWithWay - withWay) / (withWay == 0 ? 1 : 8);
+      lastLatency = time - began;
+      latency += (lastLatency - latency) / (latency == 0 ? 1 : 8);
       if (began > drainedAt) { // else it is a job that the drain has finished
         drainedAt = Double.NEGATIVE_INFINITY;
-        room = Math.min(ROOM_MAX, room + (refusedAt >= 0 ? 1 / room : 1));
+        limit = Math.min(LIMIT_MAX, limit + (refusedAt >= 0 ? 1 / limit : 1));
       }
       failures = 0;
       hasAnswered = true;
@@ -216,14 +220,14 @@ final class WorkerState {
         drainedAt = began > drainedAt ? Double.NEGATIVE_INFINITY : drainedAt;
       }
       case BUSY -> {
-        if (began >= refusedAt) { // those that left before say the same once more
-          room = Math.max(1, open);
+        if (began >= refusedAt) { // refusals of earlier requests add no information
+          limit = Math.max(1, open);
           refusedAt = time;
           quiet = Math.min(QUIET_MAX, Math.max(SECOND, 2 * quiet));
           moreAt = time + quiet;
         }
-        if (open == 0) { // others have it
-          restsUntil = time + Math.min(RETRY_MAX, Math.max(SECOND / 100, usualOfAll));
+        if (open == 0) { // it is full with the jobs of other callers
+          backoffUntil = time + Math.min(RETRY_MAX, Math.max(SECOND / 100, usualOfAll));
         }
       }
       case NO_HANDLER, UNSUPPORTED -> {
@@ -231,28 +235,28 @@ final class WorkerState {
         if (time - answeredAt < RESTART && !isRestarting(time)) { // it drained between two jobs
           drains(time);
         }
-        leave(time, hasAnswered || hasSaidSo ? SECOND : 600 * SECOND, 600 * SECOND);
+        backOff(time, hasAnswered || hasOffered ? SECOND : 600 * SECOND, 600 * SECOND);
       }
-      case NOT_CONNECTED, PEER_GONE -> leave(time, SECOND / 2, 600 * SECOND);
-      case NOT_SENT -> restsUntil = Math.max(restsUntil, time + SECOND / 100);
+      case NOT_CONNECTED, PEER_GONE -> backOff(time, SECOND / 2, 600 * SECOND);
+      case NOT_SENT -> backoffUntil = Math.max(backoffUntil, time + SECOND / 100);
       case TIMEOUT -> {
         spent += took;
         if (usual == 0 || took > SLOW * usual) { // else the caller had no time left
-          room = 1;
+          limit = 1;
           isSilent = true;
-          leave(time, 2 * SECOND, 60 * SECOND);
+          backOff(time, 2 * SECOND, 60 * SECOND);
         }
       }
     }
   }
 
-  /** Each failure in a row doubles the pause; what fails together is one. */
-  private void leave(double time, double shortest, double longest) {
+  /** Backs off. Each consecutive failure doubles the delay; concurrent failures count as one. */
+  private void backOff(double time, double shortest, double longest) {
     if (!isAway && !isSilent && isRestarting(time)) {
-      restsUntil = time + RETRY_MAX;
+      backoffUntil = time + RETRY_MAX;
       isAway = true;
     } else if (!isAway) {
-      restsUntil = time + Math.min(longest, shortest * Math.pow(2, failures));
+      backoffUntil = time + Math.min(longest, shortest * Math.pow(2, failures));
       failures = Math.min(30, failures + 1);
       isAway = true;
     }

@@ -1,6 +1,6 @@
 /**
- * Chooses who gets a request that any node may answer: spreads them over the nodes that handle the
- * topic, and has others looked for while there is work.
+ * Load-balanced requests. It spreads requests over the nodes that handle a topic, and searches for
+ * more workers while there is work.
  */
 @NullMarked
 package io.fencewire.service.work;

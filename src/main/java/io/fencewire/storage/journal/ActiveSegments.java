@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The files that are being written, one for each kind. They belong to the thread that writes. */
+/** The segments that are being written, one of each kind. Confined to the writer thread. */
 final class ActiveSegments {
   private final StorageDirectory disk;
   private final SegmentStore store;
@@ -34,7 +34,7 @@ final class ActiveSegments {
     this.options = store.options;
     this.wallMillis = store.context.wallMillis();
     this.reserveBytes =
-        2 * options.rows().stream().mapToLong(options::segmentBytes).sum();
+        2 * options.retentionClasses().stream().mapToLong(options::segmentBytes).sum();
   }
 
   private record Open(
@@ -44,7 +44,7 @@ final class ActiveSegments {
       long sizeMax,
       long begun,
       long begunUptime,
-      List<QueuedRecord> unforced) {
+      List<QueuedRecord> unsynced) {
     private void put(QueuedRecord item) throws IOException {
       if (item.batch != null) {
         item.offset = segment.putBatch(item.batch, item.time, item.order);
@@ -53,7 +53,7 @@ final class ActiveSegments {
         SegmentSummary.encodeNote(item.name, item.note, out);
         segment.put(SegmentWriter.NOTE, item.time, out.size(), body -> body.put(out.toArray()));
       }
-      unforced.add(item);
+      unsynced.add(item);
     }
   }
 
@@ -86,7 +86,7 @@ final class ActiveSegments {
       }
     }
     for (Open file : List.copyOf(open.values())) {
-      force(file);
+      fsync(file);
     }
   }
 
@@ -112,7 +112,7 @@ final class ActiveSegments {
     }
   }
 
-  /** The file that is being written of a kind. A new one begins with all notes. */
+  /** The open segment of a kind. A new one begins with all metadata records. */
   private Open open(SegmentKind kind) throws IOException {
     Open known = open.get(kind);
     if (known != null) {
@@ -120,18 +120,18 @@ final class ActiveSegments {
     }
     SegmentInfo info = new SegmentInfo(store.nextNumber(), kind);
     SegmentIndex entries = new SegmentIndex();
-    entries.summary.mark = store.newMark();
+    entries.summary.syncMarker = store.newSyncMarker();
     entries.summary.isFetchedOthers = kind.isFetchedOthers();
     info.openIndex = entries;
     info.logs = entries.logs();
     SegmentWriter segment =
-        new SegmentWriter(disk.create(info.name()), info.number, entries.summary.mark);
+        new SegmentWriter(disk.create(info.name()), info.number, entries.summary.syncMarker);
     long now = wallMillis.getAsLong();
     Open file = new Open(
         info,
         entries,
         segment,
-        options.segmentBytes(kind.row()),
+        options.segmentBytes(kind.retentionClass()),
         now,
         store.retention.uptimeMillis(),
         new ArrayList<>());
@@ -143,29 +143,29 @@ final class ActiveSegments {
         file.put(new QueuedRecord(now, note.getKey(), note.getValue()));
       }
     }
-    force(file);
-    disk.forceNames();
+    fsync(file);
+    disk.fsyncDirectory();
     return file;
   }
 
-  /** From now on readers find what was put there. */
-  private void force(Open file) throws IOException {
-    if (!file.unforced.isEmpty() || file.info.bytes == 0) {
-      file.segment.force();
+  /** Fsyncs the segment, and makes its new records visible to readers. */
+  private void fsync(Open file) throws IOException {
+    if (!file.unsynced.isEmpty() || file.info.bytes == 0) {
+      file.segment.fsync();
       if (file.info.bytes > 0) {
         empty.remove(file.info);
       }
       store.retention.written(file.info);
-      file.unforced.forEach(item -> store.index.written(file.info, file.entries, item));
+      file.unsynced.forEach(item -> store.index.written(file.info, file.entries, item));
       file.entries.summary.bytes = file.segment.size();
       store.index.update(file.info, file.entries.summary);
-      stored.addAll(file.unforced);
-      file.unforced.clear();
+      stored.addAll(file.unsynced);
+      file.unsynced.clear();
     }
   }
 
   private void roll(Open file) throws IOException {
-    force(file);
+    fsync(file);
     open.remove(file.info.kind);
     empty.remove(file.info);
     close(file);
@@ -174,8 +174,8 @@ final class ActiveSegments {
   }
 
   /**
-   * Leaves them as they are, also after a failure: then nobody knows what has reached the disk, and
-   * nothing may be written behind it.
+   * Closes the segments as they are. After a failure their content is unknown, so nothing may be
+   * appended.
    */
   void close() {
     List<Open> all = List.copyOf(open.values());

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments, and which batches are where. Thread-safe. Event loops take its lock, so nobody uses
- * the disk while holding it.
+ * Maps batches to segments. Thread-safe. Event loops take its lock, so no disk I/O is done while it
+ * is held.
  */
 final class BatchIndex {
   /** Why batches leave the index. */
@@ -95,7 +95,7 @@ final class BatchIndex {
   /** Lists a segment with its present size. */
   synchronized void update(SegmentInfo segment, SegmentSummary summary) {
     long before = segments.put(segment.number, segment) == null ? 0 : segment.bytes;
-    written.merge(segment.kind.row(), summary.bytes - before, Long::sum);
+    written.merge(segment.kind.retentionClass(), summary.bytes - before, Long::sum);
     segment.update(summary);
   }
 
@@ -110,7 +110,7 @@ final class BatchIndex {
     Batch batch = record.batch;
     if (batch != null) {
       logFor(batch).enqueue(batch.number(), record);
-      queued.merge(record.kind.row(), (long) record.diskBytes(), Long::sum);
+      queued.merge(record.kind.retentionClass(), (long) record.diskBytes(), Long::sum);
     }
   }
 
@@ -129,7 +129,7 @@ final class BatchIndex {
       log.append(segment, entries, entry);
       log.dequeue(batch.number(), record);
     }
-    queued.merge(record.kind.row(), (long) -record.diskBytes(), Long::sum);
+    queued.merge(record.kind.retentionClass(), (long) -record.diskBytes(), Long::sum);
     segment.oldestIndexed = Math.min(segment.oldestIndexed, record.time);
     entries.summary.bytes = entry.end();
     update(segment, entries.summary);
@@ -166,7 +166,7 @@ final class BatchIndex {
   /** A queued record will not be written. */
   synchronized void drop(QueuedRecord record, Removal why) {
     if (record.batch != null) {
-      queued.merge(record.kind.row(), (long) -record.diskBytes(), Long::sum);
+      queued.merge(record.kind.retentionClass(), (long) -record.diskBytes(), Long::sum);
       hide(record, why);
     }
   }
@@ -202,7 +202,7 @@ final class BatchIndex {
 
   synchronized void remove(SegmentInfo segment, Removal why) {
     if (segments.remove(segment.number, segment)) {
-      written.merge(segment.kind.row(), -segment.bytes, Long::sum);
+      written.merge(segment.kind.retentionClass(), -segment.bytes, Long::sum);
       clear(segment, why);
     }
   }
@@ -278,7 +278,7 @@ final class BatchIndex {
     }
   }
 
-  /** Whether a closed segment has an own batch that no other folder lists. */
+  /** Whether a closed segment has an own batch that no other directory lists. */
   synchronized boolean hasUnreplicated(SegmentInfo segment) {
     return !segment.kind.isFetched()
         && segment.ownLogs.stream()
@@ -341,7 +341,7 @@ final class BatchIndex {
     return segments.containsKey(segment.number);
   }
 
-  /** The segment with the current notes. It stays until there is a newer one. */
+  /** The segment with the current metadata records. It stays until there is a newer one. */
   synchronized @Nullable SegmentInfo lastNotes() {
     return segments.descendingMap().values().stream()
         .filter(one -> one.kind.equals(SegmentKind.WANTED))
@@ -349,12 +349,12 @@ final class BatchIndex {
         .orElse(null);
   }
 
-  synchronized long bytes(RetentionClass row) {
-    return written.getOrDefault(row, 0L);
+  synchronized long bytes(RetentionClass retentionClass) {
+    return written.getOrDefault(retentionClass, 0L);
   }
 
-  synchronized long queuedBytes(RetentionClass row) {
-    return queued.getOrDefault(row, 0L);
+  synchronized long queuedBytes(RetentionClass retentionClass) {
+    return queued.getOrDefault(retentionClass, 0L);
   }
 
   synchronized void onTopic(Consumer<String> listener) {

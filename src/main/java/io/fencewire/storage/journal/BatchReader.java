@@ -42,7 +42,7 @@ final class BatchReader {
     this.retention = store.retention;
   }
 
-  /** The first stored batches of a range that fit into so many bytes, and at least one. */
+  /** The first stored batches of a range that fit into this many bytes, and at least one. */
   List<Found> read(LogRange range, long bytes) throws IOException {
     RangeRead read = new RangeRead(range, bytes);
     synchronized (store.fileLock) {
@@ -59,17 +59,17 @@ final class BatchReader {
     // Each segment is checked once, or a read would never catch up with a log that is expiring.
     private final Set<SegmentInfo> checked = new HashSet<>();
     private long next;
-    private long room;
+    private long bytesLeft;
 
     private RangeRead(LogRange range, long bytes) {
       log = range.log();
       next = range.from();
       last = range.to();
-      room = bytes;
+      bytesLeft = bytes;
     }
 
     private void run() throws IOException {
-      while (found.isEmpty() || room >= BATCH_MIN) {
+      while (found.isEmpty() || bytesLeft >= BATCH_MIN) {
         Location at = index.locate(log, next);
         if (at == null || at.from() > last) {
           return;
@@ -81,7 +81,7 @@ final class BatchReader {
             && checked.add(extent.segment())) {
           expire(log, extent.segment());
         } else {
-          long more = Math.min(ENTRIES_MAX, Math.max(0, room) / BATCH_MIN);
+          long more = Math.min(ENTRIES_MAX, Math.max(0, bytesLeft) / BATCH_MIN);
           List<IndexEntry> entries = store.entries(
               log, extent, at.from(), Math.min(Math.min(last, at.to()), at.from() + more));
           if (entries != null) {
@@ -93,12 +93,12 @@ final class BatchReader {
 
     private void readQueued(QueuedRecord record) {
       long age = retention.age(record);
-      if (age > store.options.keepMillis(record.kind.row())) {
+      if (age > store.options.keepMillis(record.kind.retentionClass())) {
         index.hide(record, Removal.DISCARDED);
-      } else if (found.isEmpty() || record.size() <= room) {
+      } else if (found.isEmpty() || record.size() <= bytesLeft) {
         add(Objects.requireNonNull(record.batch), record.entry(), record.kind, age);
       } else {
-        room = 0;
+        bytesLeft = 0;
       }
     }
 
@@ -108,12 +108,12 @@ final class BatchReader {
           kind.isFetched(),
           kind.isFetched() ? age : age + batch.age()));
       next = batch.number() + 1;
-      room -= batch.size();
+      bytesLeft -= batch.size();
     }
 
     private void readFitting(SegmentInfo segment, List<IndexEntry> entries) throws IOException {
       int count = 0;
-      for (long left = room; count < entries.size(); count++) {
+      for (long left = bytesLeft; count < entries.size(); count++) {
         left -= entries.get(count).size();
         if (left < 0 && count + found.size() > 0) {
           break;
@@ -129,7 +129,7 @@ final class BatchReader {
       if (damaged != null) {
         removeDamaged(log, segment, damaged);
       } else if (count < entries.size()) {
-        room = 0;
+        bytesLeft = 0;
       }
     }
 
@@ -148,7 +148,8 @@ final class BatchReader {
         }
         ByteBuffer bytes = file.readAt(base, (int) (entries.get(to - 1).end() - base));
         for (IndexEntry entry : entries.subList(from, to)) {
-          Batch batch = SegmentReader.batchAt(bytes, entry.offset() - base, entry, segment.mark);
+          Batch batch =
+              SegmentReader.batchAt(bytes, entry.offset() - base, entry, segment.syncMarker);
           if (batch == null || batch.number() != entry.number() || !batch.log().equals(log)) {
             return entry;
           }

@@ -40,9 +40,9 @@ public interface BatchStore {
   record RefusedBatch(LogId log, String topic, long number, long firstMessage, long nextMessage) {}
 
   /**
-   * What the folder held at the start.
+   * What the directory held at the start.
    *
-   * @param store a random number that names the folder. Never 0
+   * @param store a random number that names the directory. Never 0
    */
   record Inventory(long store, List<LogSummary> logs, List<RefusedBatch> refused) {}
 
@@ -64,15 +64,15 @@ public interface BatchStore {
    * @param isOwn an own batch is always queued
    * @return false if the disk is too far behind
    */
-  boolean addLive(Batch batch, long order, RetentionClass row, boolean isOwn);
+  boolean addLive(Batch batch, long order, RetentionClass retentionClass, boolean isOwn);
 
   /** Adds a fetched batch. It is evicted and expires by its age. */
-  AddResult addFetched(StoredBatch batch, RetentionClass row);
+  AddResult addFetched(StoredBatch batch, RetentionClass retentionClass);
 
   /** The highest age that {@link #addFetched} would take now; negative if it would take none. */
-  long fetchAgeMax(RetentionClass row);
+  long fetchAgeMax(RetentionClass retentionClass);
 
-  /** Another folder lists these own batches, so fetched ones may evict them. */
+  /** Another directory lists these own batches, so fetched ones may evict them. */
   void markReplicated(LogId log, RangeSet batches);
 
   /** The numbers of a log's messages that are fsynced. The caller may change the result. */
@@ -93,7 +93,7 @@ public interface BatchStore {
   /** Raises a floor. */
   void raiseFloor(LogId log, long number);
 
-  /** Saves a verdict. The last 65,536 are kept. */
+  /** Persists that a batch was refused. The last 65,536 are retained. */
   void addRefused(RefusedBatch batch);
 
   /**

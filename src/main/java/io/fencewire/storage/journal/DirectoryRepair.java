@@ -66,6 +66,6 @@ final class DirectoryRepair {
       Found one = all.get(i);
       disk.rename(one.name, new SegmentInfo(highest + 1 + i, one.segment.kind).name());
     }
-    disk.forceNames();
+    disk.fsyncDirectory();
   }
 }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskJournal implements BatchStore, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 
-  /** The disk is tried again after so long; after a tenth of it if somebody waits. */
+  /** The retry delay after a disk failure; a tenth of it if a caller waits. */
   private static final long RETRY_NANOS = 10_000_000_000L;
 
   /** A higher age is stored as this one, about 35,000 years, so that no sum overflows. */
@@ -42,15 +42,14 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final Object rewriting = new Object();
 
   /**
-   * Opens the journal in a folder, or makes one. All that is intact there is used; what is not is
-   * reported.
+   * Opens or creates the journal in its directory. Intact records are used, and damage is reported.
    *
    * @param memory how many bytes may wait for the disk
    */
   public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
       throws IOException {
-    StorageDirectory folder =
-        StorageDirectory.folder(Objects.requireNonNull(options.folder(), "gossip.folder is not set"));
+    StorageDirectory folder = StorageDirectory.folder(
+        Objects.requireNonNull(options.folder(), "gossip.folder is not set"));
     return open(folder, options, JournalContext.standalone(memory, wallMillis));
   }
 
@@ -130,9 +129,9 @@ public final class DiskJournal implements BatchStore, Closeable {
   // Writing.
 
   @Override
-  public boolean addLive(Batch batch, long order, RetentionClass row, boolean isOwn) {
+  public boolean addLive(Batch batch, long order, RetentionClass retentionClass, boolean isOwn) {
     QueuedRecord record = new QueuedRecord(
-        new SegmentKind(row, false), new JournalRecord(batch, now(), order), false);
+        new SegmentKind(retentionClass, false), new JournalRecord(batch, now(), order), false);
     if (isOwn) {
       writer.add(record);
       return true;
@@ -141,10 +140,10 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public AddResult addFetched(StoredBatch fetched, RetentionClass row) {
+  public AddResult addFetched(StoredBatch fetched, RetentionClass retentionClass) {
     long age = Math.max(0, Math.min(AGE_MAX, fetched.age()));
     QueuedRecord record = new QueuedRecord(
-        new SegmentKind(row, true),
+        new SegmentKind(retentionClass, true),
         new JournalRecord(fetched.batch().aged(0), now() - age, fetched.order()),
         true);
     synchronized (writer) {
@@ -152,7 +151,7 @@ public final class DiskJournal implements BatchStore, Closeable {
         if (index.has(fetched.batch())) {
           return AddResult.STORED;
         }
-        EvictionPolicy.Plan plan = store.eviction.plan(row, record.diskBytes());
+        EvictionPolicy.Plan plan = store.eviction.plan(retentionClass, record.diskBytes());
         if (age > plan.ageMax()) {
           return AddResult.TOO_OLD;
         }
@@ -167,12 +166,12 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public long fetchAgeMax(RetentionClass row) {
+  public long fetchAgeMax(RetentionClass retentionClass) {
     if (!writer.isBackfillBelow(JournalWriter.BACKFILL_MAX / 4)) {
       return -1;
     }
     synchronized (index) {
-      EvictionPolicy.Plan plan = store.eviction.plan(row);
+      EvictionPolicy.Plan plan = store.eviction.plan(retentionClass);
       return plan.isBlocked() ? -1 : plan.ageMax();
     }
   }
@@ -194,45 +193,47 @@ public final class DiskJournal implements BatchStore, Closeable {
     writer.markDirty();
   }
 
-  /** Stores a note in place of the last one of its name. An empty one deletes that. */
+  /** Stores a metadata record, replacing the last one of its name. An empty one deletes it. */
   public void note(String name, Bytes note) {
     store.note(name, note);
     writer.add(new QueuedRecord(now(), name, note));
   }
 
   /** Runs this, on another thread, when all is on disk that was added so far, or can't be. */
-  public void whenKept(Runnable kept) {
-    writer.whenKept(kept);
+  public void afterFsync(Runnable done) {
+    writer.afterFsync(done);
   }
 
   /**
-   * Tells, on another thread, why the messages of a log that were added from this one on are not all
-   * on disk; an empty text once they are.
+   * Calls back on another thread: with an empty string once a log's messages from this one on are
+   * fsynced, or with the reason why they are not.
    */
   public void whenStored(MessageId first, Consumer<String> failure) {
-    whenKept(() -> failure.accept(writer.failureOf(first)));
+    afterFsync(() -> failure.accept(writer.failureOf(first)));
   }
 
   /** Waits until all is on disk that was added so far, or can't be. Not for an event loop. */
-  public void awaitKept() throws IOException {
-    CountDownLatch kept = new CountDownLatch(1);
-    whenKept(kept::countDown);
+  public void awaitFsync() throws IOException {
+    CountDownLatch done = new CountDownLatch(1);
+    afterFsync(done::countDown);
     step();
     try {
-      kept.await();
+      done.await();
     } catch (InterruptedException problem) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", problem);
     }
   }
 
-  /** Copies the batches of a topic that has come into use to the wanted row, and counts them. */
+  /**
+   * Copies the batches of a topic that has come into use to the WANTED class. Returns their number.
+   */
   public long want(String topic) throws IOException {
     long count = 0;
     synchronized (rewriting) {
       for (LogLocations log : index.logsOf(topic)) {
-        RangeSet left = index.batches(log, kind -> kind.row() == RetentionClass.OTHERS);
-        left.removeAll(index.batches(log, kind -> kind.row() == RetentionClass.WANTED));
+        RangeSet left = index.batches(log, kind -> kind.retentionClass() == RetentionClass.OTHERS);
+        left.removeAll(index.batches(log, kind -> kind.retentionClass() == RetentionClass.WANTED));
         while (!left.isEmpty()) {
           long from = left.next(1);
           long to = left.nextAbsent(from) - 1;
@@ -242,7 +243,7 @@ public final class DiskJournal implements BatchStore, Closeable {
           }
           left.remove(from, to);
           if (!writer.isBackfillBelow(COPY_BYTES)) {
-            awaitKept();
+            awaitFsync();
           }
         }
       }
@@ -267,7 +268,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   public void delete(String topic) throws IOException {
     synchronized (rewriting) {
       writer.prepareDelete(topic);
-      awaitKept();
+      awaitFsync();
       if (writer.hasEnded()) {
         throw new IOException("the journal is closed");
       }
@@ -282,7 +283,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     return new StartupReader(store).inventory(reader);
   }
 
-  /** Reads as many of the newest live batches as fit into so many bytes, and some more. */
+  /** Reads the newest live batches, up to slightly more than this many bytes. */
   public RecoveredBatches recover(long bytes) throws IOException {
     return new StartupReader(store).recover(bytes);
   }
@@ -357,20 +358,20 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   /** The size of all segments. */
   public long bytes() {
-    return store.options.rows().stream().mapToLong(this::bytes).sum();
+    return store.options.retentionClasses().stream().mapToLong(this::bytes).sum();
   }
 
-  /** The size of one row's segments, live and fetched. */
-  public long bytes(RetentionClass row) {
-    return index.bytes(row);
+  /** The size of one retention class's segments, live and fetched. */
+  public long bytes(RetentionClass retentionClass) {
+    return index.bytes(retentionClass);
   }
 
-  /** Tells the topics of which there is something, and each new one, on any thread. */
+  /** Reports each stored topic, and each new one, on any thread. */
   public void onTopic(Consumer<String> listener) {
     index.onTopic(listener);
   }
 
-  /** The notes whose names begin so. */
+  /** The metadata records whose names have this prefix. */
   public Map<String, Bytes> notes(String prefix) {
     Map<String, Bytes> some = new LinkedHashMap<>();
     store.notes().forEach((name, note) -> {
@@ -381,7 +382,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     return some;
   }
 
-  /** The folder, which also holds offset and table files. */
+  /** The directory, which also holds offset and table files. */
   public StorageDirectory disk() {
     return store.disk;
   }
@@ -394,12 +395,12 @@ public final class DiskJournal implements BatchStore, Closeable {
     return store.context.network();
   }
 
-  /** Where failed operations on the folder are reported. */
+  /** Where failed operations on the directory are reported. */
   public FailureLog failures() {
     return store.failures;
   }
 
-  /** Writes what waits, and gives the folder back. */
+  /** Writes the queued records, and unlocks the directory. */
   @Override
   public void close() throws IOException {
     writer.close();

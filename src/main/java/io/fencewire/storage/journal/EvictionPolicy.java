@@ -8,11 +8,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the segments to evict. A rule's row competes with nothing else. The two shared rows have all
- * that the rules don't use. The caller holds the lock of the index.
+ * Chooses the segments to evict. The retention class of a rule has its own quota. The two shared
+ * classes have all the space that the rules don't use. The caller holds the lock of the index.
  */
 final class EvictionPolicy {
-  /** Fetched batches leave this fraction free for headers and notes. */
+  /** Fetched batches leave this fraction free for headers and metadata records. */
   private static final int RESERVE = 64;
 
   /**
@@ -33,14 +33,15 @@ final class EvictionPolicy {
     this.options = options;
   }
 
-  /** The next segment to evict while a row is too large with these extra bytes; null if none. */
+  /** The next segment to evict while a retention class is too large with these extra bytes; null if none. */
   @Nullable
   SegmentInfo surplus(Map<RetentionClass, Long> extraBytes) {
     ToLongFunction<RetentionClass> size =
-        row -> index.bytes(row) + extraBytes.getOrDefault(row, 0L);
-    for (RetentionClass row : options.rules().rows()) {
-      SegmentInfo victim =
-          size.applyAsLong(row) > options.keepBytes(row) ? oldest(row, List.of(), false) : null;
+        retentionClass -> index.bytes(retentionClass) + extraBytes.getOrDefault(retentionClass, 0L);
+    for (RetentionClass retentionClass : options.rules().retentionClasses()) {
+      SegmentInfo victim = size.applyAsLong(retentionClass) > options.keepBytes(retentionClass)
+          ? oldest(retentionClass, List.of(), false)
+          : null;
       if (victim != null) {
         return victim;
       }
@@ -58,33 +59,36 @@ final class EvictionPolicy {
   /** The space that the rules leave at present. */
   private long sharedBytes(ToLongFunction<RetentionClass> size) {
     long left = options.keepBytes();
-    for (RetentionClass row : options.rules().rows()) {
-      left -= Math.min(options.keepBytes(row), size.applyAsLong(row));
+    for (RetentionClass retentionClass : options.rules().retentionClasses()) {
+      left -= Math.min(options.keepBytes(retentionClass), size.applyAsLong(retentionClass));
     }
     return left;
   }
 
-  private long withQueue(RetentionClass row) {
-    return index.bytes(row) + index.queuedBytes(row);
+  private long withQueue(RetentionClass retentionClass) {
+    return index.bytes(retentionClass) + index.queuedBytes(retentionClass);
   }
 
   /** The plan for a batch of a usual size. */
-  Plan plan(RetentionClass row) {
-    return plan(row, Math.min(Batch.SIZE_MAX, options.keepBytes(row) / RESERVE));
+  Plan plan(RetentionClass retentionClass) {
+    return plan(
+        retentionClass, Math.min(Batch.SIZE_MAX, options.keepBytes(retentionClass) / RESERVE));
   }
 
-  Plan plan(RetentionClass row, long bytes) {
-    boolean isShared = row.rule() == null;
-    long keepBytes = isShared ? sharedBytes(this::withQueue) : options.keepBytes(row);
+  Plan plan(RetentionClass retentionClass, long bytes) {
+    boolean isShared = retentionClass.rule() == null;
+    long keepBytes = isShared ? sharedBytes(this::withQueue) : options.keepBytes(retentionClass);
     long others = withQueue(RetentionClass.OTHERS);
-    long total = bytes + (isShared ? others + withQueue(RetentionClass.WANTED) : withQueue(row));
-    others += row == RetentionClass.OTHERS ? bytes : 0;
+    long total =
+        bytes + (isShared ? others + withQueue(RetentionClass.WANTED) : withQueue(retentionClass));
+    others += retentionClass == RetentionClass.OTHERS ? bytes : 0;
     List<SegmentInfo> victims = new ArrayList<>();
-    long ageMax = options.keepMillis(row);
+    long ageMax = options.keepMillis(retentionClass);
     boolean isBlocked = false;
     while (total > keepBytes - keepBytes / RESERVE) {
-      RetentionClass from = isShared ? RetentionClass.tooLarge(others, keepBytes) : row;
-      boolean reclaimsShare = row == RetentionClass.WANTED && from == RetentionClass.OTHERS;
+      RetentionClass from = isShared ? RetentionClass.tooLarge(others, keepBytes) : retentionClass;
+      boolean reclaimsShare =
+          retentionClass == RetentionClass.WANTED && from == RetentionClass.OTHERS;
       SegmentInfo victim = oldest(from, victims, reclaimsShare);
       if (victim == null) { // unless the queue has that space, the batch is too large for good
         return new Plan(victims, index.queuedBytes(from) > 0 ? ageMax : -1, true);
@@ -100,14 +104,17 @@ final class EvictionPolicy {
     return new Plan(victims, ageMax, isBlocked);
   }
 
-  /** Live segments go in the order of their numbers, whatever the clock did. */
+  /** Live segments are evicted in the order of their numbers, whatever the clock did. */
   private @Nullable SegmentInfo oldest(
-      RetentionClass row, List<SegmentInfo> except, boolean fetchedFirst) {
+      RetentionClass retentionClass, List<SegmentInfo> except, boolean fetchedFirst) {
     SegmentInfo notes = index.lastNotes();
     SegmentInfo live = null;
     SegmentInfo fetched = null;
     for (SegmentInfo one : index.segments()) {
-      if (one.kind.row() != row || one.isOpen() || one.equals(notes) || except.contains(one)) {
+      if (one.kind.retentionClass() != retentionClass
+          || one.isOpen()
+          || one.equals(notes)
+          || except.contains(one)) {
         continue;
       }
       if (!one.kind.isFetched()) {

@@ -16,7 +16,7 @@ public final class FailureLog {
   private final Map<String, Long> loggedAt = new HashMap<>();
   private long count;
 
-  /** Each line begins with the source, a folder or a node. */
+  /** Each line begins with the source, a directory or a node. */
   public FailureLog(String source, LongSupplier nanoTime) {
     this.source = source;
     this.nanoTime = nanoTime;

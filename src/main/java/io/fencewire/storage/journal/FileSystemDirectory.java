@@ -24,12 +24,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A folder that belongs to one node of one JVM, with files that only their owner can read. */
+/**
+ * A {@link StorageDirectory} on the file system. One node of one JVM locks it, and only the owner
+ * can read its files.
+ */
 final class FileSystemDirectory implements StorageDirectory {
   private static final String LOCK = "lock";
 
   /**
-   * Prefix of a system property for each locked folder. Closing a second channel to the lock file
+   * Prefix of a system property for each locked directory. Closing a second channel to the lock file
    * would release the POSIX lock of the whole process, so none may be opened, by any class loader.
    */
   private static final String IN_USE = "fencewire.folder-in-use.";
@@ -42,7 +45,7 @@ final class FileSystemDirectory implements StorageDirectory {
   private FileChannel lock;
   private boolean isClosed;
 
-  /** Takes the folder; makes it if there is none. Fails if another node has it. */
+  /** Locks the directory, and creates it if it is missing. Fails if another node has the lock. */
   FileSystemDirectory(Path path) throws IOException {
     this.path = path;
     createFolder();
@@ -58,7 +61,7 @@ final class FileSystemDirectory implements StorageDirectory {
     }
   }
 
-  /** An existing folder keeps its mode: it may be shared, or belong to another user. */
+  /** An existing directory keeps its mode: it may be shared, or belong to another user. */
   private void createFolder() throws IOException {
     if (!Files.isDirectory(path)) {
       Path parent = Objects.requireNonNullElse(path.toAbsolutePath().getParent(), path);
@@ -89,7 +92,8 @@ final class FileSystemDirectory implements StorageDirectory {
   }
 
   private static IOException inUse() {
-    return new IOException("it is locked by another running node; each node needs its own directory");
+    return new IOException(
+        "it is locked by another running node; each node needs its own directory");
   }
 
   private FileChannel channel(String name, OpenOption... options) throws IOException {
@@ -188,7 +192,7 @@ final class FileSystemDirectory implements StorageDirectory {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
       file.getFD().sync();
     }
 
@@ -199,8 +203,8 @@ final class FileSystemDirectory implements StorageDirectory {
   }
 
   /**
-   * A file past the cache of the system, where that is possible: what is written is seldom read
-   * soon, and to put it there would cost more than all else.
+   * A file that uses direct I/O where possible. Its data is seldom read soon, and filling the page
+   * cache would be the largest cost of a write.
    */
   private record Written(FileChannel channel, int block) implements Output {
     @Override
@@ -217,7 +221,7 @@ final class FileSystemDirectory implements StorageDirectory {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
       channel.force(false);
     }
 
@@ -264,7 +268,7 @@ final class FileSystemDirectory implements StorageDirectory {
   }
 
   @Override
-  public void forceNames() throws IOException {
+  public void fsyncDirectory() throws IOException {
     AtomicFiles.syncDirectory(path);
   }
 

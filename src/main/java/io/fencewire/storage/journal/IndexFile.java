@@ -37,7 +37,7 @@ final class IndexFile {
             .putLong(entry.nextMessage())
             .putLong(entry.time())
             .putLong(entry.order());
-        out.putInt(entryChecksum(out, at, index.summary.mark, at));
+        out.putInt(entryChecksum(out, at, index.summary.syncMarker, at));
       }
     }
     return out.put(tail).array();
@@ -79,7 +79,7 @@ final class IndexFile {
       int at = in.position();
       IndexEntry entry = IndexEntry.unpack(
           from + entries.size(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
-      if (in.getInt() != entryChecksum(in, at, extent.segment().mark, position + at)
+      if (in.getInt() != entryChecksum(in, at, extent.segment().syncMarker, position + at)
           || entry.offset() < 0
           || entry.end() > extent.segment().bytes) {
         return null;
@@ -89,10 +89,12 @@ final class IndexFile {
     return entries.size() == count ? entries : null;
   }
 
-  /** Mark and position expose blocks of another file, which a power cut may leave. */
-  private static int entryChecksum(ByteBuffer bytes, int at, int mark, long position) {
+  /**
+   * The sync marker and the position expose blocks of another file, which a power cut may leave.
+   */
+  private static int entryChecksum(ByteBuffer bytes, int at, int syncMarker, long position) {
     return checksum(bytes.array(), bytes.arrayOffset() + at, ENTRY - Integer.BYTES)
-        + mark
+        + syncMarker
         + (int) position;
   }
 

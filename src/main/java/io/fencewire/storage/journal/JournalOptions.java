@@ -7,15 +7,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the journal on disk is told.
+ * The options of the journal on disk.
  *
- * @param folder where it is; null for none
- * @param keepBytes how many bytes it may take
- * @param keepFor how old a message may become there; null for any age
- * @param givePerSecond how many bytes of old messages others may fetch in a second
- * @param tableBytes how many bytes of messages a table of the latest ones may have
- * @param requireDisk whether a publish fails if its message could not be stored
- * @param rules what it stores of some topics
+ * @param folder its directory; null for none
+ * @param keepBytes its size limit
+ * @param keepFor the retention time; null for no limit
+ * @param givePerSecond how many bytes of history other nodes may fetch per second
+ * @param tableBytes the size limit of a last-value table
+ * @param requireDisk whether a publish fails if its message could not be persisted
+ * @param rules the rules for single topics
  */
 public record JournalOptions(
     @Nullable Path folder,
@@ -25,7 +25,7 @@ public record JournalOptions(
     long tableBytes,
     boolean requireDisk,
     StorageRules rules) {
-  /** Messages are kept in memory alone. */
+  /** No persistence: messages stay in memory only. */
   public static final JournalOptions NONE =
       new JournalOptions(null, 1L << 30, null, 8L << 20, 64L << 20, true);
 
@@ -34,7 +34,7 @@ public record JournalOptions(
 
   private static final long SEGMENT_MAX = 16L << 20;
 
-  /** A segment is a small part of its row, because whole segments are evicted. */
+  /** A segment is a small part of its retention class, because whole segments are evicted. */
   private static final int SEGMENTS_MIN = 16;
 
   /** Options without rules. */
@@ -48,34 +48,35 @@ public record JournalOptions(
     this(folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, StorageRules.NONE);
   }
 
-  /** The two shared rows, and those of the rules. */
-  public List<RetentionClass> rows() {
+  /** The two shared retention classes, and those of the rules. */
+  public List<RetentionClass> retentionClasses() {
     return Stream.concat(
-            Stream.of(RetentionClass.WANTED, RetentionClass.OTHERS), rules.rows().stream())
+            Stream.of(RetentionClass.WANTED, RetentionClass.OTHERS),
+            rules.retentionClasses().stream())
         .toList();
   }
 
-  /** The size of a rule's row; for a shared row, what the rules leave for both. */
-  public long keepBytes(RetentionClass row) {
-    RetentionRule rule = row.rule();
+  /** The quota of a rule's class; for a shared class, what the rules leave for both. */
+  public long keepBytes(RetentionClass retentionClass) {
+    RetentionRule rule = retentionClass.rule();
     return rule == null ? keepBytes - rules.reservedBytes() : rule.keepBytes();
   }
 
-  /** How old the messages of a row may become; {@code Long.MAX_VALUE} for any age. */
-  public long keepMillis(RetentionClass row) {
-    RetentionRule rule = row.rule();
+  /** The retention time of a class; {@code Long.MAX_VALUE} for no limit. */
+  public long keepMillis(RetentionClass retentionClass) {
+    RetentionRule rule = retentionClass.rule();
     Duration age = rule == null || rule.keepFor() == null ? keepFor : rule.keepFor();
     return age == null || age.isZero() ? Long.MAX_VALUE : age.toMillis();
   }
 
-  /** The lowest {@link #keepMillis} of all rows. */
+  /** The lowest {@link #keepMillis} of all retention classes. */
   public long keepMillisMin() {
-    return rows().stream().mapToLong(this::keepMillis).min().orElseThrow();
+    return retentionClasses().stream().mapToLong(this::keepMillis).min().orElseThrow();
   }
 
-  /** The size at which a segment of a row is closed. */
-  long segmentBytes(RetentionClass row) {
-    return Math.min(SEGMENT_MAX, keepBytes(row) / SEGMENTS_MIN);
+  /** The size at which a segment of a retention class is closed. */
+  long segmentBytes(RetentionClass retentionClass) {
+    return Math.min(SEGMENT_MAX, keepBytes(retentionClass) / SEGMENTS_MIN);
   }
 
   /** How often expired messages are looked for. */
@@ -83,19 +84,19 @@ public record JournalOptions(
     return Math.max(100, Math.min(10_000, keepMillisMin() / 10));
   }
 
-  /** The same in this folder. */
+  /** A copy with this directory. */
   public JournalOptions in(Path other) {
     return new JournalOptions(
         other, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules);
   }
 
-  /** The same with so many bytes. */
+  /** A copy with this size limit. */
   public JournalOptions keeping(long bytes) {
     return new JournalOptions(
         folder, bytes, keepFor, givePerSecond, tableBytes, requireDisk, rules);
   }
 
-  /** The same with these rules. */
+  /** A copy with these rules. */
   public JournalOptions with(StorageRules other) {
     return new JournalOptions(
         folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, other);

@@ -18,14 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write queue. All that waits is written and fsynced as one group: once a second, or at once if
- * somebody waits for that. While the disk fails, a new segment is tried every few seconds.
+ * The write queue, with group commit. Queued records are written and fsynced together: once a
+ * second, or immediately if a caller waits. While the disk fails, a new segment is tried every few
+ * seconds.
  */
 final class JournalWriter {
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
   private static final long SECOND_NANOS = 1_000_000_000L;
 
-  /** More is written before the second is over. */
+  /** A queue of this size is written without waiting for the full second. */
   private static final long EARLY_BYTES = 8L << 20;
 
   /** How many bytes of fetched and copied batches may wait, besides the live ones. */
@@ -155,12 +156,12 @@ final class JournalWriter {
     wakeListener.run();
   }
 
-  synchronized void whenKept(Runnable kept) {
+  synchronized void afterFsync(Runnable callback) {
     if (ended) {
-      kept.run();
+      callback.run();
       return;
     }
-    callbacks.add(kept);
+    callbacks.add(callback);
     wake();
   }
 
@@ -298,7 +299,10 @@ final class JournalWriter {
     return work;
   }
 
-  /** An empty note. Without a write, a node that only fetches would never see its disk work again. */
+  /**
+   * An empty metadata record. Without a write, a node that only fetches would never see its disk
+   * recover.
+   */
   private QueuedRecord probe() {
     return new QueuedRecord(store.context.wallMillis().getAsLong(), "", Bytes.EMPTY);
   }

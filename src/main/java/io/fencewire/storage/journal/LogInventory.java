@@ -9,7 +9,7 @@ import java.util.Map;
 public final class LogInventory {
   private final Map<LogId, Part> logs = new LinkedHashMap<>();
 
-  /** What there is of one log. */
+  /** What is stored of one log. */
   public static final class Part {
     private final String topic;
     private final long time;
@@ -35,13 +35,13 @@ public final class LogInventory {
       return batches;
     }
 
-    /** The number behind that of its last message. */
+    /** The number after that of its last message. */
     public long behind() {
       return behind;
     }
   }
 
-  /** What there is, by log. */
+  /** What is stored, by log. */
   public Map<LogId, Part> logs() {
     return logs;
   }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether a stored batch belongs to the node's network. Thread-safe. */
+/** Decides whether a stored batch belongs to the node's network. Thread-safe. */
 public final class NetworkFilter {
   private static final int LOGS_MAX = 16_384;
 

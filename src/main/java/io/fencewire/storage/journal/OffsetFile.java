@@ -19,21 +19,21 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * How far a reader with a name has come, in a file: two places for each log,
- * which are written in turn. docs/JOURNAL.md has the format. What is put there survives the end of
- * the process at once, and a power cut after {@link #force}.
+ * The offsets of a named reader (a durable consumer), in a file. Each log has two slots, which are
+ * written alternately. docs/JOURNAL.md has the format. A saved offset survives a process crash
+ * immediately, and a power cut after {@link #fsync}.
  */
 public final class OffsetFile implements Closeable {
-  /** What the names of these files end with. */
+  /** The suffix of the file names. */
   public static final String ENDING = ".reader";
 
-  private static final String HEAD = "fwreader";
+  private static final String MAGIC = "fwreader";
   private static final int FORMAT = 1;
-  private static final int HEAD_SIZE = 1024;
-  private static final int PLACE_SIZE = 64;
-  private static final int SUM_AT = PLACE_SIZE - 2 * Integer.BYTES;
+  private static final int HEADER_SIZE = 1024;
+  private static final int SLOT_SIZE = 64;
+  private static final int CHECKSUM_AT = SLOT_SIZE - 2 * Integer.BYTES;
 
-  /** The file has room for so many logs at first. */
+  /** The initial capacity, in logs. */
   private static final int LOGS_MIN = 24;
 
   private final StorageDirectory disk;
@@ -42,16 +42,16 @@ public final class OffsetFile implements Closeable {
 
   // Held during an fsync, which must not block put.
   private final Object forcing = new Object();
-  private final Map<LogId, Position> places = new LinkedHashMap<>();
+  private final Map<LogId, Position> offsets = new LinkedHashMap<>();
   private final Map<LogId, Integer> slots = new HashMap<>();
-  private final ByteBuffer place = ByteBuffer.allocate(PLACE_SIZE).order(ByteOrder.LITTLE_ENDIAN);
-  private final CRC32C sum = new CRC32C();
+  private final ByteBuffer slotBuffer = ByteBuffer.allocate(SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
+  private final CRC32C checksum = new CRC32C();
   private final String topic;
   private final String name;
   private final long generation;
   private byte[] content;
   private int logs;
-  private boolean isForced = true;
+  private boolean isFsynced = true;
   private boolean hasFailed;
   private boolean isClosed;
 
@@ -71,8 +71,8 @@ public final class OffsetFile implements Closeable {
     this.generation = generation;
     byte[] about = topic.getBytes(StandardCharsets.UTF_8);
     byte[] called = name.getBytes(StandardCharsets.UTF_8);
-    byte[] head = new ByteWriter(HEAD_SIZE)
-        .bytes(HEAD.getBytes(StandardCharsets.US_ASCII))
+    byte[] header = new ByteWriter(HEADER_SIZE)
+        .bytes(MAGIC.getBytes(StandardCharsets.US_ASCII))
         .u32(FORMAT)
         .u16(about.length)
         .bytes(about)
@@ -80,8 +80,8 @@ public final class OffsetFile implements Closeable {
         .bytes(called)
         .u64(generation)
         .toArray();
-    this.content = Arrays.copyOf(head, position(2 * LOGS_MIN));
-    start.forEach(offset -> places.put(offset.log(), offset));
+    this.content = Arrays.copyOf(header, position(2 * LOGS_MIN));
+    start.forEach(offset -> offsets.put(offset.log(), offset));
     start.forEach(this::encode);
     disk.replace(fileName, content);
     this.file = disk.update(fileName);
@@ -96,15 +96,15 @@ public final class OffsetFile implements Closeable {
     this.disk = disk;
     this.fileName = fileName;
     this.content = disk.readAll(fileName);
-    ByteReader in = new ByteReader(content, 0, content.length).part(HEAD_SIZE, "header");
-    String kind = new String(in.array(HEAD.length(), "head"), StandardCharsets.US_ASCII);
-    if (!kind.equals(HEAD) || in.u32("format") != FORMAT) {
+    ByteReader in = new ByteReader(content, 0, content.length).part(HEADER_SIZE, "header");
+    String kind = new String(in.array(MAGIC.length(), "head"), StandardCharsets.US_ASCII);
+    if (!kind.equals(MAGIC) || in.u32("format") != FORMAT) {
       throw new WireException("it is not an offset file of format " + FORMAT);
     }
     this.topic = text(in);
     this.name = text(in);
     this.generation = in.u64("generation");
-    readPlaces();
+    readOffsets();
     this.file = disk.update(fileName);
   }
 
@@ -113,7 +113,7 @@ public final class OffsetFile implements Closeable {
   }
 
   private static int position(int slot) {
-    return HEAD_SIZE + slot * PLACE_SIZE;
+    return HEADER_SIZE + slot * SLOT_SIZE;
   }
 
   public String topic() {
@@ -130,27 +130,27 @@ public final class OffsetFile implements Closeable {
   }
 
   /**
-   * Where the reader was in each log when this was opened. Of a log whose places are both damaged
-   * nothing is known: it is read from its begin.
+   * The offsets when the file was opened. A log whose slots are both damaged is missing, so it is
+   * read from its start.
    */
   public List<Position> offsets() {
-    return List.copyOf(places.values());
+    return List.copyOf(offsets.values());
   }
 
-  private void readPlaces() {
+  private void readOffsets() {
     for (int slot = 0; position(slot + 1) <= content.length; slot++) {
-      place.put(0, content, position(slot), PLACE_SIZE);
-      if (place.getInt(SUM_AT) == sum()) {
+      slotBuffer.put(0, content, position(slot), SLOT_SIZE);
+      if (slotBuffer.getInt(CHECKSUM_AT) == checksum()) {
         byte[] author = new byte[PeerId.SIZE];
-        place.get(0, author);
-        LogId log = new LogId(PeerId.of(author), place.getLong(PeerId.SIZE));
+        slotBuffer.get(0, author);
+        LogId log = new LogId(PeerId.of(author), slotBuffer.getLong(PeerId.SIZE));
         Position here = new Position(
             log,
-            place.getLong(PeerId.SIZE + Long.BYTES),
-            place.getLong(PeerId.SIZE + 2 * Long.BYTES));
-        Position other = places.get(log);
+            slotBuffer.getLong(PeerId.SIZE + Long.BYTES),
+            slotBuffer.getLong(PeerId.SIZE + 2 * Long.BYTES));
+        Position other = offsets.get(log);
         if (other == null || other.message() < here.message()) {
-          places.put(log, here);
+          offsets.put(log, here);
           slots.put(log, slot);
         }
         logs = slot / 2 + 1;
@@ -158,17 +158,17 @@ public final class OffsetFile implements Closeable {
     }
   }
 
-  private int sum() {
-    sum.reset();
-    sum.update(place.array(), 0, SUM_AT);
-    return (int) sum.getValue();
+  private int checksum() {
+    checksum.reset();
+    checksum.update(slotBuffer.array(), 0, CHECKSUM_AT);
+    return (int) checksum.getValue();
   }
 
-  /** Saves an offset. If that fails, {@link #force} retries it. */
+  /** Saves an offset. If that fails, {@link #fsync} retries it. */
   public synchronized void put(Position next) throws IOException {
     int at = encode(next);
-    ByteBuffer bytes = ByteBuffer.wrap(content, at, PLACE_SIZE);
-    isForced = false;
+    ByteBuffer bytes = ByteBuffer.wrap(content, at, SLOT_SIZE);
+    isFsynced = false;
     try {
       if (isClosed) { // a handler may finish after its node has closed
         try (StorageDirectory.Output late = disk.update(fileName)) {
@@ -191,24 +191,24 @@ public final class OffsetFile implements Closeable {
     if (position(slot + 1) > content.length) {
       content = Arrays.copyOf(content, position(4 * logs));
     }
-    place
+    slotBuffer
         .put(0, log.author().toBytes())
         .putLong(PeerId.SIZE, log.run())
         .putLong(PeerId.SIZE + Long.BYTES, next.batch())
         .putLong(PeerId.SIZE + 2 * Long.BYTES, next.message());
-    place.putInt(SUM_AT, sum());
-    place.get(0, content, position(slot), PLACE_SIZE);
+    slotBuffer.putInt(CHECKSUM_AT, checksum());
+    slotBuffer.get(0, content, position(slot), SLOT_SIZE);
     slots.put(log, slot);
     return position(slot);
   }
 
-  /** Whether {@link #force} has something to do. */
+  /** Whether {@link #fsync} has something to do. */
   public synchronized boolean isDirty() {
-    return !isForced && !isClosed;
+    return !isFsynced && !isClosed;
   }
 
   /** Fsyncs the offsets. After a failure the system may have dropped pages, so all are rewritten. */
-  public void force() throws IOException {
+  public void fsync() throws IOException {
     synchronized (forcing) {
       try {
         synchronized (this) {
@@ -219,13 +219,13 @@ public final class OffsetFile implements Closeable {
             file.write(ByteBuffer.wrap(content), 0);
           }
           hasFailed = false;
-          isForced = true;
+          isFsynced = true;
         }
-        file.force();
+        file.fsync();
       } catch (IOException problem) {
         synchronized (this) {
           hasFailed = true;
-          isForced = false;
+          isFsynced = false;
         }
         throw problem;
       }
@@ -236,7 +236,7 @@ public final class OffsetFile implements Closeable {
   public void close() throws IOException {
     synchronized (forcing) {
       try {
-        force();
+        fsync();
       } finally {
         synchronized (this) {
           isClosed = true;

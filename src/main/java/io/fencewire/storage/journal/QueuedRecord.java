@@ -5,7 +5,7 @@ import io.fencewire.protocol.wire.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A batch or a note that waits for the disk. */
+/** A batch or a metadata record in the write queue. */
 final class QueuedRecord {
   final SegmentKind kind;
   final long time;

@@ -3,12 +3,12 @@ package io.fencewire.storage.journal;
 import java.util.List;
 
 /**
- * What a node takes from its disk into memory when it starts.
+ * What a node loads from disk into memory when it starts.
  *
- * @param newest the last batches, in the order in which they came
- * @param known which batches there are of the last logs
+ * @param newest the last batches, in arrival order
+ * @param known the stored batches of the latest logs
  */
 public record RecoveredBatches(List<JournalRecord> newest, LogInventory known) {
-  /** Nothing was there. */
+  /** An empty journal. */
   public static final RecoveredBatches NONE = new RecoveredBatches(List.of(), new LogInventory());
 }

@@ -2,7 +2,7 @@ package io.fencewire.storage.journal;
 
 import org.jspecify.annotations.Nullable;
 
-/** A retention class: the topics that share a part of the space. Rows are compared by identity. */
+/** The topics that share one quota and one retention time. Instances are compared by identity. */
 public final class RetentionClass {
   /** Topics without a rule that this node uses. */
   public static final RetentionClass WANTED = new RetentionClass(null);
@@ -16,17 +16,17 @@ public final class RetentionClass {
     this.rule = rule;
   }
 
-  /** The rule that gives it space of its own; null for the two rows that share the rest. */
+  /** The rule that gives it space of its own; null for the two classes that share the rest. */
   public @Nullable RetentionRule rule() {
     return rule;
   }
 
   /**
-   * Which of the two shared rows loses its oldest when they are full: topics in use have three
+   * Which of the two shared classes is evicted from when they are full. Topics in use have three
    * quarters of the space, and the others have the rest.
    *
-   * @param others how much of it the others have
-   * @param max how much there is
+   * @param others the bytes that {@link #OTHERS} uses
+   * @param max the shared space
    */
   public static RetentionClass tooLarge(long others, long max) {
     return others > max / 4 ? OTHERS : WANTED;

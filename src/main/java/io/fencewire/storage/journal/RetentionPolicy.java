@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Decides what is too old for its row. At a start, a long downtime and a clock that is
+ * Decides what is too old for its retention class. At a start, a long downtime and a clock that is
  * ahead look the same. So the wall clock may hide messages, which the next start can undo, but only
  * time without jumps deletes them. docs/JOURNAL.md has the rules.
  */
@@ -27,7 +27,7 @@ final class RetentionPolicy {
   private final long startNanos;
   private final long startMillis;
 
-  // For each row, the time of this start, as far as the stored timestamps confirm it.
+  // For each retention class, the time of this start, as far as the stored timestamps confirm it.
   private final Map<RetentionClass, Long> confirmedMillis = new HashMap<>();
 
   RetentionPolicy(JournalOptions options, LongSupplier wallMillis, LongSupplier nanoTime) {
@@ -38,7 +38,7 @@ final class RetentionPolicy {
     this.startMillis = wallMillis.getAsLong();
   }
 
-  /** Examines the segments found at the start, oldest first. True if the clock hides a whole row. */
+  /** Examines the segments found at the start, oldest first. True if the clock hides a whole class. */
   boolean start(Collection<SegmentInfo> segments) {
     Map<SegmentKind, Long> ends = new HashMap<>();
     long begun = EARLIEST_MILLIS;
@@ -48,15 +48,16 @@ final class RetentionPolicy {
     for (SegmentInfo one : dated) {
       one.isBackdated = Math.max(begun, ends.getOrDefault(one.kind, 0L)) - one.to > JUMP_MILLIS;
       begun = Math.max(begun, one.from);
-      if (one.kind.row().rule() == null) { // a rule's segments overlap if they came from both rows
+      if (one.kind.retentionClass().rule()
+          == null) { // a rule's segments overlap if they came from both classes
         ends.merge(one.kind, one.to, Math::max);
       }
     }
     boolean hides = false;
-    for (RetentionClass row : options.rows()) {
-      long keepMillis = options.keepMillis(row);
+    for (RetentionClass retentionClass : options.retentionClasses()) {
+      long keepMillis = options.keepMillis(retentionClass);
       long confirmed = confirmedStart(dated, keepMillis);
-      confirmedMillis.put(row, confirmed);
+      confirmedMillis.put(retentionClass, confirmed);
       hides |= startMillis - confirmed > Math.max(keepMillis, JUMP_MILLIS);
     }
     return hides;
@@ -98,7 +99,7 @@ final class RetentionPolicy {
         || Math.abs(wallMillis.getAsLong() - begunMillis - age) > JUMP_MILLIS;
   }
 
-  /** Notes a write to a segment. */
+  /** Records a write to a segment. */
   void written(SegmentInfo segment) {
     segment.writtenUptimeMillis = uptimeMillis();
     segment.writtenMillis = wallMillis.getAsLong();
@@ -106,7 +107,7 @@ final class RetentionPolicy {
   }
 
   private long keepMillis(SegmentInfo segment) {
-    return options.keepMillis(segment.kind.row());
+    return options.keepMillis(segment.kind.retentionClass());
   }
 
   /** The time since a record's timestamp, without the jumps of the clock that are known. */
@@ -139,13 +140,14 @@ final class RetentionPolicy {
         || (!segment.isBackdated && now - time > keepMillis);
   }
 
-  /** The segments to delete. One with future timestamps goes with the next one of its row. */
+  /** The segments to delete. One with future timestamps expires with the next one of its class. */
   List<SegmentInfo> deletable(Collection<SegmentInfo> newestFirst) {
     Set<SegmentKind> kinds = new HashSet<>();
     List<SegmentInfo> expired = new ArrayList<>();
     for (SegmentInfo one : newestFirst) {
       long now = Math.min(
-          now(startMillis), now(confirmedMillis.getOrDefault(one.kind.row(), startMillis)));
+          now(startMillis),
+          now(confirmedMillis.getOrDefault(one.kind.retentionClass(), startMillis)));
       if (!one.isOpen()
           && ((one.to > now && kinds.contains(one.kind)) || isExpired(one, one.to, now))) {
         expired.add(one);

@@ -20,7 +20,7 @@ final class SegmentInfo {
   final long number;
   private final String stem;
   SegmentKind kind;
-  int mark;
+  int syncMarker;
   long bytes;
 
   /** The lowest and the highest timestamp of its records. */
@@ -93,7 +93,7 @@ final class SegmentInfo {
   }
 
   void update(SegmentSummary summary) {
-    mark = summary.mark;
+    syncMarker = summary.syncMarker;
     bytes = summary.bytes;
     from = summary.from;
     to = summary.to;

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the intact records of a file, one after the other, whatever is between them: each batch is
- * signed by itself, so what stands behind a damaged place is as good as what stands before it.
+ * Reads the intact records of a segment in order, and skips damage. Each batch has its own
+ * signature, so the records after damaged bytes are as trustworthy as those before.
  */
 final class SegmentReader implements Closeable {
   /** After a kill, the last block of a file ends with zeros where nothing was written yet. */
@@ -21,10 +21,10 @@ final class SegmentReader implements Closeable {
 
   private final StorageDirectory.Input in;
   private final long end;
-  private final int mark;
+  private final int syncMarker;
   private byte[] bytes; // a long record makes it longer
   private ByteBuffer view;
-  private long base; // the place in the file at which the bytes begin
+  private long base; // the file offset of the buffer's first byte
   private int at;
   private int limit;
   private int body;
@@ -46,19 +46,19 @@ final class SegmentReader implements Closeable {
       this.end = in.size();
       bytes = new byte[(int) Math.min(end, SegmentWriter.PIECE / 4)];
       view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-      fill(SegmentWriter.HEAD);
+      fill(SegmentWriter.HEADER_SIZE);
     } catch (IOException problem) {
       in.close();
       throw problem;
     }
-    this.mark = SegmentWriter.mark(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
-    this.at = SegmentWriter.HEAD;
-    this.good = mark == 0 ? 0 : SegmentWriter.HEAD;
+    this.syncMarker = SegmentWriter.syncMarker(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
+    this.at = SegmentWriter.HEADER_SIZE;
+    this.good = syncMarker == 0 ? 0 : SegmentWriter.HEADER_SIZE;
   }
 
-  /** Goes to the next record; false if there is none. */
+  /** Advances to the next record; false if there is none. */
   boolean next() throws IOException {
-    while (mark != 0) {
+    while (syncMarker != 0) {
       if (limit - at < SegmentWriter.RECORD) {
         if (!fill(SegmentWriter.RECORD)) {
           break;
@@ -66,7 +66,7 @@ final class SegmentReader implements Closeable {
         continue;
       }
       int size = view.getInt(at + 4);
-      boolean mayBe = view.getInt(at) == mark && size > 0 && size <= SegmentWriter.BODY_MAX;
+      boolean mayBe = view.getInt(at) == syncMarker && size > 0 && size <= SegmentWriter.BODY_MAX;
       if (mayBe && limit - at < SegmentWriter.RECORD + size && fill(SegmentWriter.RECORD + size)) {
         continue;
       }
@@ -95,9 +95,9 @@ final class SegmentReader implements Closeable {
   }
 
   /**
-   * Moves what is left to the front, and reads more behind it; false at the end of the file.
+   * Compacts the buffer and reads more; false at the end of the file.
    *
-   * @param need so many bytes have to fit in
+   * @param need how many bytes the buffer must hold
    */
   private boolean fill(int need) throws IOException {
     byte[] other = need > bytes.length ? new byte[need] : bytes;
@@ -109,8 +109,8 @@ final class SegmentReader implements Closeable {
     base += at;
     limit -= at;
     at = 0;
-    int room = (int) Math.min(bytes.length - limit, end - base - limit);
-    int read = room <= 0 ? -1 : in.read(view.limit(limit + room).position(limit), base + limit);
+    int free = (int) Math.min(bytes.length - limit, end - base - limit);
+    int read = free <= 0 ? -1 : in.read(view.limit(limit + free).position(limit), base + limit);
     view.clear();
     limit += Math.max(0, read);
     return read > 0;
@@ -138,10 +138,10 @@ final class SegmentReader implements Closeable {
   }
 
   /** The batch of an entry, whose record should be at this index; null if it is damaged. */
-  static @Nullable Batch batchAt(ByteBuffer bytes, int at, IndexEntry entry, int mark) {
+  static @Nullable Batch batchAt(ByteBuffer bytes, int at, IndexEntry entry, int syncMarker) {
     int body = at + SegmentWriter.RECORD;
     boolean isIntact = body + entry.size() <= bytes.limit()
-        && bytes.getInt(at) == mark
+        && bytes.getInt(at) == syncMarker
         && bytes.getInt(at + 4) == entry.size()
         && bytes.getInt(at + 8) == SegmentWriter.crc(entry.offset(), bytes, at, entry.size());
     int from = bytes.arrayOffset() + body;
@@ -164,8 +164,8 @@ final class SegmentReader implements Closeable {
     return base + body - SegmentWriter.RECORD;
   }
 
-  int mark() {
-    return mark;
+  int syncMarker() {
+    return syncMarker;
   }
 
   long size() {
@@ -188,7 +188,7 @@ final class SegmentReader implements Closeable {
     return view.getLong(body - 9);
   }
 
-  /** What it says. */
+  /** The body of the current record. */
   ByteReader body() {
     return new ByteReader(bytes, body, body + length);
   }

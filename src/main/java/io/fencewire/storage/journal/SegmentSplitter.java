@@ -40,7 +40,7 @@ final class SegmentSplitter {
 
   /** Numbers are the order of eviction. So all later segments get new ones too, the newest first. */
   void run() throws IOException {
-    if (options.rules().rows().isEmpty()) {
+    if (options.rules().retentionClasses().isEmpty()) {
       return;
     }
     List<SegmentInfo> later = new ArrayList<>();
@@ -72,17 +72,17 @@ final class SegmentSplitter {
         rename(segment, new SegmentInfo(nextNumber, segment.kind));
       }
     }
-    disk.forceNames();
+    disk.fsyncDirectory();
   }
 
   /** Whether it mixes a rule's topics with anything else, or is too large a part of its rule. */
   private boolean needsSplit(SegmentInfo segment) throws IOException {
     SegmentSummary summary = store.examine(segment);
     segment.update(summary);
-    RetentionClass row = segment.kind.row();
-    return row.rule() == null
-        ? summary.logs.stream().anyMatch(log -> options.rules().row(log.topic()) != null)
-        : summary.bytes > 2 * (options.segmentBytes(row) + Batch.SIZE_MAX);
+    RetentionClass retentionClass = segment.kind.retentionClass();
+    return retentionClass.rule() == null
+        ? summary.logs.stream().anyMatch(log -> options.rules().retentionClass(log.topic()) != null)
+        : summary.bytes > 2 * (options.segmentBytes(retentionClass) + Batch.SIZE_MAX);
   }
 
   private void rename(SegmentInfo segment, SegmentInfo renamed) throws IOException {
@@ -93,24 +93,24 @@ final class SegmentSplitter {
   }
 
   private void split(SegmentInfo segment) throws IOException {
-    long lastRoll = nextNumber + PARTS_MAX - options.rules().rows().size() - 2;
+    long lastRoll = nextNumber + PARTS_MAX - options.rules().retentionClasses().size() - 2;
     try (SegmentReader reader = new SegmentReader(disk.open(segment.name()))) {
       while (reader.next()) {
         Batch batch = reader.batch();
         if (batch != null) {
-          RetentionClass row =
-              Objects.requireNonNullElse(options.rules().row(batch.topic()), segment.kind.row());
-          SegmentWriter part = part(row, segment, reader);
+          RetentionClass retentionClass = Objects.requireNonNullElse(
+              options.rules().retentionClass(batch.topic()), segment.kind.retentionClass());
+          SegmentWriter part = part(retentionClass, segment, reader);
           part.putBatch(batch, reader.time(), reader.order());
-          if (row.rule() != null
-              && part.size() >= options.segmentBytes(row)
+          if (retentionClass.rule() != null
+              && part.size() >= options.segmentBytes(retentionClass)
               && nextNumber < lastRoll) {
-            part.force();
-            parts.remove(row);
+            part.fsync();
+            parts.remove(retentionClass);
             part.close();
           }
         } else if (reader.kind() == SegmentWriter.NOTE
-            && segment.kind.row() == RetentionClass.WANTED) {
+            && segment.kind.retentionClass() == RetentionClass.WANTED) {
           ByteReader in = reader.body();
           byte[] body = in.array(in.remaining(), "note");
           part(RetentionClass.WANTED, segment, reader)
@@ -118,30 +118,30 @@ final class SegmentSplitter {
         }
       }
       for (SegmentWriter part : parts.values()) {
-        part.force();
+        part.fsync();
       }
     } catch (WireException impossible) {
       throw new IOException(impossible);
     } finally {
       closeParts();
     }
-    disk.forceNames();
+    disk.fsyncDirectory();
     disk.delete(segment.indexName());
     disk.delete(segment.name());
   }
 
-  private SegmentWriter part(RetentionClass row, SegmentInfo source, SegmentReader reader)
-      throws IOException {
-    SegmentWriter part = parts.get(row);
+  private SegmentWriter part(
+      RetentionClass retentionClass, SegmentInfo source, SegmentReader reader) throws IOException {
+    SegmentWriter part = parts.get(retentionClass);
     if (part == null) {
       SegmentInfo info =
-          new SegmentInfo(nextNumber++, new SegmentKind(row, source.kind.isFetched()));
-      part = new SegmentWriter(disk.create(info.name()), info.number, store.newMark());
-      parts.put(row, part);
+          new SegmentInfo(nextNumber++, new SegmentKind(retentionClass, source.kind.isFetched()));
+      part = new SegmentWriter(disk.create(info.name()), info.number, store.newSyncMarker());
+      parts.put(retentionClass, part);
       part.putPreamble(
           info.kind, Objects.requireNonNullElse(reader.network(), Bytes.EMPTY), source.from);
-      // An empty note dates it like its source. Else overlapping times would look like a wrong
-      // clock.
+      // An empty metadata record dates it like its source. Else overlapping times would look like a
+      // wrong clock.
       ByteWriter note = new ByteWriter(Long.BYTES);
       SegmentSummary.encodeNote("", Bytes.EMPTY, note);
       part.put(SegmentWriter.NOTE, source.from, note.size(), out -> out.put(note.toArray()));

@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 final class SegmentStore {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
 
-  /** How many notes there are: the last ones. Each file begins with them, and has to have room. */
+  /**
+   * The limit of metadata records; the newest are retained. Each segment begins with all of them,
+   * so they must fit.
+   */
   private static final int NOTES_MAX = 10_000;
 
   private static final int BYTES_FOR_NOTE = 8 * 1024;
@@ -112,12 +115,15 @@ final class SegmentStore {
 
   /** No file names its rule, because rules change. A segment with only a rule's topics is its. */
   private RetentionClass rowOf(SegmentInfo segment, SegmentSummary summary) {
-    RetentionClass shared = summary.isFetchedOthers ? RetentionClass.OTHERS : segment.kind.row();
-    List<RetentionClass> rows = summary.logs.stream()
-        .map(log -> Objects.requireNonNullElse(options.rules().row(log.topic()), shared))
+    RetentionClass shared =
+        summary.isFetchedOthers ? RetentionClass.OTHERS : segment.kind.retentionClass();
+    List<RetentionClass> retentionClasses = summary.logs.stream()
+        .map(log -> Objects.requireNonNullElse(options.rules().retentionClass(log.topic()), shared))
         .distinct()
         .toList();
-    return rows.size() == 1 && !segment.kind.equals(SegmentKind.WANTED) ? rows.get(0) : shared;
+    return retentionClasses.size() == 1 && !segment.kind.equals(SegmentKind.WANTED)
+        ? retentionClasses.get(0)
+        : shared;
   }
 
   private void load(SegmentInfo segment, Map<PeerId, PeerId> authors) throws IOException {
@@ -136,8 +142,8 @@ final class SegmentStore {
   /** A killed process may have left records in the page cache alone. They are about to count as durable. */
   private void fsync(SegmentInfo segment) {
     try (StorageDirectory.Output file = disk.update(segment.name())) {
-      file.force();
-      disk.forceNames();
+      file.fsync();
+      disk.fsyncDirectory();
     } catch (IOException problem) {
       failures.report("fsync a recovered segment", problem);
     }
@@ -155,7 +161,8 @@ final class SegmentStore {
     }
     try (StorageDirectory.Input file = disk.open(segment.name())) {
       return file.size() == summary.bytes
-              && SegmentWriter.mark(file.readAt(0, SegmentWriter.HEAD)) == summary.mark
+              && SegmentWriter.syncMarker(file.readAt(0, SegmentWriter.HEADER_SIZE))
+                  == summary.syncMarker
           ? summary
           : null;
     }
@@ -194,7 +201,7 @@ final class SegmentStore {
         }
         summary.isFetchedOthers |= reader.kind() == SegmentWriter.FETCHED_OTHERS;
       }
-      summary.mark = reader.mark();
+      summary.syncMarker = reader.syncMarker();
       summary.bytes = reader.size();
       summary.damaged = reader.damaged();
     }
@@ -279,8 +286,7 @@ final class SegmentStore {
       }
       failures.report(
           "read a stored message",
-          new IOException(
-              bytes + " bytes of " + segment.name() + " are damaged and were skipped"));
+          new IOException(bytes + " bytes of " + segment.name() + " are damaged and were skipped"));
     }
   }
 
@@ -297,7 +303,7 @@ final class SegmentStore {
     return ++lastNumber;
   }
 
-  int newMark() {
+  int newSyncMarker() {
     return context.random().nextInt() | 1;
   }
 
@@ -318,7 +324,7 @@ final class SegmentStore {
     }
   }
 
-  /** Somebody may have deleted files. No segment is open. */
+  /** Drops segments whose files were deleted from outside. No segment is open. */
   void removeMissing() {
     index.segments().stream()
         .filter(one -> !disk.has(one.name()))
@@ -336,7 +342,7 @@ final class SegmentStore {
     }
   }
 
-  /** Deletes expired segments, then the oldest of the row that has more than its share. */
+  /** Deletes expired segments, then the oldest of the retention class that has more than its share. */
   void tidy() {
     synchronized (index) {
       for (SegmentInfo one : expired()) {
@@ -362,11 +368,12 @@ final class SegmentStore {
 
   private void evict(Map<SegmentInfo, Long> indexSizes) {
     Map<RetentionClass, Long> extra = new HashMap<>();
-    indexSizes.forEach((segment, size) -> extra.merge(segment.kind.row(), size, Long::sum));
+    indexSizes.forEach(
+        (segment, size) -> extra.merge(segment.kind.retentionClass(), size, Long::sum));
     synchronized (index) {
       for (SegmentInfo one = eviction.surplus(extra); one != null; one = eviction.surplus(extra)) {
         remove(one, Removal.DISCARDED);
-        extra.merge(one.kind.row(), -indexSizes.getOrDefault(one, 0L), Long::sum);
+        extra.merge(one.kind.retentionClass(), -indexSizes.getOrDefault(one, 0L), Long::sum);
       }
     }
     tryDeleteRemoved();
@@ -387,7 +394,7 @@ final class SegmentStore {
       all = List.copyOf(toDelete);
     }
     if (all.stream().anyMatch(SegmentInfo::hasMessages)) {
-      saveState(); // floors first; on a full disk the segments go all the same
+      saveState(); // floors first; on a full disk the segments are deleted anyway
     }
     IOException failure = null;
     for (SegmentInfo segment : all) {
@@ -430,9 +437,9 @@ final class SegmentStore {
     return retention.deletable(all);
   }
 
-  // Notes.
+  // Metadata records.
 
-  /** Whether expired messages stay on disk only for the notes in their segment. */
+  /** Whether expired messages stay on disk only for the metadata records in their segment. */
   boolean notesBlockExpiry() {
     synchronized (index) {
       SegmentInfo last = index.lastNotes();
@@ -440,7 +447,7 @@ final class SegmentStore {
     }
   }
 
-  /** The last note of each name. */
+  /** The last metadata record of each name. */
   Map<String, Bytes> notes() {
     synchronized (index) {
       notes.values().removeIf(note -> note.size() == 0);

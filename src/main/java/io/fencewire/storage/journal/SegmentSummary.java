@@ -20,7 +20,7 @@ final class SegmentSummary {
 
   final List<LogExtents> logs = new ArrayList<>();
   final Map<String, Bytes> notes = new LinkedHashMap<>();
-  int mark;
+  int syncMarker;
   long bytes;
   long from = Long.MAX_VALUE;
   long to;
@@ -35,7 +35,7 @@ final class SegmentSummary {
   }
 
   void encode(ByteWriter out) {
-    out.u32(Integer.toUnsignedLong(mark)).u64(bytes).u64(from).u64(to).u64(newestBatch);
+    out.u32(Integer.toUnsignedLong(syncMarker)).u64(bytes).u64(from).u64(to).u64(newestBatch);
     out.u64(foreign).u64(damaged).u8(isFetchedOthers ? 1 : 0).u32(notes.size());
     notes.forEach((name, note) -> encodeNote(name, note, out));
     out.u32(logs.size());
@@ -55,7 +55,7 @@ final class SegmentSummary {
 
   static SegmentSummary decode(SegmentInfo segment, ByteReader in) throws WireException {
     SegmentSummary summary = new SegmentSummary();
-    summary.mark = (int) in.u32("mark");
+    summary.syncMarker = (int) in.u32("mark");
     summary.bytes = in.u64("size");
     summary.from = in.u64("first time");
     summary.to = in.u64("last time");

@@ -9,18 +9,15 @@ import java.nio.ByteOrder;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/**
- * A file of the journal while it is written: a head, and records one behind the other.
- * docs/JOURNAL.md has the format.
- */
+/** Writes one segment file: a header, then appended records. docs/JOURNAL.md has the format. */
 final class SegmentWriter implements Closeable {
   /** The version of the format. */
   static final int FORMAT = 1;
 
-  /** A record with a batch: its age when it came, and then the batch as it came. */
+  /** A record with a batch: its age on arrival, then the batch as received. */
   static final int BATCH = 1;
 
-  /** A record with a note: the length of its name, the name, and what it says. */
+  /** A metadata record: the length of its name, the name, and the value. */
   static final int NOTE = 2;
 
   /** A record with the id of the network to which the batches of the file belong. */
@@ -32,13 +29,13 @@ final class SegmentWriter implements Closeable {
   /** A record that says that the fetched batches of the file are of topics not in use. */
   static final int FETCHED_OTHERS = 5;
 
-  /** How many bytes the head has. */
-  static final int HEAD = 28;
+  /** The size of the file header. */
+  static final int HEADER_SIZE = 28;
 
-  /** How many bytes a record has in front of its body. */
+  /** The size of a record's header. */
   static final int RECORD = 21;
 
-  /** Records are written and read in pieces of up to so many bytes, unless one is longer. */
+  /** Records are written and read in chunks of up to this size, unless one is longer. */
   static final int PIECE = 256 * 1024;
 
   /** The longest body. */
@@ -47,26 +44,26 @@ final class SegmentWriter implements Closeable {
   private static final long MAGIC = 0x6c6e72756f6a7766L; // "fwjournl"
 
   private final StorageDirectory.Output out;
-  private final int mark;
+  private final int syncMarker;
   private final OrderKeys keys = new OrderKeys();
   private ByteBuffer piece;
 
-  // Where the piece begins in the file: at a block, whose begin may have been written before.
+  // The chunk's file offset. It is block-aligned, so its first bytes may have been written before.
   private long base;
   private boolean isWritten;
-  private long forced;
+  private long fsyncedSize;
 
   /**
-   * Begins one.
+   * Starts a segment.
    *
    * @param number grows with each file
-   * @param mark drawn at random, and not 0: it tells records of this file from all other bytes
+   * @param syncMarker random, and not 0; it distinguishes this file's records from all other bytes
    */
-  SegmentWriter(StorageDirectory.Output out, long number, int mark) {
+  SegmentWriter(StorageDirectory.Output out, long number, int syncMarker) {
     this.out = out;
-    this.mark = mark;
+    this.syncMarker = syncMarker;
     this.piece = piece(PIECE / 64);
-    piece.putLong(MAGIC).putInt(FORMAT).putInt(mark).putLong(number);
+    piece.putLong(MAGIC).putInt(FORMAT).putInt(syncMarker).putLong(number);
     piece.putInt(crc(piece, 0, piece.position()));
   }
 
@@ -85,23 +82,24 @@ final class SegmentWriter implements Closeable {
     return (int) crc.getValue();
   }
 
-  /** The mark of the file with this head; 0 if it is none of ours. */
-  static int mark(ByteBuffer head) {
-    boolean ours = head.remaining() >= HEAD
-        && head.getLong(0) == MAGIC
-        && head.getInt(Long.BYTES) == FORMAT
-        && head.getInt(HEAD - Integer.BYTES) == crc(head, 0, HEAD - Integer.BYTES);
-    return ours ? head.getInt(Long.BYTES + Integer.BYTES) : 0;
+  /** The sync marker in this file header; 0 if it is no valid segment header. */
+  static int syncMarker(ByteBuffer header) {
+    boolean ours = header.remaining() >= HEADER_SIZE
+        && header.getLong(0) == MAGIC
+        && header.getInt(Long.BYTES) == FORMAT
+        && header.getInt(HEADER_SIZE - Integer.BYTES)
+            == crc(header, 0, HEADER_SIZE - Integer.BYTES);
+    return ours ? header.getInt(Long.BYTES + Integer.BYTES) : 0;
   }
 
   /**
-   * The check sum of a record: over its place in the file, so that old blocks which a crash has
-   * brought back are not taken for records, and all behind the sum itself.
+   * The checksum of a record. It covers all bytes after the checksum field, and the record's file
+   * offset, so that stale blocks after a crash are not taken for records.
    */
-  static int crc(long place, ByteBuffer bytes, int record, int body) {
+  static int crc(long offset, ByteBuffer bytes, int record, int body) {
     CRC32C crc = new CRC32C();
     for (int i = 0; i < Long.BYTES; i++) {
-      crc.update((int) (place >>> (8 * i)));
+      crc.update((int) (offset >>> (8 * i)));
     }
     crc.update(bytes.slice(record + 12, RECORD - 12 + body));
     return (int) crc.getValue();
@@ -127,7 +125,7 @@ final class SegmentWriter implements Closeable {
       piece = piece(Math.max(grown, before.remaining() + RECORD + length)).put(before);
     }
     int at = piece.position();
-    piece.putInt(mark).putInt(length).putInt(0).putLong(time).put((byte) kind);
+    piece.putInt(syncMarker).putInt(length).putInt(0).putLong(time).put((byte) kind);
     body.accept(piece);
     isWritten = false;
     piece.putInt(at + 8, crc(base + at, piece, at, length));
@@ -169,14 +167,14 @@ final class SegmentWriter implements Closeable {
     isWritten = true;
   }
 
-  /** All that was put here is on the disk from now on. */
-  void force() throws IOException {
+  /** Writes and fsyncs all records appended so far. */
+  void fsync() throws IOException {
     flush();
-    out.force();
-    forced = size();
+    out.fsync();
+    fsyncedSize = size();
   }
 
-  /** How long the file is. */
+  /** The size of the file. */
   long size() {
     return base + piece.position();
   }
@@ -184,7 +182,7 @@ final class SegmentWriter implements Closeable {
   @Override
   public void close() throws IOException {
     try {
-      out.truncate(forced); // the rest is written again, to another file
+      out.truncate(fsyncedSize); // the rest is written again, to another file
     } finally {
       out.close();
     }

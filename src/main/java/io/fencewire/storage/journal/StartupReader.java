@@ -28,7 +28,7 @@ final class StartupReader {
   }
 
   Inventory inventory(BatchReader reader) throws IOException {
-    index.takeRemoved(); // nobody was told of these batches
+    index.takeRemoved(); // no other node knows of these batches
     List<LogSummary> logs = new ArrayList<>();
     for (LogLocations log : index.logs()) {
       long time = log.firstTime;
@@ -56,10 +56,10 @@ final class StartupReader {
     ArrayDeque<JournalRecord> merged = merge(
         newest(newestFirst, RetentionClass.WANTED, bytes),
         newest(newestFirst, RetentionClass.OTHERS, bytes));
-    List<RetentionClass> rules = store.options.rules().rows();
-    for (RetentionClass row : rules) { // they share one budget
+    List<RetentionClass> rules = store.options.rules().retentionClasses();
+    for (RetentionClass retentionClass : rules) { // they share one budget
       long share = bytes / rules.size();
-      ArrayDeque<JournalRecord> batches = newest(newestFirst, row, share);
+      ArrayDeque<JournalRecord> batches = newest(newestFirst, retentionClass, share);
       long size = batches.stream().mapToLong(one -> one.batch().size()).sum();
       while (size > share && batches.size() > 1) {
         size -= batches.remove().batch().size();
@@ -98,11 +98,11 @@ final class StartupReader {
   }
 
   private ArrayDeque<JournalRecord> newest(
-      List<SegmentInfo> newestFirst, RetentionClass row, long bytes) throws IOException {
+      List<SegmentInfo> newestFirst, RetentionClass retentionClass, long bytes) throws IOException {
     ArrayDeque<SegmentInfo> chosen = new ArrayDeque<>();
     long left = bytes;
     for (SegmentInfo segment : newestFirst) {
-      if (segment.kind.row() == row && left > 0) {
+      if (segment.kind.retentionClass() == retentionClass && left > 0) {
         left -= segment.bytes;
         chosen.addFirst(segment);
       }

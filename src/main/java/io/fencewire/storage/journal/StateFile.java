@@ -213,7 +213,7 @@ final class StateFile {
     }
     try (StorageDirectory.Output file = disk.update(NAME)) {
       file.write(ByteBuffer.wrap(changes), size);
-      file.force();
+      file.fsync();
     } catch (NoSuchFileException deleted) {
       return false;
     }

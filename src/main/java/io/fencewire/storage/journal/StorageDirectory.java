@@ -8,9 +8,9 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The folder of the journal, offset and table files. The methods block. */
+/** The directory of the journal, offset and table files. The methods block. */
 public interface StorageDirectory extends Closeable {
-  /** Locks a folder, and creates it if it is missing. Fails if another node uses it. */
+  /** Locks a directory, and creates it if it is missing. Fails if another node uses it. */
   static StorageDirectory folder(Path path) throws IOException {
     return new FileSystemDirectory(path);
   }
@@ -18,10 +18,10 @@ public interface StorageDirectory extends Closeable {
   /** The names of all files. */
   List<String> names() throws IOException;
 
-  /** A new file, which is written from its begin to its end. What had its name is gone. */
+  /** Creates a file that is written sequentially. It replaces any file of that name. */
   Output create(String name) throws IOException;
 
-  /** Writes a short file at once. A power cut may take it. */
+  /** Writes a short file without fsync. A power cut may lose it. */
   void write(String name, byte[] content) throws IOException;
 
   /** Replaces a file atomically and durably. */
@@ -61,30 +61,30 @@ public interface StorageDirectory extends Closeable {
   /** False only if the file is known to be missing. */
   boolean has(String name);
 
-  /** From now on a power cut changes nothing about the names of files. */
-  void forceNames() throws IOException;
+  /** Fsyncs the directory, so that file names survive a power cut. */
+  void fsyncDirectory() throws IOException;
 
   /** A file that grows at its end. */
   interface Output extends Closeable {
-    /** What is written begins at a multiple of this, and is as long as one. */
+    /** The block size. The offset and length of each write are multiples of it. */
     int block();
 
-    /** Writes at this place, over what is there. */
+    /** Writes at this offset, over any existing bytes. */
     void write(ByteBuffer bytes, long position) throws IOException;
 
-    /** Cuts off what is behind so many bytes. */
+    /** Truncates the file to this size. */
     void truncate(long size) throws IOException;
 
-    /** From now on a power cut changes nothing about what was written. */
-    void force() throws IOException;
+    /** Fsyncs the file, so that its content survives a power cut. */
+    void fsync() throws IOException;
   }
 
   /** A file that is read. */
   interface Input extends Closeable {
-    /** Reads some bytes from a place on; -1 if there are none. */
+    /** Reads some bytes at this offset; -1 at the end of the file. */
     int read(ByteBuffer into, long position) throws IOException;
 
-    /** Reads so many bytes, or fewer at the end of the file, into a little-endian buffer. */
+    /** Reads this many bytes, or fewer at the end of the file, into a little-endian buffer. */
     default ByteBuffer readAt(long position, int length) throws IOException {
       ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
       int count = 0;

@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration tells a node to store, and the row that each retention rule has. */
+/** The configured storage rules, and the retention class of each retention rule. */
 public final class StorageRules {
   /** No rule and no table. */
   public static final StorageRules NONE = new StorageRules(List.of(), List.of());
 
   private final List<RetentionRule> retention;
   private final List<TableRule> tables;
-  private final List<RetentionClass> rows;
+  private final List<RetentionClass> retentionClasses;
   private final TreeMap<String, RetentionClass> byStem = new TreeMap<>();
   private final Set<String> tableTopics;
 
@@ -24,22 +24,23 @@ public final class StorageRules {
   public StorageRules(List<RetentionRule> retention, List<TableRule> tables) {
     this.retention = List.copyOf(retention);
     this.tables = List.copyOf(tables);
-    this.rows = retention.stream().map(RetentionClass::new).toList();
+    this.retentionClasses = retention.stream().map(RetentionClass::new).toList();
     this.tableTopics = tables.stream().map(TableRule::topic).collect(Collectors.toSet());
-    rows.forEach(row -> byStem.put(Objects.requireNonNull(row.rule()).stem(), row));
+    retentionClasses.forEach(retentionClass ->
+        byStem.put(Objects.requireNonNull(retentionClass.rule()).stem(), retentionClass));
   }
 
   public List<TableRule> tables() {
     return tables;
   }
 
-  /** One row for each retention rule. */
-  public List<RetentionClass> rows() {
-    return rows;
+  /** One retention class for each retention rule. */
+  public List<RetentionClass> retentionClasses() {
+    return retentionClasses;
   }
 
-  /** The row of the rule that matches a topic; null if none does. */
-  public @Nullable RetentionClass row(String topic) {
+  /** The retention class of the rule that matches a topic; null if none does. */
+  public @Nullable RetentionClass retentionClass(String topic) {
     Map.Entry<String, RetentionClass> nearest = byStem.floorEntry(topic);
     return nearest != null
             && Objects.requireNonNull(nearest.getValue().rule()).matches(topic)

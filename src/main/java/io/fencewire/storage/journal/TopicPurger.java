@@ -25,7 +25,7 @@ final class TopicPurger {
     this.topic = topic;
   }
 
-  /** The segments with the least to keep go first, to free space. */
+  /** Rewrites the segments with the least remaining data first, to free space. */
   void run() throws IOException {
     List<SegmentInfo> affected;
     synchronized (store.index) {
@@ -69,7 +69,7 @@ final class TopicPurger {
       }
     }
     store.deleteRemoved();
-    disk.forceNames();
+    disk.fsyncDirectory();
     store.state.save();
   }
 
@@ -88,7 +88,7 @@ final class TopicPurger {
     byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
     try (SegmentReader reader = new SegmentReader(disk.open(segment.name()));
         SegmentWriter copy =
-            new SegmentWriter(disk.create(draft), segment.number, store.newMark())) {
+            new SegmentWriter(disk.create(draft), segment.number, store.newSyncMarker())) {
       while (reader.next()) {
         Batch batch = reader.batch();
         if (reader.isBatch(utf8) || reader.kind() == SegmentWriter.ORDER) {
@@ -102,7 +102,7 @@ final class TopicPurger {
           copy.put(reader.kind(), reader.time(), body.length, out -> out.put(body));
         }
       }
-      copy.force();
+      copy.fsync();
       store.countDamage(segment, reader.damaged() - segment.damaged);
     } catch (WireException impossible) {
       throw new IOException(impossible);

@@ -1,5 +1,6 @@
 /**
- * The journal on disk: the messages that a node has heard, in files. It knows no peer and no bus.
+ * Persistence: append-only segment files with an index, retention and eviction, and the offset files
+ * of readers. It knows neither peers nor the event bus.
  */
 @NullMarked
 package io.fencewire.storage.journal;

@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks other nodes for acknowledgements: at once for a caller that waits and for a node that closes,
- * and in the background for own messages without a copy.
+ * Requests acknowledgements from other nodes: immediately for a waiting caller and for a closing
+ * node, and in the background for own messages without a copy.
  */
 final class AckClient {
   /** Replicas fsync once a second, so a background request that waits this long finds it done. */
@@ -64,7 +64,7 @@ final class AckClient {
   private final Set<PeerState> inBackground = new LinkedHashSet<>();
   private final Set<OwnLogCopies> written = new LinkedHashSet<>();
 
-  // What callers wait for, and no request has had room for yet. A scan replaces it.
+  // What callers wait for, and has not fitted into a request yet. A scan replaces it.
   private final Map<PeerState, Map<OwnLogCopies, RangeSet>> forNamed = new LinkedHashMap<>();
   private final Map<PeerState, Map<OwnLogCopies, RangeSet>> forOthers = new LinkedHashMap<>();
 
@@ -139,7 +139,7 @@ final class AckClient {
     }
   }
 
-  /** A peer has connected. It may have restarted, with another folder or release. */
+  /** A peer has connected. It may have restarted, with another directory or release. */
   void connected(PeerId id) {
     PeerState old = peers.remove(id);
     inBackground.remove(old);
@@ -275,7 +275,7 @@ final class AckClient {
     forOthers.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED, wanted));
   }
 
-  /** The reachable nodes that may have a folder. */
+  /** The reachable nodes that may have a directory. */
   private List<ReplicaState> folders() {
     return otherNodes().stream()
         .filter(one -> one.kind != StoreKind.MEMORY && !one.isDown())
@@ -452,7 +452,7 @@ final class AckClient {
           LogRange.NUMBER_MAX + 1);
       if (ack.isFinal()) {
         copy.declined.addAll(absent);
-      } else if (isReceipt) { // only a folder fetches what gossip no longer has
+      } else if (isReceipt) { // only a directory fetches what gossip no longer has
         copy.declined.addAll(absent.minus(
             reply.kind() == StoreKind.FOLDER
                 ? store.messages(log.id)
@@ -526,7 +526,9 @@ final class AckClient {
       if (!rest.isEmpty()) {
         return copy.declined.has(rest.last())
             ? "its validator or its retention has declined messages"
-            : copy.received.has(rest.last()) ? "it has not fsynced all messages" : "it has not received all messages";
+            : copy.received.has(rest.last())
+                ? "it has not fsynced all messages"
+                : "it has not received all messages";
       }
     }
     return "it has all messages";

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Tells an author which of its messages this store has received and fsynced. */
+/** Acknowledges to an author which of its messages this store has received and fsynced. */
 final class AckServer {
   /** A request waits for its messages for no longer. */
   private static final long HOLD_MILLIS = 2_000;
@@ -161,7 +161,8 @@ final class AckServer {
   private boolean isRetained(AckQuery query) {
     LogIndex log = store.signedLog(query.log());
     return store.disk() != null
-        && gossip.row(log == null ? query.topic() : log.topic.name) != RetentionClass.OTHERS;
+        && gossip.retentionClass(log == null ? query.topic() : log.topic.name)
+            != RetentionClass.OTHERS;
   }
 
   private RangeSet received(AckQuery query) {

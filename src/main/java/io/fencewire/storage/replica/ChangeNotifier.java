@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
-/** Tells connected stores, once after each listing, that the catalog has changed. */
+/** Notifies connected stores, once after each listing, that the catalog has changed. */
 final class ChangeNotifier {
   private static final int WATCHERS_MAX = 4_096;
   private static final long RETRY_MILLIS = 5_000;

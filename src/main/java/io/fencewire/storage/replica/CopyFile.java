@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 
 /** The file {@code copies.state}: what other nodes have acknowledged. docs/JOURNAL.md has its layout. */
 public final class CopyFile {
-  /** Its name in the folder. */
+  /** Its name in the directory. */
   public static final String NAME = "copies.state";
 
   private static final long MAGIC = 0x736569706f637766L; // "fwcopies"

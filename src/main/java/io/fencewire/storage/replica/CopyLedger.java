@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The logs of this node, and which of their messages other nodes have. */
 final class CopyLedger {
-  /** The acknowledgement of an evicted message may be on its way for so long. */
+  /** How long the acknowledgement of an evicted message may still be in flight. */
   private static final long GRACE_MILLIS = 5_000;
 
   private static final long GRACE_ALONE_MILLIS = 100;
@@ -63,7 +63,7 @@ final class CopyLedger {
     this.save = clock.task(this::save);
   }
 
-  /** Takes over the own logs of the folder, and what was saved of their copies. */
+  /** Takes over the own logs of the directory, and what was saved of their copies. */
   void open(List<OwnLogCopies> saved) {
     expectsCopies = true;
     int evictedLogs = 0;
@@ -129,7 +129,7 @@ final class CopyLedger {
     return stores.containsKey(peer);
   }
 
-  /** A peer's copies count for no caller until {@link #resume}. It may have lost its folder. */
+  /** A peer's copies count for no caller until {@link #resume}. It may have lost its directory. */
   void suspend(PeerId peer) {
     List<OwnLogCopies> affected =
         logs.values().stream().filter(log -> log.copies.containsKey(peer)).toList();

@@ -40,7 +40,7 @@ public final class CopyTracker {
     return client.diagnose(quorum, logs);
   }
 
-  /** Takes over the own logs of the folder, and the content of {@link CopyFile} if there is one. */
+  /** Takes over the own logs of the directory, and the content of {@link CopyFile} if there is one. */
   public void open(byte @Nullable [] file) {
     List<OwnLogCopies> saved = List.of();
     try {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** What one subscriber is given in a turn, and its backpressure. */
+/** The deliveries to one subscriber in one event-loop task, and its backpressure. */
 public final class DeliveryQueue {
   /** Bytes that it may have been given and not taken. */
   public static final long CREDIT = 1024 * 1024;
@@ -29,7 +29,7 @@ public final class DeliveryQueue {
     return given - taken < CREDIT;
   }
 
-  /** The subscriber has taken so many bytes, in all. */
+  /** The subscriber has taken this many bytes, in all. */
   public void taken(long bytes) {
     taken = Math.max(taken, bytes);
   }

@@ -35,19 +35,22 @@ public interface GossipView {
   /** Whether first peers are still connecting, or a repair that is older than this is open. */
   boolean isCatchingUp(long ageMillis);
 
-  /** Whether the validator has rejected so much of a log that it is ignored. */
+  /** Whether the validator has rejected this much of a log that it is ignored. */
   boolean isMuted(LogId log);
 
   /** Whether a batch in memory only repeats transactions or solutions of another log. */
   boolean isRepeat(Batch batch);
 
   /** The retention class of a topic. */
-  RetentionClass row(String topic);
+  RetentionClass retentionClass(String topic);
 
   /** A cursor reads this topic. */
   void use(String topic);
 
-  /** Checks the signature and asks the validator, as for a live batch. Answers in a later turn. */
+  /**
+   * Checks the signature and calls the validator, as for a live batch. The result comes
+   * asynchronously.
+   */
   void validate(Batch batch, PeerId from, Consumer<Validity> result);
 
   /** A fetched batch of this log is on disk. */

@@ -77,7 +77,7 @@ public final class LocalStore {
     this.cache = new ReadCache(clock, this);
   }
 
-  /** Takes over what the folder holds. */
+  /** Takes over what the directory holds. */
   void open(BatchStore folder, Inventory inventory) {
     disk = folder;
     for (LogSummary summary : inventory.logs()) {
@@ -217,7 +217,7 @@ public final class LocalStore {
    *
    * @param isExposed whether an application sees it without a cursor
    */
-  public long addLive(Batch batch, RetentionClass row, boolean isExposed) {
+  public long addLive(Batch batch, RetentionClass retentionClass, boolean isExposed) {
     applyRemovals();
     LogIndex log = prove(batch);
     if (log == null) {
@@ -229,7 +229,7 @@ public final class LocalStore {
     }
     if (disk != null
         && !log.onDisk.has(batch.number())
-        && disk.addLive(batch, order, row, isOwn(log))) {
+        && disk.addLive(batch, order, retentionClass, isOwn(log))) {
       log.onDisk.add(batch.number());
     }
     log.liveAt = clock.now();
@@ -257,7 +257,8 @@ public final class LocalStore {
         number = unwritten.next(number + 1)) {
       StoredBatch held = inMemory(log.id, number);
       if (held == null
-          || !disk.addLive(held.batch(), held.order(), gossip.row(log.topic.name), false)) {
+          || !disk.addLive(
+              held.batch(), held.order(), gossip.retentionClass(log.topic.name), false)) {
         return;
       }
       log.onDisk.add(number);
@@ -277,8 +278,9 @@ public final class LocalStore {
         ? Math.max(0, port.wallMillis() - fetched.age()) * BatchStore.ORDER_PER_MILLI
         : log.topic.nextOrder(port.wallMillis(), fetched.age());
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
-    AddResult result =
-        disk == null ? AddResult.TOO_OLD : disk.addFetched(stored, gossip.row(batch.topic()));
+    AddResult result = disk == null
+        ? AddResult.TOO_OLD
+        : disk.addFetched(stored, gossip.retentionClass(batch.topic()));
     if (result == AddResult.STORED) {
       log.onDisk.add(batch.number());
       add(log, batch);

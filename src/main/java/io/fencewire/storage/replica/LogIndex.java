@@ -61,7 +61,7 @@ final class LogIndex {
    * What one replica lists of a log. The ranges may be shared, and are never changed.
    *
    * @param table null for the log itself, else the table that covers the ranges
-   * @param tooOld up to this batch, the ages that it gives are too high for this node's folder
+   * @param tooOld up to this batch, the ages that it gives are too high for this node's directory
    */
   record Listing(
       ReplicaState replica,
@@ -187,7 +187,7 @@ final class LogIndex {
     }
   }
 
-  /** Ages are unsigned, so one replica's word raises no floor. */
+  /** Ages have no signature, so one replica's claim raises no floor. */
   void markTooOld(ReplicaState replica, long number) {
     listings.replaceAll(one -> one.replica != replica
         ? one

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class OwnLogCopies {
   private static final int PEERS_MAX = 64;
 
-  /** A peer's acknowledgements may have so many holes. */
+  /** A peer's acknowledgements may have this many holes. */
   static final int RANGES_MAX = 1_024;
 
   final LogId id;
@@ -145,7 +145,7 @@ final class OwnLogCopies {
     return inAtLeast(quorum.copies, fsynced(quorum));
   }
 
-  /** The numbers that at least so many of the sets have. */
+  /** The numbers that at least this many of the sets have. */
   static RangeSet inAtLeast(int count, List<RangeSet> sets) {
     List<RangeSet> levels = Stream.generate(RangeSet::new).limit(count).toList();
     for (RangeSet set : sets) {

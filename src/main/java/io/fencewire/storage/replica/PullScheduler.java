@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * Decides what to pull from whom. Cursors come first. With a folder, all else above the floors
+ * Decides what to pull from whom. Cursors come first. With a directory, all else above the floors
  * follows in the background. Each replica has one pull in flight, and each log one source.
  */
 final class PullScheduler {
@@ -85,7 +85,7 @@ final class PullScheduler {
     }
   }
 
-  /** Queues a log for the background, if a replica lists something that the folder lacks. */
+  /** Queues a log for the background, if a replica lists something that the directory lacks. */
   void check(LogIndex log) {
     boolean lacks = false;
     for (LogIndex.Listing listing :
@@ -107,7 +107,7 @@ final class PullScheduler {
     deferred.remove(log);
   }
 
-  /** For each log that the folder lacks something of, the number of listed batches. */
+  /** For each log that the directory lacks something of, the number of listed batches. */
   LongStream missing() {
     return incomplete.stream().mapToLong(log -> log.missingFrom(store.floor(log) + 1));
   }
@@ -209,11 +209,11 @@ final class PullScheduler {
           ? List.of()
           : beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG));
       if (!ranges.isEmpty()) {
-        RetentionClass row = gossip.row(log.topic.name);
-        long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(row);
+        RetentionClass retentionClass = gossip.retentionClass(log.topic.name);
+        long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(retentionClass);
         if (ageMax >= 0) {
-          transfer.acceptAge(row, ageMax);
-          return transfer.add(log, listing, ranges, row, null);
+          transfer.acceptAge(retentionClass, ageMax);
+          return transfer.add(log, listing, ranges, retentionClass, null);
         }
         defer(log);
       }

@@ -45,7 +45,7 @@ final class PullTransfer {
   private final Set<LogId> lackedSpace = new HashSet<>();
   private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
   private final Map<RetentionClass, Long> ageLimits = new HashMap<>();
-  private @Nullable RetentionClass row;
+  private @Nullable RetentionClass retentionClass;
   private @Nullable TableCursor table;
   private String topic = "";
   private long sentAt;
@@ -71,16 +71,16 @@ final class PullTransfer {
   /**
    * Adds ranges of a log. Returns false if they need a request of their own.
    *
-   * @param forRow the retention class of a background pull; null for a cursor
+   * @param forClass the retention class of a background pull; null for a cursor
    * @param forTable the table that wants a snapshot; null for the log
    */
   boolean add(
       LogIndex log,
       LogIndex.Listing listing,
       List<LogRange> wanted,
-      @Nullable RetentionClass forRow,
+      @Nullable RetentionClass forClass,
       @Nullable TableCursor forTable) {
-    boolean fits = row == forRow
+    boolean fits = retentionClass == forClass
         && table == forTable
         && !asked.containsKey(log.id)
         && ranges.size() + wanted.size() <= SyncMessage.RANGES_MAX
@@ -88,7 +88,7 @@ final class PullTransfer {
     if (!ranges.isEmpty() && !fits) {
       return false;
     }
-    row = forRow;
+    retentionClass = forClass;
     table = forTable;
     topic = log.topic.name;
     RangeSet numbers = new RangeSet();
@@ -98,7 +98,7 @@ final class PullTransfer {
     return true;
   }
 
-  /** The folder takes batches of this class up to this age. */
+  /** The directory takes batches of this class up to this age. */
   void acceptAge(RetentionClass of, long ageMax) {
     ageLimits.put(of, ageMax);
   }
@@ -135,7 +135,9 @@ final class PullTransfer {
 
   void send(int window, Runnable done) {
     sentAt = clock.now();
-    long ageMax = row == null ? Long.MAX_VALUE : ageLimits.getOrDefault(row, Long.MAX_VALUE);
+    long ageMax = retentionClass == null
+        ? Long.MAX_VALUE
+        : ageLimits.getOrDefault(retentionClass, Long.MAX_VALUE);
     PullRequest request = new PullRequest(
         ranges, window, ageMax, table == null ? null : new TableName(topic, table.name()));
     port.send(

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the disk reads of all subscribers, one at a time, and keeps the results for a moment. So many
+ * Runs the disk reads of all subscribers, one at a time, and keeps the results for a moment. This many
  * readers of one topic read each batch once, and don't fill the worker pool.
  */
 final class ReadCache {
@@ -59,7 +59,7 @@ final class ReadCache {
         && find(ranges.get(0).log(), ranges.get(0).from()) == null) {
       readDisk(queue.remove());
     } else {
-      task.after(0); // a result comes in a turn of its own, as from the disk
+      task.after(0); // a result comes asynchronously, as from the disk
     }
   }
 

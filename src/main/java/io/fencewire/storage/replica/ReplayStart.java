@@ -39,7 +39,7 @@ final class ReplayStart {
         .sum());
   }
 
-  /** An offset from which a log has at least so many messages, or all that is left of it. */
+  /** An offset from which a log has at least this many messages, or all that is left of it. */
   static Position last(LogIndex log, long messages) {
     RangeSet available = log.listed();
     available.remove(log.highest + 1, RangeSet.NONE - 1);

@@ -16,7 +16,7 @@ final class ReplicaSet {
   /** Replicas without a connection that are remembered. */
   private static final int FAR_MAX = 64;
 
-  /** So many of them take part in a round. The others wait for the rotation. */
+  /** This many of them take part in a round. The others wait for the rotation. */
   static final int PARTNERS_MAX = 16;
 
   // Listed ranges in the index: of one replica at least and at most, and of all.

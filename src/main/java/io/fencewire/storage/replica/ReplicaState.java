@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Another store: whether it is reachable, how far its catalog was read, and whether it counts. */
 final class ReplicaState {
-  /** For so long after a disconnect, what it listed holds back gaps and "caught up". */
+  /** For this long after a disconnect, what it listed holds back gaps and "caught up". */
   static final long GRACE_MILLIS = 30_000;
 
   private static final long BACKOFF_MIN = 250;
@@ -102,7 +102,7 @@ final class ReplicaState {
     return isDown;
   }
 
-  /** Whether it is reachable, or was less than so long ago. */
+  /** Whether it is reachable, or was less than this long ago. */
   boolean wasUpWithin(long millis) {
     return !isDown || clock.now() - downAt < millis;
   }

@@ -75,7 +75,7 @@ public final class ReplicationEngine {
   private boolean needsReplicas;
 
   /**
-   * An empty store without a folder.
+   * An empty store without a directory.
    *
    * @param epoch differs between all starts, and is not 0
    * @param givePerSecond how many bytes other nodes may pull in a second
@@ -144,7 +144,7 @@ public final class ReplicationEngine {
     }
   }
 
-  /** The node has a folder. To be called before any batch is added. */
+  /** The node has a directory. To be called before any batch is added. */
   public void open(BatchStore disk, Inventory inventory) {
     catalog.setFolder(inventory.store());
     store.open(disk, inventory);
@@ -173,12 +173,12 @@ public final class ReplicationEngine {
 
   // Time.
 
-  /** A turn begins. */
+  /** Starts a turn, which is one event-loop task of the gossip verticle. */
   public void setTime(long nowNanos) {
     clock.setNanos(nowNanos);
   }
 
-  /** A turn ends: does what follows from it. */
+  /** Ends the turn: runs the work that its events have scheduled. */
   public void run() {
     clock.run();
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The I/O of replication. Each callback is called once, in a turn of its own. */
+/** The I/O of replication. Each callback is called once, in an event-loop task of its own. */
 public interface ReplicationPort {
   /** Sends a request to a replica. */
   void send(SendRequest request, Consumer<SyncReply> reply);

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs replica searches and rounds. All cursors that wait at the same time share one. */
 final class RoundScheduler {
-  /** For so long a finished round may justify a gap. */
+  /** For this long a finished round may justify a gap. */
   static final long VALID_MILLIS = 10_000;
 
   private static final long POLL_MILLIS = 250;
   private static final long RETRY_MILLIS = 1_000;
 
-  /** After so many failed searches in a row, the waiting cursors are told. */
+  /** After this many failed searches in a row, the waiting cursors are told. */
   private static final int QUIET_FAILURES = 3;
 
   private static final int TOPICS_MAX = 10_000;

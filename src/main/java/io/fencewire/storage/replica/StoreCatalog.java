@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the local store for other nodes: once in pages, then only what has changed. */
 final class StoreCatalog {
-  /** A page ends after so many ranges. */
+  /** A page ends after this many ranges. */
   private static final int PAGE_RANGES = 8 * SyncMessage.RANGES_MAX;
 
   /** Each batch that a validator refuses may split a range. */
@@ -39,7 +39,7 @@ final class StoreCatalog {
     this.store = epoch;
   }
 
-  /** The node has the folder with this number. */
+  /** The node has the directory with this number. */
   void setFolder(long number) {
     store = number;
     kind = StoreKind.FOLDER;
@@ -65,7 +65,7 @@ final class StoreCatalog {
     return true;
   }
 
-  /** Somebody has seen the present state, so the next change of any log is news. */
+  /** A peer has seen the present state, so the next change of any log needs a notice. */
   void markListed() {
     listedSequence = sequence;
   }

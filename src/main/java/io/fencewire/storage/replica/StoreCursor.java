@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 abstract class StoreCursor {
   private static final long POLL_MILLIS = 200;
 
-  /** For so long after its start, old messages wait for older ones that are being fetched. */
+  /** For this long after its start, old messages wait for older ones that are being fetched. */
   private static final long MERGE_MILLIS = 5_000;
 
   /** A waiting log holds back the others for no longer without progress. */
@@ -319,7 +319,7 @@ abstract class StoreCursor {
   }
 
   /**
-   * A log waits. In a new replay its stored and evicted batches keep their place in the arrival
+   * A log waits. In a new replay its stored and evicted batches keep their position in the arrival
    * order. Otherwise {@code From.after} a message that overtook them would skip them.
    */
   void awaitInOrder(CursorLogState track, long from) {

@@ -13,7 +13,7 @@ final class SyncRound {
   /** A replica that was listed before holds back an author's new run for no longer. */
   private static final long RUN_ORDER_MILLIS = 5_000;
 
-  /** A replica that was lost before it answered holds a round for so long. */
+  /** A replica that was lost before it answered holds a round for this long. */
   private static final long UNANSWERED_MILLIS = 10_000;
 
   /** What a round is for. */

@@ -68,7 +68,7 @@ class AbuseTest {
     }
 
     assertThat(await(enough.future()) - begun).isGreaterThan(1_700_000_000L);
-    assertThat(streams).hasValueBetween(1, RelayService.STREAMS_OF_ONE_MAX);
+    assertThat(streams).hasValueBetween(1, RelayService.STREAMS_PER_PEER_MAX);
   }
 
   private static void pour(PeerStream stream) {

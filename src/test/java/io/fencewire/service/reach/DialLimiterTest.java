@@ -21,7 +21,7 @@ class DialLimiterTest {
   @Test
   void thoseThatFindNoRoomWaitAndAreForgottenWhenTheyAreNotNeeded() {
     begin(0, 11);
-    assertThat(begun).hasSize(DialLimiter.AT_FIRST);
+    assertThat(begun).hasSize(DialLimiter.INITIAL_LIMIT);
 
     turns.ended(true);
     assertThat(begun).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 10);
@@ -30,17 +30,17 @@ class DialLimiterTest {
   @Test
   void whenAllAreLateFewerAreTakenAtATimeAndMoreAgainWhenTheyEndWell() {
     begin(0, 1_000);
-    for (int i = 0; i < DialLimiter.AT_FIRST; i++) {
+    for (int i = 0; i < DialLimiter.INITIAL_LIMIT; i++) {
       turns.ended(false);
     }
     int before = begun.size();
-    assertThat(before).as("one at a time").isEqualTo(DialLimiter.AT_FIRST + 1);
+    assertThat(before).as("one at a time").isEqualTo(DialLimiter.INITIAL_LIMIT + 1);
 
     turns.ended(true);
     assertThat(begun).hasSize(before + 2);
     for (int i = 0; i < 100; i++) {
       turns.ended(true);
     }
-    assertThat(begun).hasSize(before + 100 + DialLimiter.MOST);
+    assertThat(begun).hasSize(before + 100 + DialLimiter.MAX_LIMIT);
   }
 }

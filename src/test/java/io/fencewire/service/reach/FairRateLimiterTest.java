@@ -24,7 +24,7 @@ class FairRateLimiterTest {
 
   /** Until nothing waits. */
   private void run() {
-    for (long pause = pace.turn(now); pause > 0; pause = pace.turn(now)) {
+    for (long pause = pace.drain(now); pause > 0; pause = pace.drain(now)) {
       now += pause;
     }
   }
@@ -44,7 +44,7 @@ class FairRateLimiterTest {
     run();
     now += 3_600 * SECOND;
     flow("after", 100);
-    pace.turn(now);
+    pace.drain(now);
 
     assertThat(gone).filteredOn("after"::equals).hasSize(6);
   }
@@ -63,7 +63,7 @@ class FairRateLimiterTest {
   @Test
   void aWordDoesNotWaitBehindALongStream() {
     flow("long", 1_000);
-    now += pace.turn(now);
+    now += pace.drain(now);
     gone.clear();
     flow("word", 1);
     run();
@@ -103,7 +103,7 @@ class FairRateLimiterTest {
     flow("over", 1_000).clear();
     flow("next", 1);
 
-    assertThat(pace.turn(now)).isZero();
+    assertThat(pace.drain(now)).isZero();
     assertThat(gone).containsExactly("next");
   }
 }

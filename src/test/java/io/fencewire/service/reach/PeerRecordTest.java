@@ -42,7 +42,7 @@ class PeerRecordTest {
             new PeerRoute(ANN, new ListenAddress("203.0.113.8", port))))
         .toList());
 
-    assertThat(read(card.encode()).ways()).hasSize(6);
+    assertThat(read(card.encode()).routes()).hasSize(6);
   }
 
   @Test
@@ -62,14 +62,14 @@ class PeerRecordTest {
     assertThat(cards.mayDial(FOUR, PeerRecordCache.AGE_NANOS - 1)).isFalse();
     assertThat(cards.mayDial(SIX, 0)).isTrue();
     assertThat(cards.mayDial(FOUR, PeerRecordCache.AGE_NANOS)).isTrue();
-    cards.proven(FOUR);
+    cards.authenticated(FOUR);
     assertThat(cards.mayDial(FOUR, PeerRecordCache.AGE_NANOS)).isTrue();
   }
 
   @Test
   void anOldCardIsForgotten() {
     PeerRecord card = new PeerRecord(List.of(new PeerRoute(null, FOUR)));
-    cards.told(ANN, card, 0);
+    cards.add(ANN, card, 0);
 
     assertThat(cards.of(ANN, PeerRecordCache.AGE_NANOS - 1)).isEqualTo(card);
     assertThat(cards.of(ANN, PeerRecordCache.AGE_NANOS)).isNull();

@@ -81,7 +81,7 @@ class ProviderSearchTest {
   @Test
   void eightNeighboursAreAskedAtATime() {
     ProviderSearch search = search(9, false);
-    assertThat(events).hasSize(ProviderSearch.AT_ONCE);
+    assertThat(events).hasSize(ProviderSearch.CONCURRENCY);
     later(search);
 
     assertThat(events).hasSize(9);

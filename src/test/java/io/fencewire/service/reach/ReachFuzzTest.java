@@ -41,7 +41,7 @@ class ReachFuzzTest {
         address -> ReachRequestCodec.answer(address.orElse(null)).getBytes());
   }
 
-  private static byte[] encode(ReachRequestCodec.Asked asked) {
+  private static byte[] encode(ReachRequestCodec.Request asked) {
     PeerId peer = asked.peer();
     ProviderQuery wanted = asked.wanted();
     return (peer != null
@@ -80,7 +80,7 @@ class ReachFuzzTest {
     ProviderQuery wanted = new ProviderQuery(new Service("resize", false), 5);
     return Stream.of(
         card.encode(),
-        PeerRecord.question(peer),
+        PeerRecord.query(peer),
         wanted.encode(),
         ProviderQuery.offer(wanted.service(), card),
         ReachRequestCodec.DO_YOU.of(wanted).getBytes(),

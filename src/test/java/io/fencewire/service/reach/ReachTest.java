@@ -139,7 +139,7 @@ class ReachTest {
   @Test
   void syncReachesMoreNodesThanARelayHasStreamsForOnePeer() {
     Node alice = hidden(hub);
-    List<Node> others = IntStream.rangeClosed(0, RelayService.STREAMS_OF_ONE_MAX)
+    List<Node> others = IntStream.rangeClosed(0, RelayService.STREAMS_PER_PEER_MAX)
         .mapToObj(i -> hidden(hub))
         .toList();
     List<Future<Buffer>> replies = others.stream()

@@ -73,10 +73,10 @@ class ReplicaDiscoveryTest {
 
     private void asked(ProviderQuery wanted) {
       discovery.overheard(wanted.service());
-      long before = offers.heardOf(wanted.service());
+      long before = offers.offerCount(wanted.service());
       if (wanted.service().isStream() ? isReleased : isReplica) {
         after(1 + ReplySuppressor.pause(random.nextDouble()) / 1_000_000, () -> {
-          if (offers.answers(wanted, before, now * 1_000_000)) {
+          if (offers.shouldReply(wanted, before, now * 1_000_000)) {
             offer(wanted.service());
           }
         });
@@ -85,7 +85,7 @@ class ReplicaDiscoveryTest {
 
     private void offer(Service service) {
       publish(member -> {
-        member.offers.heard(service);
+        member.offers.offerReceived(service);
         if (member != this) {
           member.discovery.offered(id, service);
         }

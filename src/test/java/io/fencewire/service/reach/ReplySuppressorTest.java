@@ -42,12 +42,12 @@ class ReplySuppressorTest {
     crowd[0] = new Crowd(3, TopicMessage.OF_NODES + "cards", (node, author, body) -> {
       ReplySuppressor offers = nodes.get(node);
       if (body[0] == ProviderQuery.OFFER) {
-        offers.heard(RESIZE);
+        offers.offerReceived(RESIZE);
         return;
       }
-      long before = offers.heardOf(RESIZE);
+      long before = offers.offerCount(RESIZE);
       crowd[0].after(ReplySuppressor.pause(random.nextDouble()), () -> {
-        if (offers.answers(A_FEW, before, crowd[0].now())) {
+        if (offers.shouldReply(A_FEW, before, crowd[0].now())) {
           answered.add(author);
           crowd[0].publish(node, ProviderQuery.offer(RESIZE, new PeerRecord(List.of())));
         }
@@ -70,15 +70,15 @@ class ReplySuppressorTest {
   @Test
   void aNodeIsSilentOnceThreeOthersHaveAnswered() {
     ReplySuppressor offers = new ReplySuppressor();
-    offers.heard(RESIZE);
-    long before = offers.heardOf(RESIZE);
-    offers.heard(RESIZE);
-    offers.heard(RESIZE);
-    assertThat(new ReplySuppressor().answers(A_FEW, 0, 0)).isTrue();
-    offers.heard(RESIZE);
+    offers.offerReceived(RESIZE);
+    long before = offers.offerCount(RESIZE);
+    offers.offerReceived(RESIZE);
+    offers.offerReceived(RESIZE);
+    assertThat(new ReplySuppressor().shouldReply(A_FEW, 0, 0)).isTrue();
+    offers.offerReceived(RESIZE);
 
-    assertThat(offers.answers(A_FEW, before, 0)).isFalse();
-    assertThat(offers.answers(new ProviderQuery(RESIZE, 0), before, 0))
+    assertThat(offers.shouldReply(A_FEW, before, 0)).isFalse();
+    assertThat(offers.shouldReply(new ProviderQuery(RESIZE, 0), before, 0))
         .as("all are wanted")
         .isTrue();
   }
@@ -86,11 +86,11 @@ class ReplySuppressorTest {
   @Test
   void aNodeThatHasAnsweredIsSilentForAWhileIfOthersAreWanted() {
     ReplySuppressor offers = new ReplySuppressor();
-    assertThat(offers.answers(OTHERS, 0, 0)).isTrue();
+    assertThat(offers.shouldReply(OTHERS, 0, 0)).isTrue();
 
-    assertThat(offers.answers(OTHERS, 0, ReplySuppressor.AGAIN_NANOS - 1)).isFalse();
-    assertThat(offers.answers(OTHERS, 0, ReplySuppressor.AGAIN_NANOS)).isTrue();
-    assertThat(offers.answers(A_FEW, 0, ReplySuppressor.AGAIN_NANOS + 1))
+    assertThat(offers.shouldReply(OTHERS, 0, ReplySuppressor.AGAIN_NANOS - 1)).isFalse();
+    assertThat(offers.shouldReply(OTHERS, 0, ReplySuppressor.AGAIN_NANOS)).isTrue();
+    assertThat(offers.shouldReply(A_FEW, 0, ReplySuppressor.AGAIN_NANOS + 1))
         .as("the asker knows none")
         .isTrue();
   }
@@ -103,7 +103,7 @@ class ReplySuppressorTest {
         .filter(node -> {
           byte[] id = new byte[PeerId.SIZE];
           random.nextBytes(id);
-          return ReplySuppressor.isDrawn(PeerId.of(id), "question", odds);
+          return ReplySuppressor.isSampled(PeerId.of(id), "question", odds);
         })
         .count();
 

@@ -39,7 +39,7 @@ class RouteLookupTest {
     }
 
     @Override
-    public void take(PeerRoute way) {
+    public void tryRoute(PeerRoute way) {
       events.add(way.relay() == null ? "dial" : "through " + way.relay().toBytes()[0]);
     }
 
@@ -76,8 +76,8 @@ class RouteLookupTest {
     search.remember(OWN);
     search.answered(ANN, false, now);
     assertThat(events).containsExactly("ask 1", "dial");
-    search.lost(OWN, now);
-    search.told(new PeerRecord(List.of(OWN, THROUGH_BEN)), now);
+    search.routeFailed(OWN, now);
+    search.recordReceived(new PeerRecord(List.of(OWN, THROUGH_BEN)), now);
 
     assertThat(events).containsExactly("ask 1", "dial", "publish 1", "through 2");
   }
@@ -108,10 +108,10 @@ class RouteLookupTest {
     RouteLookup search = search(ANN);
     search.answered(ANN, true, now);
     later(search);
-    search.told(new PeerRecord(List.of(new PeerRoute(ANN, OWN.address()))), now);
+    search.recordReceived(new PeerRecord(List.of(new PeerRoute(ANN, OWN.address()))), now);
     assertThat(events).containsExactly("ask 1", "through 1", "publish 1");
 
-    search.lost(THROUGH_ANN, now);
+    search.routeFailed(THROUGH_ANN, now);
 
     assertThat(events).endsWith("publish 1", "through 1");
   }
@@ -123,8 +123,8 @@ class RouteLookupTest {
     search.answered(BEN, true, now);
     search.answered(peer(3), true, now);
     search.answered(ANN, true, now);
-    search.lost(THROUGH_BEN, now);
-    search.lost(new PeerRoute(peer(3), null), now);
+    search.routeFailed(THROUGH_BEN, now);
+    search.routeFailed(new PeerRoute(peer(3), null), now);
 
     assertThat(events).endsWith("through 2", "through 3", "through 1");
   }
@@ -145,8 +145,8 @@ class RouteLookupTest {
     search.answered(ANN, false, now);
     assertThat(events).containsExactly("ask 1", "ask 2");
     search.answered(BEN, false, now);
-    search.told(new PeerRecord(List.of(OWN)), now);
-    search.lost(OWN, now);
+    search.recordReceived(new PeerRecord(List.of(OWN)), now);
+    search.routeFailed(OWN, now);
 
     assertThat(events).containsExactly("ask 1", "ask 2", "publish 1", "dial", "publish 2");
   }
@@ -165,7 +165,7 @@ class RouteLookupTest {
   void itEndsOnceNothingIsLeftToWaitFor() {
     RouteLookup search = search(ANN);
     search.answered(ANN, true, now);
-    search.lost(THROUGH_ANN, now);
+    search.routeFailed(THROUGH_ANN, now);
     later(search);
 
     assertThat(events).containsExactly("ask 1", "through 1", "publish 1", "no route was found");

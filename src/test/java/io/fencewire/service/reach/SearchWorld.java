@@ -253,12 +253,12 @@ final class SearchWorld {
     private void hear(PeerId author, byte[] body) {
       ByteReader in = new ByteReader(body, 0, body.length);
       try {
-        if (in.u8("kind") == PeerRecord.CARD) {
+        if (in.u8("kind") == PeerRecord.RECORD) {
           PeerRecord card = PeerRecord.decode(in);
-          cards.told(author, card, crowd.now());
+          cards.add(author, card, crowd.now());
           Errand errand = errands.get(author);
           if (errand != null) {
-            errand.turn(search -> search.told(card, crowd.now()));
+            errand.turn(search -> search.recordReceived(card, crowd.now()));
           }
         } else if (id.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))) {
           publish(new PeerRecord(Stream.concat(dialled.stream(), peers.stream())
@@ -285,7 +285,7 @@ final class SearchWorld {
   /** The model of gossip. Only nodes that make something of it are told. */
   private void spread(Node author, byte[] body) {
     Set<Node> concerned = new HashSet<>();
-    if (body[0] == PeerRecord.CARD) {
+    if (body[0] == PeerRecord.RECORD) {
       latest.put(author.id, new Told(Bytes.wrap(body), crowd.now() + SPREAD_NANOS));
       nodes.stream().filter(node -> node.errands.containsKey(author.id)).forEach(concerned::add);
     } else {
@@ -339,8 +339,8 @@ final class SearchWorld {
       Collections.shuffle(neighbours, random);
       search = new RouteLookup(neighbours, neighbours, doubted -> false, this, crowd.now());
       PeerRecord known = asker.cards.of(wanted.id, crowd.now());
-      if (known != null && !known.ways().isEmpty()) {
-        search.remember(known.ways().get(0));
+      if (known != null && !known.routes().isEmpty()) {
+        search.remember(known.routes().get(0));
       }
       arm(search);
     }
@@ -384,13 +384,13 @@ final class SearchWorld {
       crowd.after(delay(asker, other), () -> {
         if (other.peers.contains(asker)) {
           questions++;
-          other.publish(PeerRecord.question(wanted.id));
+          other.publish(PeerRecord.query(wanted.id));
         }
       });
     }
 
     @Override
-    public void take(PeerRoute way) {
+    public void tryRoute(PeerRoute way) {
       Node relay = node(Objects.requireNonNull(way.relay()));
       if (found < 0 && relay.peers.contains(wanted)) {
         found = millis();
@@ -402,7 +402,7 @@ final class SearchWorld {
         lose(way, 0);
       } else if (relay.lives()) {
         crowd.after(DIAL_ROUNDS * round(asker, relay), () -> {
-          asker.cards.proven(address);
+          asker.cards.authenticated(address);
           through(way, relay);
         });
       } else {
@@ -428,7 +428,7 @@ final class SearchWorld {
     }
 
     private void lose(PeerRoute way, long after) {
-      crowd.after(after, () -> turn(one -> one.lost(way, crowd.now())));
+      crowd.after(after, () -> turn(one -> one.routeFailed(way, crowd.now())));
     }
 
     /** Where the wanted one has left meanwhile, the end says nothing. */

@@ -78,7 +78,7 @@ class BatchStoreTest {
       store.journal.addLive(batch(1, number, 10), number, RetentionClass.WANTED, false);
       store.pass(10);
     }
-    store.journal.awaitKept();
+    store.journal.awaitFsync();
   }
 
   @Test

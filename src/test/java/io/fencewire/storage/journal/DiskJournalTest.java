@@ -103,7 +103,7 @@ class DiskJournalTest {
 
   private static void settle(DiskJournal journal) throws InterruptedException {
     CountDownLatch kept = new CountDownLatch(1);
-    journal.whenKept(kept::countDown);
+    journal.afterFsync(kept::countDown);
     assertThat(kept.await(30, TimeUnit.SECONDS)).isTrue();
   }
 
@@ -201,20 +201,20 @@ class DiskJournalTest {
       System.arraycopy(garbage, 0, garbled, at, garbage.length);
       byte[] altered = good.clone();
       altered[at] ^= 1;
-      long intact = at < SegmentWriter.HEAD ? 0 : before;
+      long intact = at < SegmentWriter.HEADER_SIZE ? 0 : before;
       assertThat(count(cut)).as("cut at %d", at).isEqualTo(intact);
       assertThat(count(zeroed)).as("zeroed from %d", at).isBetween(intact, intact + 1);
       assertThat(count(garbled)).as("garbage from %d", at).isBetween(intact, intact + 1);
       assertThat(count(altered))
           .as("altered at %d", at)
-          .isEqualTo(at < SegmentWriter.HEAD ? 0 : 11);
+          .isEqualTo(at < SegmentWriter.HEADER_SIZE ? 0 : 11);
     }
   }
 
   private static List<Integer> ends(byte[] file) {
     List<Integer> ends = new ArrayList<>();
     ByteBuffer bytes = ByteBuffer.wrap(file).order(java.nio.ByteOrder.LITTLE_ENDIAN);
-    int at = SegmentWriter.HEAD;
+    int at = SegmentWriter.HEADER_SIZE;
     while (at + SegmentWriter.RECORD < file.length && bytes.getInt(at + 4) > 0) {
       boolean isBatch = file[at + SegmentWriter.RECORD - 1] == SegmentWriter.BATCH;
       at += SegmentWriter.RECORD + bytes.getInt(at + 4);
@@ -242,7 +242,7 @@ class DiskJournalTest {
   /** Behind its last record it ends, or has zeros: as far as anybody can tell it is whole. */
   private static boolean endsEmpty(byte[] file) {
     List<Integer> ends = ends(file);
-    int last = ends.isEmpty() ? SegmentWriter.HEAD : ends.get(ends.size() - 1);
+    int last = ends.isEmpty() ? SegmentWriter.HEADER_SIZE : ends.get(ends.size() - 1);
     for (int at = last; at < file.length; at++) {
       if (file[at] != 0) {
         return false;

@@ -146,10 +146,10 @@ public final class ForgetfulDisk implements StorageDirectory {
     Content whole = new Content();
     try (Output out = output(whole, 1)) {
       out.write(ByteBuffer.wrap(content), 0);
-      out.force();
+      out.fsync();
     }
     files.put(name, whole);
-    forceNames();
+    fsyncDirectory();
   }
 
   private Output output(Content content, int block) {
@@ -181,7 +181,7 @@ public final class ForgetfulDisk implements StorageDirectory {
       }
 
       @Override
-      public void force() {
+      public void fsync() {
         synchronized (ForgetfulDisk.this) {
           content.forced = content.written.clone();
         }
@@ -243,7 +243,7 @@ public final class ForgetfulDisk implements StorageDirectory {
   }
 
   @Override
-  public synchronized void forceNames() {
+  public synchronized void fsyncDirectory() {
     forcedNames = new HashMap<>(files);
   }
 

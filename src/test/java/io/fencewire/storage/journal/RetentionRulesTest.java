@@ -26,7 +26,7 @@ class RetentionRulesTest {
 
   private static RetentionClass row(StoreFixture store, int log) {
     return Objects.requireNonNullElse(
-        store.journal.options().rules().row("topic " + log / 2), RetentionClass.WANTED);
+        store.journal.options().rules().retentionClass("topic " + log / 2), RetentionClass.WANTED);
   }
 
   private static int count(StoreFixture store, int log) {

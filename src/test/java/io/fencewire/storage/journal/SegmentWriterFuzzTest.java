@@ -38,7 +38,7 @@ class SegmentWriterFuzzTest {
         while (reader.next()) {
           records += SegmentWriter.RECORD + reader.body().remaining();
         }
-        long rest = input.length - SegmentWriter.HEAD - records - reader.damaged();
+        long rest = input.length - SegmentWriter.HEADER_SIZE - records - reader.damaged();
         if (rest < 0 || !isEmpty(input, rest)) {
           throw new AssertionError(records + " bytes were read, and " + reader.damaged()
               + " were damaged, of " + input.length);
@@ -73,7 +73,7 @@ class SegmentWriterFuzzTest {
           Batches.of(i).encode(body);
           segment.put(SegmentWriter.BATCH, i, body.size(), out -> out.put(body.toArray()));
         }
-        segment.force();
+        segment.fsync();
       }
       ByteBuffer all = ByteBuffer.allocate(4_096);
       disk.open(NAME).read(all, 0);

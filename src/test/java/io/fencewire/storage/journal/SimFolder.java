@@ -81,7 +81,7 @@ public final class SimFolder {
     try (StorageDirectory.Output out = disk.update(record.file)) {
       int at = record.offset + index;
       out.write(ByteBuffer.wrap(new byte[] {(byte) (disk.readAll(record.file)[at] ^ 4)}), at);
-      out.force();
+      out.fsync();
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }
@@ -191,11 +191,11 @@ public final class SimFolder {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
       if (beforeFsync != null) {
         beforeFsync.run();
       }
-      out.force();
+      out.fsync();
       parse(file);
     }
 

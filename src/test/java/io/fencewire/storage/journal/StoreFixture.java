@@ -108,7 +108,7 @@ final class StoreFixture {
       journal.addLive(batch(log, number, 1_000), now() * BatchStore.ORDER_PER_MILLI, row, log == 0);
       pass(1);
     }
-    journal.awaitKept();
+    journal.awaitFsync();
   }
 
   /** Adds fetched batches from number 1 on, until one is not stored. */
@@ -118,7 +118,7 @@ final class StoreFixture {
       result = journal.addFetched(new StoredBatch(batch(log, number, 1_000), age, number), row);
       journal.step();
     }
-    journal.awaitKept();
+    journal.awaitFsync();
     return result;
   }
 

@@ -121,7 +121,7 @@ class StoreModelTest {
     }
 
     private void flush() throws IOException {
-      store.journal.awaitKept();
+      store.journal.awaitFsync();
       if (store.journal.trouble().isEmpty()) {
         model.forEach(log -> durable.addAll(log.values()));
       }
