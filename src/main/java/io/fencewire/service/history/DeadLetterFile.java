@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A reader's dead letters on disk. Changes are appended, and the file is rewritten when most of it is
- * obsolete. docs/JOURNAL.md has the format. The methods block.
+ * obsolete. docs/FORMATS.md has the format. The methods block.
  */
 final class DeadLetterFile {
   static final String ENDING = ".letters";

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The offsets of a named reader (a durable consumer), in a file. Each log has two slots, which are
- * written alternately. docs/JOURNAL.md has the format. A saved offset survives a process crash
+ * written alternately. docs/FORMATS.md has the format. A saved offset survives a process crash
  * immediately, and a power cut after {@link #fsync}.
  */
 public final class OffsetFile implements Closeable {
