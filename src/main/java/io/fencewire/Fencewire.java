@@ -5,19 +5,19 @@ import static io.fencewire.FencewireOptions.given;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
-/** Where an application begins: it starts a node, and then talks to its {@link Node#network}. */
+/** The entry point. An application starts a node here, and then uses its {@link Node#network}. */
 public final class Fencewire {
   private Fencewire() {}
 
-  /** Starts a node with the defaults: on loopback, at a free port, with an identity of its own. */
+  /** Starts a node with the defaults: on loopback, at a free port, with a new identity. */
   public static Future<Node> start(Vertx vertx) {
     return start(vertx, new FencewireOptions());
   }
 
   /**
-   * Starts a node. If it is called from a verticle, the node ends with that.
+   * Starts a node. If a verticle calls this, the node stops when that verticle is undeployed.
    *
-   * @return done when it listens; if this fails, nothing of it is left
+   * @return completes when the node listens; a failed start releases all its resources
    */
   public static Future<Node> start(Vertx vertx, FencewireOptions options) {
     try {

@@ -13,11 +13,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node inside of an application is told. All of it can be left out: then the node has a name
- * and an identity that are drawn, a free port on loopback, and knows no other.
+ * The configuration of an embedded node. Everything is optional. By default the node has a random
+ * name and identity, a free port on loopback, and no bootstrap peers.
  *
- * <p>Every key of the configuration can be set, by {@link #set} or as JSON. What is wrong is an
- * {@link IllegalArgumentException} that names the key and what would be right, and changes nothing.
+ * <p>Every configuration key can be set, with {@link #set} or as JSON. An invalid value changes
+ * nothing, and throws an {@link IllegalArgumentException} that names the key and the valid values.
  */
 public final class FencewireOptions {
   private final String drawn;
@@ -25,7 +25,7 @@ public final class FencewireOptions {
   private NodeSettings settings;
   private Discovery discovery = () -> Future.succeededFuture(List.of());
 
-  /** The defaults. */
+  /** Creates the default options. */
   public FencewireOptions() {
     drawn = drawName();
     keys = new JsonObject()
@@ -35,13 +35,13 @@ public final class FencewireOptions {
     settings = NodeSettings.read(keys);
   }
 
-  /** The defaults, with these keys of the configuration instead of theirs. */
+  /** Creates the default options, overridden by these configuration keys. */
   public FencewireOptions(JsonObject configuration) {
     this();
     take(keys.copy().mergeIn(given(configuration, "configuration"), true));
   }
 
-  /** The same once more. */
+  /** Creates a copy. */
   public FencewireOptions(FencewireOptions other) {
     drawn = given(other, "set of options").drawn;
     keys = other.keys.copy();
@@ -50,46 +50,48 @@ public final class FencewireOptions {
   }
 
   /**
-   * The node's name in this Vert.x. Its peers do not see it. Without one, each node that is started
-   * with these options has a name of its own.
+   * Sets the node's name in this Vert.x. Peers do not see it. By default, each node that is started
+   * with these options gets a unique name.
    */
   public FencewireOptions setName(@Nullable String name) {
     return set("node", name);
   }
 
-  /** The name of the network; nodes of another one are refused. */
+  /** Sets the network name. Nodes of another network are refused. */
   public FencewireOptions setNetwork(@Nullable String name) {
     return set("network.name", name);
   }
 
-  /** Where it listens; {@code 0.0.0.0} for all addresses of the machine, port 0 for a free one. */
+  /** Sets the listen address: {@code 0.0.0.0} for all interfaces, port 0 for a free port. */
   public FencewireOptions setListen(@Nullable String ip, int port) {
     return set("listen", new JsonObject().put("host", ip).put("port", port));
   }
 
   /**
-   * Where other nodes are: {@code ip:port}, {@code [ipv6]:port} or {@code name:port}. One is
-   * enough, for that one knows others. All addresses of a name are tried.
+   * Sets the bootstrap peers: {@code ip:port}, {@code [ipv6]:port} or {@code name:port}. One is
+   * enough, because nodes exchange addresses. All addresses of a host name are tried.
    */
   public FencewireOptions setBootstrap(String... addresses) {
     return set(
         "peers.bootstrap", new JsonArray(Arrays.asList(given(addresses, "list of addresses"))));
   }
 
-  /** Where other nodes are, if that has to be looked up. */
+  /** Sets a source of peer addresses that are looked up at run time. */
   public FencewireOptions setDiscovery(Discovery discovery) {
     this.discovery = given(discovery, "discovery");
     return this;
   }
 
-  /** The file that keeps its identity from one start to the next; made if there is none. */
+  /**
+   * Sets the key file, which keeps the identity across restarts. It is created if it is missing.
+   */
   public FencewireOptions setKeyFile(@Nullable String path) {
     return set("key", path);
   }
 
   /**
-   * Any key of the configuration, such as {@code peers.dialled}, or a group of them. Here and
-   * elsewhere null stands for what the configuration has by default.
+   * Sets any configuration key, such as {@code peers.dialled}, or a group of keys. Here and in the
+   * other setters, null means the configuration's default.
    */
   public FencewireOptions set(String key, @Nullable Object value) {
     given(key, "key");
@@ -103,8 +105,8 @@ public final class FencewireOptions {
   }
 
   /**
-   * The keys that were set, as a configuration has them, and the name that the first node gets if
-   * none was set.
+   * Returns the keys that were set, as a JSON configuration. If no name was set, it has the name
+   * that the first node gets.
    */
   public JsonObject toJson() {
     return keys.copy();
@@ -119,14 +121,14 @@ public final class FencewireOptions {
     keys = wished;
   }
 
-  /** A name that no other node is likely to have. */
+  /** Generates a random node name. */
   static String drawName() {
     byte[] drawn = new byte[4];
     ThreadLocalRandom.current().nextBytes(drawn);
     return "node-" + HexFormat.of().formatHex(drawn);
   }
 
-  /** An argument; null is none. */
+  /** Returns the argument, or throws if it is null. */
   static <T> T given(@Nullable T value, String what) {
     if (value == null) {
       throw new IllegalArgumentException("null is no " + what);
@@ -134,7 +136,7 @@ public final class FencewireOptions {
     return value;
   }
 
-  /** Whether a node may have another name, if this one is taken. */
+  /** Whether the name was generated, so that the node may take another if it is in use. */
   boolean isNameDrawn() {
     return drawn.equals(keys.getString("node"));
   }

@@ -6,7 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
-/** A node that runs inside of an application; {@link Fencewire#start} makes one. */
+/** A node that is embedded in an application. {@link Fencewire#start} creates one. */
 public final class Node {
   private final Vertx vertx;
   private final String name;
@@ -23,33 +23,33 @@ public final class Node {
     this.network = PeerNetwork.of(vertx, name);
   }
 
-  /** By this name other verticles reach it, too: {@code PeerNetwork.of(vertx, name)}. */
+  /** The node's name. Other verticles reach the node with {@code PeerNetwork.of(vertx, name)}. */
   public String name() {
     return name;
   }
 
-  /** Who it is to its peers. */
+  /** The identity by which peers know the node. */
   public PeerId identity() {
     return verticle.identity();
   }
 
   /**
-   * Where it listens: {@code ip:port}. Others dial it there, unless that is {@code 0.0.0.0}: then
-   * they need an address of this machine instead.
+   * The listen address, as {@code ip:port}. Other nodes dial it. If it is {@code 0.0.0.0}, they
+   * need an address of this machine instead.
    */
   public String address() {
     return verticle.listening().toString();
   }
 
-  /** What an application does with it. */
+  /** The messaging API of this node. */
   public PeerNetwork network() {
     return network;
   }
 
-  /** Says goodbye to its peers, and frees its port, name and key. Twice does no harm. */
+  /** Disconnects from the peers gracefully, and releases the port, name and key. Idempotent. */
   public synchronized Future<Void> close() {
     if (closed == null) {
-      // It may be gone already, with the verticle that has started it.
+      // It may have been undeployed with the verticle that started it.
       closed = vertx.deploymentIDs().contains(deployment)
           ? vertx.undeploy(deployment)
           : Future.succeededFuture();

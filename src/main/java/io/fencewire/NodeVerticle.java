@@ -55,10 +55,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One whole node: the composition root. It deploys the roles, which meet only on the bus: first
- * heartbeat and gossip, so that the server's first connection finds them there, then the server, or
- * several that share a port, then the refresher, which begins to dial, and the gateway for JSON.
- * They end with this verticle, in the opposite order.
+ * One whole node: the composition root. It deploys the node's verticles, which communicate only
+ * over the event bus.
+ *
+ * <p>First come heartbeat, history, gossip and the configured tables, so that they are ready for
+ * the first connection. Then come the servers, which share a port, and the refresher, which starts
+ * to dial. Last come reach, work, the JSON gateway and the verticle that drains running jobs. They
+ * are undeployed with this verticle, in reverse order.
  */
 public final class NodeVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
@@ -95,7 +98,7 @@ public final class NodeVerticle extends VerticleBase {
     this.mayRename = false;
   }
 
-  /** A node inside of an application. */
+  /** An embedded node. */
   NodeVerticle(FencewireOptions told) {
     if (told.wantsAdminPort()) {
       LOG.warn(
@@ -113,7 +116,7 @@ public final class NodeVerticle extends VerticleBase {
     diskWrapper = wrapper;
   }
 
-  /** What the node is called in this Vert.x, once it has started. */
+  /** The node's name in this Vert.x, once it has started. */
   String name() {
     return Objects.requireNonNull(reservations, "the node has not started").node();
   }
@@ -128,7 +131,7 @@ public final class NodeVerticle extends VerticleBase {
     return first().listening();
   }
 
-  /** This start of each of the node's servers in this JVM. */
+  /** The ids of the node's servers in this JVM. They change with each start. */
   public List<ServerId> serverIds() {
     return servers.stream().map(PeerServerVerticle::serverId).toList();
   }
@@ -265,7 +268,7 @@ public final class NodeVerticle extends VerticleBase {
             : batch.signature().equals(Bytes.wrap(new byte[batch.signature().size()])));
   }
 
-  /** The parts that use it do so when they end; here they have not begun. */
+  /** For a failed start. Otherwise the verticles that use the journal close it. */
   private Future<?> closeJournal() {
     DiskJournal opened = journal;
     return opened == null
@@ -325,9 +328,8 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   /**
-   * A part of the node, and on top of it the parts that need it. Vert.x ends what was deployed on
-   * top first: so the servers say goodbye while gossip still has something to say, and no
-   * part speaks to one that is gone.
+   * A part of the node, with its dependants deployed as children. Vert.x undeploys children first.
+   * So the servers shut down while gossip can still send, and no part calls one that has stopped.
    */
   private static final class Layer implements Deployable {
     private final Deployable part;

@@ -1,6 +1,6 @@
 /**
- * Fencewire: a peer node on Vert.x. The folders below this one are its rooms; roles meet only on
- * the bus.
+ * Fencewire: brokerless messaging on Vert.x. This package configures and starts a node; see
+ * {@link io.fencewire.Fencewire}.
  */
 @NullMarked
 package io.fencewire;

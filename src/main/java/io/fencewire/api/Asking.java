@@ -4,18 +4,18 @@ import io.fencewire.peer.PeerId;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** How a request is made that any node may answer. */
+/** Options of a load-balanced request, which any node that handles the topic may answer. */
 public final class Asking {
   private Duration patience = PeerNetwork.PATIENCE;
   private boolean repeatable;
   private Consumer<PeerId> tried = peer -> {};
 
-  /** One that waits 5 s and is not repeated once a node may have processed it. */
+  /** Creates the defaults: a timeout of 5 s, and no retry once a node may have processed it. */
   public Asking() {}
 
   /**
-   * How long the answer is waited for, at most an hour; one patience for all nodes that are tried.
-   * With more than 5 s, the request also waits in line for so long while all nodes are busy.
+   * Sets the timeout, at most an hour. It covers all nodes that are tried. With more than 5 s, the
+   * request also stays queued that long while all nodes are busy.
    */
   public Asking setPatience(Duration waits) {
     patience = PeerNetwork.given(waits, "patience");
@@ -23,15 +23,15 @@ public final class Asking {
   }
 
   /**
-   * Whether it does no harm if several nodes process the request. Then another one gets it also when
-   * the connection to the first has ended, or when that one takes much longer than usual.
+   * Declares the request idempotent: several nodes may process it. It is then retried on another
+   * node if the connection closes, and hedged if the first node takes much longer than usual.
    */
   public Asking setRepeatable(boolean isHarmless) {
     repeatable = isHarmless;
     return this;
   }
 
-  /** Is told of each node that gets the request. */
+  /** Sets a listener that is called with each node that the request is sent to. */
   public Asking setTried(Consumer<PeerId> listener) {
     tried = PeerNetwork.given(listener, "listener");
     return this;

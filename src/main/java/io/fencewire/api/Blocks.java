@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application that has the chain adds to a node of an Aleo network: it says which blocks
- * there are, and answers peers that ask for them or for the puzzle. Without one the node says that
- * it has the first block and nothing else, and passes over whoever asks.
+ * Connects an application that has the chain to a node of an Aleo network. The application
+ * advertises its blocks, and answers block and puzzle requests. Without one, the node advertises
+ * only the genesis block, and ignores such requests.
  */
 public final class Blocks {
   /** The greatest consensus version. */
@@ -46,14 +46,14 @@ public final class Blocks {
   }
 
   /**
-   * Has the node's Pings say that it has the blocks up to this height. It says so for 60 s, unless
-   * it is told again; so tell it with each new block, and at least twice a minute. Peers are pinged
-   * at once when the height is another one. Of several applications the last word counts.
+   * Advertises the blocks up to this height in the node's Pings. The advertisement expires after 60
+   * s, so call this for each new block, and at least twice a minute. Peers are pinged immediately
+   * when the height changes. If several applications call it, the last call wins.
    *
-   * @param hashes the hash of the block at a height, 32 bytes; asked for the last 100 and for every
-   *     10,000th
-   * @return fails with an {@link IllegalArgumentException} if the blocks can't be those of this
-   *     node's network, with an {@link IllegalStateException} if a server did not take them
+   * @param hashes returns the 32-byte hash of the block at a height; called for the last 100 blocks
+   *     and for every 10,000th
+   * @return fails with an {@link IllegalArgumentException} if the blocks can't belong to this
+   *     node's network, and with an {@link IllegalStateException} if a server did not accept them
    */
   public Future<Void> tell(long height, LongFunction<byte[]> hashes) {
     return bus.call(() -> {
@@ -63,13 +63,13 @@ public final class Blocks {
     });
   }
 
-  /** The node has the first block alone from now on, as before anything was told. */
+  /** Withdraws the advertisement. The node advertises only the genesis block again. */
   public Future<Void> withdraw() {
     return bus.call(() -> tellAll(null));
   }
 
   /**
-   * Is handed what peers ask, to be answered within 20 s or not at all. Each question goes to one
+   * Registers a listener for peers' requests, which expire after 20 s. Each request goes to one
    * listener, in this JVM if there is one.
    */
   public PeerNetwork.Subscription onQuestion(Consumer<PeerQuestion> listener) {
@@ -80,14 +80,14 @@ public final class Blocks {
   }
 
   /**
-   * Answers a peer with the blocks that it asked for; nobody here reads them.
+   * Replies with the requested blocks. The node does not parse them.
    *
-   * @param blocks their number in one byte, then one behind the other, as snarkVM writes them
-   * @param consensusVersion the one in force at the height of the last of them, from 1 on; a
-   *     snarkOS node drops whoever is wrong about it
-   * @return WRITTEN; STALE if the connection is over; EXPIRED after the deadline; UNSUPPORTED if it
-   *     was answered before, or the peer is too old to know the consensus version; TOO_LARGE or
-   *     FULL as {@code server.queue} allows
+   * @param blocks their count in one byte, then the blocks as snarkVM serializes them
+   * @param consensusVersion the version at the height of the last block, at least 1; a snarkOS node
+   *     disconnects a peer that sends a wrong one
+   * @return WRITTEN; STALE if the connection is closed; EXPIRED after the deadline; UNSUPPORTED if
+   *     the request was already answered, or the peer is too old to know the consensus version;
+   *     TOO_LARGE or FULL beyond the limits of {@code server.queue}
    */
   public Future<Outcome> answer(
       PeerQuestion.ForBlocks question, byte[] blocks, int consensusVersion) {
@@ -103,13 +103,12 @@ public final class Blocks {
   }
 
   /**
-   * Tells a peer that this node does not give the blocks that it asked for any more. Without this
-   * word it waits for half a minute before it asks somebody else. Peers whose message version is
-   * below 34 don't know it, and are sent nothing.
+   * Replies that the requested blocks were pruned. Without this reply, the peer waits half a minute
+   * before it asks another node. Peers with a message version below 34 don't support it, and are
+   * sent nothing.
    *
-   * @param oldest the height of the oldest block that there is, which is after the first one that
-   *     was asked for
-   * @return as for blocks; UNSUPPORTED if the peer does not know the word
+   * @param oldest the height of the oldest available block; greater than the first requested one
+   * @return as for blocks; UNSUPPORTED if the peer does not support this reply
    */
   public Future<Outcome> answerPruned(PeerQuestion.ForBlocks question, long oldest) {
     return answer(
@@ -117,11 +116,10 @@ public final class Blocks {
   }
 
   /**
-   * Tells a peer that this node does not have all of the blocks that it asked for yet; otherwise as
+   * Replies that this node does not have all requested blocks yet. Otherwise like
    * {@link #answerPruned}.
    *
-   * @param newest the height of the newest block that there is, which is before the last one that
-   *     was asked for
+   * @param newest the height of the newest available block; less than the last requested one
    */
   public Future<Outcome> answerNotYet(PeerQuestion.ForBlocks question, long newest) {
     return answer(
@@ -129,7 +127,7 @@ public final class Blocks {
   }
 
   /**
-   * Answers a peer with the puzzle; the outcome is as for blocks.
+   * Replies with the puzzle. The outcomes are the same as for blocks.
    *
    * @param epochHash 32 bytes
    * @param header the 280 bytes of the newest block's header

@@ -6,24 +6,25 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
 import java.util.function.Function;
 
-/** How what an application means becomes bytes, and comes back from them. */
+/** Serializes and deserializes message bodies. */
 public interface Codec<T> {
-  /** Its bytes, at most 128 KiB. */
+  /** Encodes a value in at most 128 KiB. */
   Buffer encode(T value);
 
-  /** What was meant; throws a {@link RuntimeException}, or is null, if these bytes mean nothing. */
+  /** Decodes a value. For invalid bytes it throws a {@link RuntimeException}, or returns null. */
   T decode(Buffer bytes);
 
-  /** JSON as it is. */
+  /** A codec for {@link JsonObject}s. */
   static Codec<JsonObject> json() {
     return of(JsonObject::toBuffer, JsonObject::new);
   }
 
   /**
-   * JSON for records and other classes.
+   * A JSON codec for records and other classes. An unknown field is an error; see
+   * {@link #lenientJson}.
    *
-   * @throws IllegalStateException without {@code com.fasterxml.jackson.core:jackson-databind},
-   *     which the application brings
+   * @throws IllegalStateException if the application does not provide
+   *     {@code com.fasterxml.jackson.core:jackson-databind}
    */
   static <T> Codec<T> json(Class<T> type) {
     PeerNetwork.given(type, "class");
@@ -46,7 +47,7 @@ public interface Codec<T> {
         Json::encodeToBuffer, LenientJsonDecoder.of(Json.CODEC, PeerNetwork.given(type, "class")));
   }
 
-  /** A codec of two functions. */
+  /** Creates a codec from two functions. */
   static <T> Codec<T> of(Function<T, Buffer> encoder, Function<Buffer, T> decoder) {
     PeerNetwork.given(encoder, "encoder");
     PeerNetwork.given(decoder, "decoder");

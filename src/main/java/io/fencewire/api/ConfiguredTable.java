@@ -24,9 +24,9 @@ public final class ConfiguredTable extends VerticleBase {
   private long nextWarning = 1;
 
   /**
-   * A table of the node with this name.
+   * Creates a table of the node with this name.
    *
-   * @param removedField the field that is true in a removal; empty for none
+   * @param removedField the field that is true in a tombstone; empty for none
    */
   public ConfiguredTable(
       String node, String topic, String name, String keyField, String removedField) {

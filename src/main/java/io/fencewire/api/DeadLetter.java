@@ -5,7 +5,9 @@ import io.fencewire.peer.MessageId;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 
-/** A message that a named reader has passed without handling it. See {@link ReaderAdmin}. */
+/**
+ * A message that a durable consumer has skipped, and keeps for a retry. See {@link ReaderAdmin}.
+ */
 public final class DeadLetter {
   private final String topic;
   private final Letter letter;
@@ -14,7 +16,7 @@ public final class DeadLetter {
   public enum Reason {
     /** The handler has failed or timed out. */
     FAILED,
-    /** The codec of the topic can't read it. */
+    /** The topic's codec can't decode it. */
     UNDECODABLE,
     /** It has arrived after its gap was reported. */
     LATE
@@ -39,7 +41,7 @@ public final class DeadLetter {
         Buffer.buffer(letter.body().toArray()));
   }
 
-  /** What has last happened to it. */
+  /** The reason of the last failure. */
   public Reason reason() {
     return Reason.valueOf(letter.status().reason().name());
   }
@@ -49,7 +51,7 @@ public final class DeadLetter {
     return letter.status().cause();
   }
 
-  /** How often the reader has tried to decode and handle it; 0 for a late message. */
+  /** How often the consumer has tried to decode and handle it; 0 for a late message. */
   public int attempts() {
     return letter.status().attempts();
   }

@@ -2,7 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.peer.CloseReason;
 
-/** A dial came to nothing; the message says which and why. */
+/** A dial has failed. The message names the address and the cause. */
 public final class DialException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -3,13 +3,13 @@ package io.fencewire.api;
 import io.vertx.core.Future;
 import java.util.List;
 
-/** Finds peers that no configuration can name: in a registry, a database, on the local network. */
+/** Finds peers at run time, such as in a service registry, a database or the local network. */
 @FunctionalInterface
 public interface Discovery {
   /**
-   * Where peers may listen: {@code ip:port}, {@code [ipv6]:port} or {@code name:port}. Asked at the
-   * start, and every 30 s while the node has too few peers. What was found before is forgotten
-   * then.
+   * Returns peer addresses: {@code ip:port}, {@code [ipv6]:port} or {@code name:port}. Called at
+   * startup, and every 30 s while the node has too few peers. Each result replaces the previous
+   * one.
    */
   Future<List<String>> find();
 }

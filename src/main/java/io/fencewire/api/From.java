@@ -3,9 +3,9 @@ package io.fencewire.api;
 import io.fencewire.peer.MessageId;
 import org.jspecify.annotations.Nullable;
 
-/** Where a replay begins. After that it goes on with what is published. */
+/** The start position of a replay. After the history, a replay continues with live messages. */
 public final class From {
-  /** How many of the last messages can be asked for; as many as fit into 64 MiB are given. */
+  /** The largest argument of {@link #last(int)}. The messages are also limited to 64 MiB. */
   public static final int LAST_MAX = 100_000;
 
   private static final From BEGINNING = new From(0, null);
@@ -18,12 +18,12 @@ public final class From {
     this.after = after;
   }
 
-  /** With the oldest message that any node has. */
+  /** Starts at the oldest message that this node or a reachable replica retains. */
   public static From beginning() {
     return BEGINNING;
   }
 
-  /** With the last so many messages, 1 to {@value #LAST_MAX}. */
+  /** Starts with the last messages, 1 to {@value #LAST_MAX} of them. */
   public static From last(int messages) {
     if (messages < 1 || messages > LAST_MAX) {
       throw new IllegalArgumentException(
@@ -33,8 +33,8 @@ public final class From {
   }
 
   /**
-   * With what came to this node after this message. If the node does not have that any more, the
-   * replay begins with the oldest message of every author, and with the next one of this message's.
+   * Starts after this message, in this node's arrival order. If the node no longer stores it, its
+   * author starts at the next message, and all other authors at their oldest.
    */
   public static From after(MessageId message) {
     return new From(0, PeerNetwork.given(message, "message id"));

@@ -20,9 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out commands in JSON, from the event bus or the admin port: each is a call of {@link
- * PeerNetwork}. What is wrong with a command is said in {@link #error}'s form, in the same words
- * everywhere.
+ * Executes JSON commands from the event bus or the admin port. Each is one call of
+ * {@link PeerNetwork}. Errors have the format of {@link #error}, and the same text on both
+ * transports.
  */
 public final class JsonCommands {
   private static final long BAN_SECONDS_MAX = Duration.ofDays(365).toSeconds();
@@ -33,25 +33,25 @@ public final class JsonCommands {
           + " read, latest, forget, request, handle, drain, peers,"
           + " connect, disconnect or ban";
 
-  /** How many messages one answer has, if no number is given; and at most. */
+  /** The default number of messages per page. */
   private static final int READ = 100;
 
   private static final int READ_MAX = 1_000;
 
-  /** Bytes of messages in one answer, at most; the last one may be longer. */
+  /** A page ends with the message that reaches this many bytes. */
   private static final long READ_BYTES_MAX = 1024 * 1024;
 
   private final PeerNetwork network;
 
-  /** Commands to this network. */
+  /** Creates an executor for this network. */
   public JsonCommands(PeerNetwork network) {
     this.network = network;
   }
 
   /**
-   * Carries one out. A failure is an {@link IllegalArgumentException} if the command is wrong, a
-   * {@link DialException} if a dial came to nothing, a {@link PeerException} if a request did, an
-   * {@link IllegalStateException} if the node can't do it now.
+   * Executes a command. Fails with an {@link IllegalArgumentException} for an invalid command, a
+   * {@link DialException} for a failed dial, a {@link PeerException} for a failed request, and an
+   * {@link IllegalStateException} if the node can't execute it now.
    */
   public Future<JsonObject> execute(@Nullable Object body) {
     try {
@@ -105,7 +105,7 @@ public final class JsonCommands {
             Duration.ofSeconds(request.number("seconds", 1, PATIENCE_SECONDS_MAX, seconds)));
   }
 
-  /** Some older messages: the next ones follow the last of these. */
+  /** Returns one page of history. The next page starts after its last message. */
   private Future<JsonObject> read(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommands::topic);
     int most = (int) request.number("most", 1, READ_MAX, READ);
@@ -161,7 +161,7 @@ public final class JsonCommands {
     });
   }
 
-  /** Deletes the messages of a topic, or what is known of one reader. */
+  /** Deletes the messages of a topic, or one durable consumer. */
   private Future<JsonObject> forget(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommands::topic);
     String reader = request.has("as") ? request.text("as") : null;
@@ -174,7 +174,7 @@ public final class JsonCommands {
     return network.forget(topic).map(done -> new JsonObject().put("topic", topic));
   }
 
-  /** Asks one peer, or if none is named any node that handles the topic. */
+  /** Sends a request to the named peer, or else to any node that handles the topic. */
   private Future<JsonObject> request(JsonCommandParser request) {
     PeerId peer = request.has("peer") ? request.text("peer", PeerId::parse) : null;
     String topic = request.text("topic", JsonCommands::topic);
@@ -218,7 +218,7 @@ public final class JsonCommands {
     return network.ban(peer, Duration.ofSeconds(seconds)).map(JsonCommands::outcome);
   }
 
-  /** A message in JSON. */
+  /** Converts a message to JSON. */
   public static JsonObject message(Message<Buffer> message) {
     JsonObject json = new JsonObject()
         .put("id", message.id().toString())
@@ -229,7 +229,7 @@ public final class JsonCommands {
     return JsonMapper.withBody(json, message.body().getBytes());
   }
 
-  /** Messages that will not come, in JSON. */
+  /** Converts a gap to JSON. */
   public static JsonObject gap(String topic, Gap gap) {
     return new JsonObject()
         .put("topic", topic)
@@ -267,7 +267,7 @@ public final class JsonCommands {
   }
 
   /**
-   * What a command that failed is answered with: {@code error}, and {@code key}, which says where.
+   * The reply to a failed command: the text in {@code error}, the offending field in {@code key}.
    */
   public static JsonObject error(Throwable problem) {
     String key = problem instanceof JsonCommandParser.Fault fault ? fault.key() : "";

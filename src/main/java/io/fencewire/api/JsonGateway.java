@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers commands in JSON, for bridges and other languages. A wrong command is answered with
- * {@code error}, which says what would be right, and {@code key}, which says where; nothing that is
- * said here can end the gateway.
+ * Serves JSON commands on the event bus, for bridges and other languages. An invalid command gets a
+ * reply with the text in {@code error} and the offending field in {@code key}. No command can stop
+ * the gateway.
  */
 public final class JsonGateway extends VerticleBase {
   private static final int TOPICS_MAX = 1_024;
@@ -24,7 +24,7 @@ public final class JsonGateway extends VerticleBase {
   private final Map<String, Subscription> readers = new HashMap<>();
   private String id = "";
 
-  @SuppressWarnings("NullAway.Init") // set by start(), before anything is heard
+  @SuppressWarnings("NullAway.Init") // set by start(), before any command arrives
   private NodeBus bus;
 
   @SuppressWarnings("NullAway.Init")
@@ -52,16 +52,16 @@ public final class JsonGateway extends VerticleBase {
     commands = new JsonCommands(network);
     tables = new JsonTables(network);
     handlers = new JsonHandlers(vertx, bus, network);
-    return Future.all(handlers.start(), bus.listenInJson(this::heard).completion());
+    return Future.all(handlers.start(), bus.listenInJson(this::onCommand).completion());
   }
 
-  private void heard(io.vertx.core.eventbus.Message<Object> message) {
+  private void onCommand(io.vertx.core.eventbus.Message<Object> message) {
     Object body = message.body();
     Object command = body instanceof JsonObject json ? json.getValue("do") : null;
     answer(String.valueOf(command), body).otherwise(JsonCommands::error).onSuccess(message::reply);
   }
 
-  /** What lasts belongs to the gateway; all else is one call each. */
+  /** The gateway holds the state of long-lived commands. The others are single calls. */
   private Future<JsonObject> answer(String command, Object body) {
     return switch (command) {
       case "subscribe" -> subscribe(body);
@@ -75,7 +75,7 @@ public final class JsonGateway extends VerticleBase {
     };
   }
 
-  /** The answer says at which address the messages come; who asks for the same topic shares it. */
+  /** Replies with the address at which messages arrive. Subscribers of one topic share it. */
   private Future<JsonObject> subscribe(Object body) {
     try {
       JsonCommandParser request = JsonCommandParser.of(body);
@@ -94,8 +94,9 @@ public final class JsonGateway extends VerticleBase {
   }
 
   /**
-   * A reader with a name. It gets one message after the other, and answers each. While it is away, it
-   * is none: a client that is back says this once more, and gets all that it has not answered.
+   * Starts a durable consumer. The client acknowledges each message by replying. If the client is
+   * gone, the consumer is cancelled. The client then repeats the command, and all unacknowledged
+   * messages are redelivered.
    */
   private Future<JsonObject> read(Object body) {
     try {

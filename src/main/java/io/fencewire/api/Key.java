@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-/** What a message is about, for a table of the latest message of each key. */
+/** The key of a message in a last-value table ({@link Latest}). */
 public final class Key {
   /** The longest key, in characters. */
   public static final int LENGTH_MAX = 1_024;
@@ -20,12 +20,12 @@ public final class Key {
     this.isRemoved = isRemoved;
   }
 
-  /** The message is the value of this key from now on. */
+  /** The message sets the value of this key. */
   public static Key of(String key) {
     return new Key(key, false);
   }
 
-  /** From now on there is no value of this key. */
+  /** The message is a tombstone: it removes this key. */
   public static Key removed(String key) {
     return new Key(key, true);
   }

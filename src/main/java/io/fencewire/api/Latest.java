@@ -45,9 +45,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest message of each key, kept up to date. It can be read at once, from any thread; {@link
- * #complete} says when it has all there is. Of each author only the last message for a key counts.
- * Between authors the later time wins.
+ * A last-value table: the latest message of each key, continuously updated. Any thread may read it.
+ * It is empty until its file is loaded or messages arrive; {@link #complete} waits until it has
+ * caught up.
+ *
+ * <p>For each key, an author's last message replaces its earlier ones. Between authors, the later
+ * timestamp wins by default (last-writer-wins).
  */
 public final class Latest<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Latest.class);
@@ -55,10 +58,12 @@ public final class Latest<T> {
   /** The limit in a JVM that does not run the node: the default of {@code gossip.tables}. */
   private static final long REMOTE_BYTES_MAX = 64L << 20;
 
-  /** It is saved when so many bytes have come since the last time, or as many as it has. */
+  /** The table is saved after this many new bytes, or after its own size if that is more. */
   private static final long SAVED_BYTES = 16L * 1024 * 1024;
 
-  /** So many values are looked at to see whether the function still finds the keys that were saved. */
+  /**
+   * This many saved values are sampled, to check that the key function still gives the same keys.
+   */
   private static final int SAMPLES = 20;
 
   /** A stale table is audited again after a pause, which doubles. */
@@ -72,7 +77,7 @@ public final class Latest<T> {
 
   private static final long TIMER_MILLIS_MAX = 3_600_000;
 
-  /** While messages are ahead, the wall clock is read so often: it may be corrected. */
+  /** How often the wall clock is polled while future-dated messages wait: it may be corrected. */
   private static final long CLOCK_POLL_MILLIS = 1_000;
 
   private final NodeBus bus;
@@ -118,9 +123,9 @@ public final class Latest<T> {
   private volatile boolean over;
 
   /**
-   * The value of a key has changed.
+   * A change of a key's value.
    *
-   * @param value null if it was removed
+   * @param value the new value; null if the key was removed
    */
   public record Change<V>(String key, @Nullable V value) {}
 
@@ -173,7 +178,7 @@ public final class Latest<T> {
         codec.decode(Buffer.buffer(version.body())));
   }
 
-  /** What was saved is there at once; what has come since then follows. */
+  /** Loads the saved table, and then subscribes to newer messages. */
   void begin() {
     hook.add();
     TableService.holders(context.owner(), bus.addresses().node()).put(holder, true);
@@ -294,7 +299,7 @@ public final class Latest<T> {
     return node != null && isLoaded && name.length() <= SERVED_NAME_MAX;
   }
 
-  /** Another function, or another codec, finds other keys: then the table is made anew. */
+  /** Whether the key function and codec still give the saved keys. If not, the table is rebuilt. */
   private boolean isSame(Saved saved) {
     List<Kept> batches = saved.batches();
     int step = Math.max(1, batches.size() / SAMPLES);
@@ -506,7 +511,7 @@ public final class Latest<T> {
     auditPauseMillis = AUDIT_PAUSE_MILLIS;
   }
 
-  /** Messages that were ahead of their time count when that comes. */
+  /** Sets the timer that applies future-dated messages when they are due. */
   private void arm() {
     long next;
     long now;
@@ -539,7 +544,7 @@ public final class Latest<T> {
     return keys.stream().map(key -> new Change<T>(key, get(key))).toList();
   }
 
-  // What an application reads.
+  // Public API.
 
   /** The latest value of a key; null if there is none. */
   public synchronized @Nullable T get(String key) {
@@ -549,13 +554,13 @@ public final class Latest<T> {
         : decoded.computeIfAbsent(key, none -> codec.decode(Buffer.buffer(version.body())));
   }
 
-  /** The message that has the value of a key; null if there is none. */
+  /** The message that holds the value of a key; null if there is none. */
   public synchronized @Nullable Message<T> message(String key) {
     Version version = replica.table().get(PeerNetwork.given(key, "key"));
     return version == null ? null : message(version);
   }
 
-  /** The keys that have a value, in their order. */
+  /** The keys that have a value, sorted. */
   public synchronized Set<String> keys() {
     return new TreeSet<>(replica.table().keys());
   }
@@ -566,26 +571,30 @@ public final class Latest<T> {
   }
 
   /**
-   * Done when the table has all that this node and the reachable replicas listed; {@link #status} says
-   * whether there were any. It fails if the table or the node is closed before that, or if the
-   * table's file can't be read. It does not wait for what only tables with stale keys have; {@link
-   * #isComplete} is false then.
+   * Completes when the table has caught up with all that this node and the reachable replicas
+   * listed. {@link #status} says whether any replica was reachable. It fails if the table or the
+   * node is closed first, or if the table's file can't be read. It does not wait for batches that
+   * only tables with stale keys have; {@link #isComplete} is false then.
    */
   public Future<Void> complete() {
     return complete.future();
   }
 
-  /** Done when its file is loaded and the node lists it for other nodes. */
+  /** Completes when its file is loaded and the node lists it for other nodes. */
   Future<Void> attached() {
     return attached.future();
   }
 
-  /** Done when there is something to read: what the node had saved, or all there is. */
+  /** Completes when the saved table is loaded, or else when the table has caught up. */
   Future<Void> readable() {
     return readable.future();
   }
 
-  /** False until it has caught up, while a listed batch is missing, if it is full, or has stale keys. */
+  /**
+   * Whether the table has all that this node and the reachable replicas list. Unreachable nodes may
+   * have more; see {@link #status}. False until it has caught up, while a listed batch is missing,
+   * if it is full, or if it has stale keys.
+   */
   public synchronized boolean isComplete() {
     return hasCaughtUp
         && status.missingBatches() == 0
@@ -593,12 +602,12 @@ public final class Latest<T> {
         && !replica.isStale();
   }
 
-  /** How the table compares with the replicas. */
+  /** The sync status: how the table compares with the replicas. */
   public SyncStatus status() {
     return status;
   }
 
-  /** Is called with the present {@link #status} and with each change, on the caller's context. */
+  /** Adds a listener for the current {@link #status} and each change, on the caller's context. */
   public Latest<T> onStatus(Consumer<SyncStatus> listener) {
     statusListeners.add(PeerNetwork.given(listener, "listener"), () -> List.of(status));
     return this;
@@ -637,13 +646,13 @@ public final class Latest<T> {
     });
   }
 
-  /** Is told of each value that the table has, and then of each change, on the caller's context. */
+  /** Adds a listener for each current value, and then each change, on the caller's context. */
   public Latest<T> onChange(Consumer<Change<T>> listener) {
     listeners.add(PeerNetwork.given(listener, "listener"), () -> changes(keys()));
     return this;
   }
 
-  /** Is kept up to date no more; what it has can still be read. */
+  /** Stops updating the table. Its values can still be read. */
   public Future<Void> close() {
     hook.remove();
     bus.run(context, () -> {
@@ -675,7 +684,7 @@ public final class Latest<T> {
     }
   }
 
-  /** What the node keeps of the table, and gives to other nodes. */
+  /** The node's view of the table, for saving it and serving it to other nodes. */
   private final class Holder implements TableService.Holder {
     @Override
     public boolean isComplete() {

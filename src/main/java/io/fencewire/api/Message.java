@@ -5,21 +5,21 @@ import io.fencewire.peer.PeerId;
 import java.time.Instant;
 
 /**
- * What somebody has published.
+ * A published message.
  *
- * @param id the same at every node, and of no other message
- * @param time when it was published, on its author's clock
- * @param <T> what it says: bytes, or what the codec of a {@link Topic} has made of them
+ * @param id unique, and the same at every node
+ * @param time when it was published, by its author's clock
+ * @param <T> the type of the body: bytes, or what the codec of a {@link Topic} has decoded
  */
 public record Message<T>(MessageId id, String topic, Instant time, T body) {
-  /** The identity of the node that has published it, and signed it. */
+  /** The identity of the node that published and signed it. */
   public PeerId author() {
     return id.log().author();
   }
 
   /**
-   * Its place among the messages of its author on this topic; they are numbered from 1 on. A
-   * validator sees 0 at what is published here, which gets its number when it is good.
+   * Its sequence number in its author's log of this topic, from 1. A validator sees 0 for a message
+   * that this node is publishing: the number is assigned after validation.
    */
   public long number() {
     return id.number();

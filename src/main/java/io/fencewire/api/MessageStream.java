@@ -43,19 +43,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one topic: each once, and those of one author in their order. While the stream is
- * paused, the node keeps messages as long as it has room for them; the application is told of those
- * that are lost. The stream may begin before the node does. All handlers are called on the context
- * on which it was made.
+ * A subscription to one topic, or a replay of it. Messages come without duplicates, and in order
+ * per author. While the stream is paused, the node retains messages up to its capacity; lost ones
+ * are reported to the {@link #gapHandler}. The stream may be created before the node starts. All
+ * handlers run on the context that created it.
  */
 public final class MessageStream<T> implements ReadStream<Message<T>> {
-  /** What stands in line behind the last message of a replay. */
+  /** Queued after the last message of a replay's history. */
   private static final Object ALL = new Object();
 
-  /** Logs whose offsets a replay remembers. One that it forgot would come again. */
+  /** Logs whose offsets a replay remembers. A log whose offset is evicted would be redelivered. */
   private static final int REPLAY_LOGS_MAX = 1 << 20;
 
-  /** Logs of which we know how far we have read, and items that we have heard. */
+  /** Limits the offsets of a live subscription, and the item ids for deduplication. */
   private static final int REMEMBERED_MAX = 65_536;
 
   private final NodeBus bus;
@@ -71,8 +71,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();
 
-  // Transactions and solutions that were heard: several nodes may bring the same one, each in a log
-  // of its own. Null for other topics.
+  // Ids of received transactions and solutions: several nodes may publish the same one, each in its
+  // own log. Null for other topics.
   private final @Nullable Set<Long> items;
   private @Nullable Handler<Message<T>> handler;
   private @Nullable Handler<Gap> gapHandler;
@@ -92,13 +92,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private volatile boolean over;
   private boolean hasCaughtUp;
 
-  // Only the last messages are wanted: until it is known which these are, they are collected.
+  // For From.last: buffers the candidates until the replay has caught up.
   private @Nullable LastMessagesBuffer<Object> newest;
 
   /**
-   * Begins with what is published from now on, or there.
+   * Starts a subscription or a replay.
    *
-   * @param from null for now
+   * @param from null for live messages only
    */
   MessageStream(Vertx vertx, NodeBus bus, String topic, @Nullable From from, Codec<T> codec) {
     this(
@@ -145,7 +145,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   /** A message for the application. The last one of a batch has the bytes of the whole batch. */
   private record Waiting(MessageId name, long batch, Instant time, Buffer body, int bytes) {}
 
-  /** A gap for the application, the first batch that had not been read before it, and its batches. */
+  /** A queued gap, the first unread batch before it, and its batches. */
   private record WaitingGap(Gap gap, long batch, @Nullable LogRange batches) {}
 
   // From the node.
@@ -295,12 +295,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     startListener = listener;
   }
 
-  /** It has read so far; to be called before it begins. */
+  /** Sets the offsets to resume from. Must be called before the stream starts. */
   void goTo(Collection<Position> places) {
     places.forEach(place -> positions.put(place.log(), place));
   }
 
-  /** Reads these logs once more from there on. What waits of them is dropped, for it comes again. */
+  /** Rewinds these logs. Their queued messages are dropped, because they will be redelivered. */
   void readAgain(Map<LogId, Position> from) {
     for (Iterator<Object> all = waiting.iterator(); all.hasNext(); ) {
       Object next = all.next();
@@ -316,7 +316,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     feed.beginAgain();
   }
 
-  /** What waits for the application, and where it is: the first place of each log. */
+  /** For each log, the offset of its first queued message or gap. */
   Map<LogId, Position> waiting() {
     Map<LogId, Position> first = new LinkedHashMap<>();
     for (Object next : waiting) {
@@ -331,12 +331,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return first;
   }
 
-  /** Where the message is that the application is being given, or the gap. */
+  /** The batch number of the message or gap that is being delivered. */
   long batch() {
     return batch;
   }
 
-  /** The batches of the gap that the application is being given, if they are known. */
+  /** The batches of the gap that is being delivered, if they are known. */
   @Nullable
   LogRange gapBatches() {
     return gapBatches;
@@ -375,7 +375,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
   }
 
-  /** Reads it only now: what waits has no more than its size, whatever it means. */
+  /** Decodes only on delivery, so that a queued message takes no more memory than its bytes. */
   private void give(Waiting next, Handler<Message<T>> taker) {
     feed.took(next.bytes);
     batch = next.batch;
@@ -387,7 +387,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       return;
     }
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
-    // If it throws, that is logged, and the next one comes.
+    // If the handler throws, that is logged, and delivery continues.
     VertxInternals.dispatch(context, new Message<>(next.name, topic, next.time, body), taker);
   }
 
@@ -401,7 +401,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
   }
 
-  /** Sets the listener for what the codec can't read, where there is no {@link #gapHandler}. */
+  /** Sets the listener for undecodable messages, used if there is no {@link #gapHandler}. */
   MessageStream<T> whenUnreadable(BiConsumer<PeerId, Throwable> listener) {
     return inTurn(() -> unreadable = listener);
   }
@@ -411,14 +411,16 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return inTurn(() -> handler = taker);
   }
 
-  /** Is told of messages that will never come, in their place among those of their author. */
+  /**
+   * Sets the handler for gaps: messages that will not be delivered. Called in the author's order.
+   */
   public MessageStream<T> gapHandler(@Nullable Handler<Gap> taker) {
     return inTurn(() -> gapHandler = taker);
   }
 
   /**
-   * Is called once, when a replay has delivered all that this node and the reachable replicas listed.
-   * {@link #status} says whether there were any.
+   * Sets a handler that is called once, when a replay has delivered all that this node and the
+   * reachable replicas listed. {@link #status} says whether any replica was reachable.
    */
   public MessageStream<T> caughtUpHandler(@Nullable Handler<Void> taker) {
     return inTurn(() -> {
@@ -462,7 +464,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
   }
 
-  /** Is called when stored messages can't be read. The stream stays open, and the node retries. */
+  /**
+   * Sets the handler for read errors of stored messages. The stream stays open; the node retries.
+   */
   @Override
   public MessageStream<T> exceptionHandler(@Nullable Handler<Throwable> taker) {
     return inTurn(() -> exceptionHandler = taker);
@@ -491,7 +495,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return inTurn(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
   }
 
-  /** Wants no more; done when nothing more can come. */
+  /** Unsubscribes. Completes when no further message can arrive. */
   public Future<Void> cancel() {
     hook.remove();
     inTurn(() -> {
@@ -512,8 +516,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /**
-   * At once if the caller is on our thread, so that a handler can pause us. The caller's context
-   * may be another one: each delivery of the bus has its own.
+   * Runs immediately on the stream's thread, so that a handler can pause the stream. Contexts can't
+   * be compared: each event-bus delivery has its own.
    */
   private MessageStream<T> inTurn(Runnable change) {
     if (VertxInternals.inThread(context)) {

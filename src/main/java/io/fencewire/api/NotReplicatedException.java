@@ -4,8 +4,8 @@ import io.fencewire.peer.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages were published, but too few other nodes have acknowledged them. Replication goes on, and
- * {@code flush} waits for it again. Publishing again makes a second message.
+ * Messages were published, but too few other nodes have acknowledged them. Replication continues,
+ * and {@code flush} waits for it again. Publishing again creates a duplicate.
  */
 public final class NotReplicatedException extends IllegalStateException {
   private static final long serialVersionUID = 1;

@@ -4,7 +4,7 @@ import io.fencewire.peer.MessageId;
 
 /**
  * A message was published, but is not known to be on disk. Peers and subscribers may still get it,
- * and the node retries the write. Publishing it again makes a second message.
+ * and the node retries the write. Publishing it again creates a duplicate.
  */
 public final class NotStoredException extends IllegalStateException {
   private static final long serialVersionUID = 1;

@@ -3,7 +3,7 @@ package io.fencewire.api;
 import io.fencewire.peer.Failure;
 import io.vertx.core.VertxException;
 
-/** A request to a peer, or a stream, has come to nothing. */
+/** A request or a stream has failed. */
 public final class PeerException extends VertxException {
   private static final long serialVersionUID = 1;
 
@@ -20,17 +20,17 @@ public final class PeerException extends VertxException {
     this.code = code;
   }
 
-  /** Why. */
+  /** The kind of failure. */
   public Failure failure() {
     return failure;
   }
 
-  /** Whether the peer's handler may have seen the request; if not, to repeat it does no harm. */
+  /** Whether the peer's handler may have seen the request. If not, a retry is safe. */
   public boolean mayHaveBeenProcessed() {
     return failure.mayHaveBeenProcessed();
   }
 
-  /** What was given to {@link PeerStream#reset}; 0 if nothing was. */
+  /** The code that was passed to {@link PeerStream#reset}; otherwise 0. */
   public long code() {
     return code;
   }

@@ -37,19 +37,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application does with the peer network: publish messages and subscribe to them, ask
- * single peers and send them streams, see who is there, connect and ban. Any verticle of the same
- * Vert.x can have one, by the node's name.
+ * The messaging API of a node: publish/subscribe, replay, durable consumers, request/reply, streams
+ * and peer management. Any verticle of the same Vert.x can get one by the node's name.
  *
- * <p>Subscriptions may be made before the node starts. Everything else fails with an {@link
- * IllegalStateException} as long as the node does not run. A wrong argument is an {@link
- * IllegalArgumentException} that says what would be right. Methods that return a future fail with
- * it, the others throw it.
+ * <p>Subscriptions may be made before the node starts. Everything else fails with an
+ * {@link IllegalStateException} while the node is not running. An invalid argument is an
+ * {@link IllegalArgumentException} that names the valid values. Methods that return a future fail
+ * it; the others throw.
  */
 public final class PeerNetwork {
   static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** All files that have the topic are written anew. */
+  /** Deleting a topic rewrites every file that has it. */
   private static final long FORGET_MILLIS = 60_000;
 
   static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
@@ -81,20 +80,24 @@ public final class PeerNetwork {
         vertx, bus, requests, streams, new RttCache(this::peers, nanoTime), nanoTime);
   }
 
-  /** The network of the node with this name. */
+  /** Returns the API of the node with this name. */
   public static PeerNetwork of(Vertx vertx, String node) {
     return new PeerNetwork(given(vertx, "Vert.x"), new NodeBus(vertx, given(node, "name")));
   }
 
   /**
-   * Tells everybody in the network that listens to this topic. Done when the node has the message,
-   * with {@code gossip.folder} after its fsync. A disk error is a {@link NotStoredException}.
-   * While peers
-   * can't take as much as is published, this waits, and fails after 5 s.
+   * Publishes a message to all subscribers of a topic. Completes when this node has the message;
+   * with {@code gossip.folder}, after its fsync. A disk error is a {@link NotStoredException}.
+   *
+   * <p>No other node need have the message yet. It is lost if this process exits without a folder,
+   * or if this disk is lost, before a peer has it. {@link #publish(String, Buffer, PublishOptions)}
+   * and {@link #flush()} wait for replicas.
+   *
+   * <p>Backpressure: while peers can't keep up, the future waits, and fails after 5 s.
    *
    * @param topic 1 to 255 bytes of UTF-8
    * @param body at most 128 KiB
-   * @return what the message is called everywhere
+   * @return the message's id, which is the same at every node
    */
   public Future<MessageId> publish(String topic, Buffer body) {
     return bus.call(() -> {
@@ -140,44 +143,45 @@ public final class PeerNetwork {
   }
 
   /**
-   * All messages of a topic that are published from now on, those of this node included. May be
-   * called before the node starts.
+   * Subscribes to the messages that are published on a topic from now on, including this node's.
+   * May be called before the node starts.
    */
   public MessageStream<Buffer> subscribe(String topic) {
     return stream(topic, null, BYTES);
   }
 
-  /** Like {@link #subscribe}, but begins with the oldest messages that there are. */
+  /** Like {@link #subscribe}, but starts at the oldest retained message. */
   public MessageStream<Buffer> replay(String topic) {
     return replay(topic, From.beginning());
   }
 
   /**
-   * Like {@link #subscribe}, but begins with older messages: those in memory, those in {@code
-   * gossip.folder}, and those that other nodes have in theirs.
+   * Like {@link #subscribe}, but starts with history: from memory, from {@code gossip.folder}, and
+   * from the folders of other nodes.
    */
   public MessageStream<Buffer> replay(String topic, From from) {
     return stream(topic, given(from, "begin of a replay"), BYTES);
   }
 
   /**
-   * Reads a topic under a name, and goes on behind the last message that was done, also after a
-   * restart or a crash. A message is done when the future of the handler succeeds. One that fails
-   * comes again after a pause, and holds up only what its own author has said after it. Each message
-   * comes at least once. {@link Reading} can limit the attempts; see {@link #reader} for dead letters.
+   * Starts a durable consumer (a named reader), with at-least-once delivery. The node stores its
+   * offsets, so it resumes after a restart or a crash. A message is acknowledged when the handler's
+   * future succeeds. A failed message is redelivered after a backoff, and blocks only its own
+   * author's later messages. {@link Reading} can limit the attempts; see {@link #reader} for dead
+   * letters.
    *
-   * <p>If several applications of the node read with one name, one gets the messages, and the next
-   * one goes on when that ends. A new name begins with all there is.
+   * <p>If several applications of the node use one name, one is active and the others are standbys.
+   * A new name starts at the oldest retained message.
    *
-   * @return fails with an {@link IllegalStateException} if the node runs in no JVM of the cluster, and
-   *     with the cause if the reader's offset file can't be created
+   * @return fails with an {@link IllegalStateException} if the node runs in no JVM of the cluster,
+   *     and with the cause if the offset file can't be created
    */
   public Future<Subscription> read(
       String topic, String name, Function<Message<Buffer>, Future<Void>> handler) {
     return read(topic, name, new Reading(), handler);
   }
 
-  /** The same with options: the start of a new name, attempts, backoff and a timeout. */
+  /** Starts a durable consumer with options: start position, attempts, backoff and timeout. */
   public Future<Subscription> read(
       String topic, String name, Reading how, Function<Message<Buffer>, Future<Void>> handler) {
     return read(topic, name, BYTES, (author, problem) -> {}, how, handler);
@@ -213,21 +217,21 @@ public final class PeerNetwork {
     return table;
   }
 
-  /** The dead letters and the position of a named reader. */
+  /** Administers the dead letters and the offsets of a durable consumer. */
   public ReaderAdmin reader(String topic, String name) {
     return readers.admin(topic, name);
   }
 
-  /** The readers with a name that this node knows, whether they read now or not. */
+  /** Lists this node's durable consumers, running or not. */
   public Future<List<ReaderStatus>> readers() {
     return readers.list();
   }
 
   /**
-   * The gaps that a named reader has passed, oldest first, with adjacent ones merged. The last 10,000
-   * are kept.
+   * The gaps that a durable consumer has skipped, oldest first, with adjacent ones merged. The last
+   * 10,000 are retained.
    *
-   * @return fails with an {@link IllegalArgumentException} if there is no such reader
+   * @return fails with an {@link IllegalArgumentException} if there is no such consumer
    */
   public Future<List<Gap>> skipped(String topic, String name) {
     return readers.skipped(topic, name);
@@ -247,17 +251,18 @@ public final class PeerNetwork {
   }
 
   /**
-   * Forgets a reader with a name, and its dead letters: the next one of that name is a new one.
+   * Deletes a durable consumer's offsets and dead letters. Its name can be used for a new one.
    *
-   * @return fails with an {@link IllegalStateException} while it reads, or if the node does not run
+   * @return fails with an {@link IllegalStateException} if the consumer is running, or the node is
+   *     not
    */
   public Future<Void> deleteReader(String topic, String name) {
     return readers.delete(topic, name);
   }
 
   /**
-   * Deletes the messages of a topic from {@code gossip.folder}, memory and tables, in all JVMs of this
-   * node. Other nodes keep theirs.
+   * Purges a topic: deletes its messages from {@code gossip.folder}, memory and tables, in all JVMs
+   * of this node. Other nodes keep theirs.
    */
   public Future<Void> forget(String topic) {
     return bus.call(() -> {
@@ -279,12 +284,12 @@ public final class PeerNetwork {
   }
 
   /**
-   * Judges the messages of a topic before they are delivered or passed on, and what is published
-   * here. Messages that an author has published together live or die together. If a judgement
-   * fails, they are ignored. If it takes longer than {@code gossip.validate}, they are a gap for
-   * plain subscribers, and are retried for replays, readers and tables.
+   * Registers a topic's validator. It checks messages before they are delivered or forwarded,
+   * including this node's own. The messages of one batch are accepted or dropped together. If the
+   * validator fails, they are ignored. If it takes longer than {@code gossip.validate}, they are a
+   * gap for live subscribers, and are retried for replays, durable consumers and tables.
    *
-   * @return fails with an {@link IllegalStateException} if the topic has a validator
+   * @return fails with an {@link IllegalStateException} if the topic already has a validator
    */
   public Future<Subscription> validate(
       String topic, Function<Message<Buffer>, Future<Judgement>> validator) {
@@ -301,54 +306,54 @@ public final class PeerNetwork {
         .begin());
   }
 
-  /** A topic on which applications say more than bytes, such as {@code Codec.json(Price.class)}. */
+  /** Returns a typed topic, with a codec such as {@code Codec.json(Price.class)}. */
   public <T> Topic<T> topic(String name, Codec<T> codec) {
     TopicMessage.check(name);
     return new Topic<>(this, name, given(codec, "codec"));
   }
 
-  /** Asks one peer, and waits 5 s for the answer. */
+  /** Sends a request to one peer, with a timeout of 5 s. */
   public Future<Buffer> request(PeerId peer, String topic, Buffer body) {
     return request(peer, topic, body, PATIENCE);
   }
 
   /**
-   * Asks one peer. The answer of its handler is the receipt; without one this fails with a {@link
-   * PeerException}, at once when the connection ends. It says whether the peer may have processed
-   * the request. One that it surely has not seen is tried again by itself.
+   * Sends a request to one peer, and completes with its handler's reply. Otherwise it fails with a
+   * {@link PeerException}, immediately if the connection closes. The exception says whether the
+   * peer may have processed the request. A request that was never sent is retried automatically.
    *
    * @param topic 1 to 255 bytes of UTF-8
-   * @param body at most 128 KiB; so long the answer may be, too
-   * @param patience how long the answer is waited for, at most an hour
+   * @param body at most 128 KiB, like the reply
+   * @param patience the timeout, at most an hour
    */
   public Future<Buffer> request(PeerId peer, String topic, Buffer body, Duration patience) {
     return bus.call(() ->
         requests.ask(given(peer, "peer"), topic, given(body, "body"), given(patience, "patience")));
   }
 
-  /** Asks any node that handles the topic, and waits 5 s for the answer. */
+  /** Sends a request to any node that handles the topic, with a timeout of 5 s. */
   public Future<Buffer> request(String topic, Buffer body) {
     return request(topic, body, new Asking());
   }
 
   /**
-   * Asks any node that handles the topic, this one included, and spreads requests over them. One
-   * that a node has surely not processed goes to the next by itself. Fails with a {@link
-   * PeerException} as a request to one peer does; if nobody handles the topic, or all who do are
-   * busy, within 2 s.
+   * Sends a load-balanced request to any node that handles the topic, including this one. If a node
+   * has certainly not processed it, it is retried on the next. Fails with a {@link PeerException},
+   * like a request to one peer. If no node handles the topic, or all are busy, it fails within 2 s;
+   * see {@link Asking#setPatience} for a longer wait.
    *
-   * @param body at most 128 KiB; so long the answer may be, too
+   * @param body at most 128 KiB, like the reply
    */
   public Future<Buffer> request(String topic, Buffer body, Asking how) {
     return bus.call(() -> anyNode.ask(topic, given(body, "body"), given(how, "way to ask")));
   }
 
   /**
-   * Answers what peers ask on a topic. If the handler fails, the peer is told so, and its message.
+   * Registers the request handler of a topic. If it fails, the caller gets its error message.
    *
-   * <p>The handler drains when it is cancelled, its verticle is undeployed or the node stops: it takes
-   * no new request, and the running ones get {@code work.drain} to finish. {@code cancel()} waits for
-   * that, unless one of them calls it.
+   * <p>The handler drains when it is cancelled, its verticle is undeployed or the node stops: it
+   * takes no new request, and the running ones get {@code work.drain} to finish. {@code cancel()}
+   * waits for that, unless one of them calls it.
    *
    * @return fails with an {@link IllegalStateException} if the topic has a handler in this JVM
    */
@@ -357,8 +362,10 @@ public final class PeerNetwork {
   }
 
   /**
-   * The same for a handler that works on so many requests at once. As many more wait for it; then
-   * callers that may ask any node ask the next one.
+   * Registers a request handler with a concurrency limit. Up to as many requests again are queued.
+   * Beyond that, load-balanced requests go to another node.
+   *
+   * @param atOnce the maximum number of concurrent requests
    */
   public Future<Subscription> handle(
       String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
@@ -366,39 +373,41 @@ public final class PeerNetwork {
   }
 
   /**
-   * Opens a stream to one peer: bytes in both directions, as many as there are. Where the node has
-   * several JVMs, this works in the one that is connected to the peer.
+   * Opens a bidirectional byte stream of any length to one peer. If the node has several JVMs, call
+   * it in the one that is connected to the peer.
    *
-   * @return done when the peer's application has taken it; fails with a {@link PeerException}
+   * @return completes when the peer's application has accepted the stream; fails with a
+   *     {@link PeerException}
    */
   public Future<PeerStream> openStream(PeerId peer, String topic) {
     return bus.call(() -> streams.open(given(peer, "peer"), topic));
   }
 
-  /** Opens a stream to any other node that takes them on this topic. */
+  /** Opens a stream to any other node that accepts streams on this topic. */
   public Future<PeerStream> openStream(String topic) {
     return bus.call(() -> anyNode.open(topic));
   }
 
   /**
-   * Takes the streams that peers open on a topic. What comes before a stream has a handler waits
-   * for that. If the taker throws, the stream is reset.
+   * Accepts the streams that peers open on a topic. Data is buffered until a stream has a handler.
+   * If {@code taker} throws, the stream is reset.
    *
-   * @return fails with an {@link IllegalStateException} if somebody in this JVM takes them already
+   * @return fails with an {@link IllegalStateException} if the topic has a stream handler in this
+   *     JVM
    */
   public Future<Subscription> onStream(String topic, Handler<PeerStream> taker) {
     return bus.call(() -> streams.take(topic, given(taker, "taker")));
   }
 
-  /** Is told of every connection that becomes LIVE or ends. */
+  /** Adds a listener for every connection that becomes LIVE or closes. */
   public Subscription onEvent(Consumer<PeerEvent> listener) {
     var consumer = bus.onEvent(given(listener, "listener"));
     return () -> bus.stop(consumer);
   }
 
   /**
-   * All connections of all servers of the node that are LIVE or being prepared. Those of a JVM that
-   * hangs are shown as they were last, until the others have taken its peers over.
+   * Lists the LIVE and PREPARING connections of all the node's servers. An unresponsive JVM shows
+   * its last known connections, until the other JVMs have taken over its peers.
    */
   public Future<List<PeerStatus>> peers() {
     return bus.call(() -> servers.with(client -> servers
@@ -407,19 +416,18 @@ public final class PeerNetwork {
   }
 
   /**
-   * Dials an address or a host name, from the server with the fewest connections, unless one has a
-   * connection to it already.
+   * Dials an address or a host name, from the server with the fewest connections, unless one is
+   * already connected to it.
    *
    * @param address {@code ip:port}, {@code [ipv6]:port} or {@code name:port}
-   * @return the connection once it is LIVE, also if it was there already. It names the peer, and
-   *     has the token by which it can be closed. Fails with a {@link DialException} if there is
-   *     none
+   * @return the new or existing connection, once it is LIVE. It has the peer's identity, and the
+   *     token for {@link #disconnect}. Fails with a {@link DialException}
    */
   public Future<PeerConnection> connect(String address) {
     return bus.call(() -> dialer.connect(given(address, "address")));
   }
 
-  /** Closes one connection; its peer is told that it was asked for. */
+  /** Closes one connection. The peer gets the reason {@link CloseReason#REQUESTED}. */
   public Future<Outcome> disconnect(ConnectionToken token) {
     return bus.call(() -> servers.with(
         given(token, "token").serverId(),
@@ -427,10 +435,10 @@ public final class PeerNetwork {
   }
 
   /**
-   * Refuses an identity for a while, and closes what it holds now.
+   * Bans an identity, and closes its connections. A ban does not survive a restart.
    *
    * @param time at least a millisecond, at most 365 days
-   * @return WRITTEN if every server of the node refuses it, else the outcome at one that does not
+   * @return WRITTEN if every server of the node has the ban, else the outcome at one that does not
    */
   public Future<Outcome> ban(PeerId peer, Duration time) {
     return bus.call(() -> {
@@ -453,15 +461,15 @@ public final class PeerNetwork {
     });
   }
 
-  /** What an application that has the chain adds to a node of an Aleo network. */
+  /** The block API, for an application that has the chain of an Aleo network. */
   public Blocks blocks() {
     return blocks;
   }
 
-  /** Something that was asked for and can be given back. */
+  /** The registration of a handler, listener, validator or durable consumer. */
   @FunctionalInterface
   public interface Subscription {
-    /** Asks for no more. */
+    /** Cancels the registration. */
     Future<Void> cancel();
   }
 
@@ -476,12 +484,12 @@ public final class PeerNetwork {
         .toList();
   }
 
-  /** What goes wrong is the failure of the future. */
+  /** Turns an exception into a failed future. */
   <T> Future<T> call(Supplier<Future<T>> call) {
     return bus.call(call);
   }
 
-  /** An argument, or what a handler has returned; null is neither. */
+  /** Returns an argument or a handler's result, or throws if it is null. */
   static <T> T given(@Nullable T value, String what) {
     if (value == null) {
       throw new IllegalArgumentException("null is no " + what);

@@ -4,23 +4,23 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerId;
 
 /**
- * What a peer of an Aleo network asks, for an application that has the chain to answer before the
- * deadline or not at all.
+ * A request from a peer of an Aleo network. An application that has the chain may answer it until
+ * the deadline.
  */
 public sealed interface PeerQuestion {
-  /** The connection it was asked on, and the only one on which it can be answered. */
+  /** The connection that it came on. It can be answered only there. */
   ConnectionToken token();
 
-  /** Who asks. */
+  /** The requesting peer. */
   PeerId peer();
 
-  /** Until when it can be answered, on {@link System#nanoTime}. */
+  /** The deadline for the reply, on {@link System#nanoTime}. */
   long deadline();
 
-  /** Asks for the blocks from start to before end, at most 5, and never for the first of all. */
+  /** A request for at most 5 blocks, from start to end (exclusive). Never for the genesis block. */
   record ForBlocks(ConnectionToken token, PeerId peer, long deadline, long start, long end)
       implements PeerQuestion {}
 
-  /** Asks for the puzzle of the epoch. */
+  /** A request for the puzzle of the epoch. */
   record ForPuzzle(ConnectionToken token, PeerId peer, long deadline) implements PeerQuestion {}
 }

@@ -4,9 +4,9 @@ import io.fencewire.peer.PeerId;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * What a peer asks.
+ * An incoming request.
  *
- * @param from who asks; it has proven that
- * @param call the same when the same request comes a second time, because its connection had ended
+ * @param from the caller's authenticated identity
+ * @param call the request id; unchanged if the request is retried after a connection has closed
  */
 public record PeerRequest(PeerId from, String topic, long call, Buffer body) {}

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * One connection in the list of peers.
  *
  * @param state PREPARING or LIVE
- * @param rtt its round-trip times, or null as long as none was measured
- * @param height the newest block that its peer says it has, in an Aleo network; null if it has not
- *     said
+ * @param rtt its round-trip times; null until one is measured
+ * @param height the newest block that the peer advertises in an Aleo network; null if it has not
+ *     advertised any
  */
 public record PeerStatus(
     PeerConnection connection,

@@ -35,19 +35,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of bytes to a peer, and one back. It is over when both ends have called {@link #end}, or
- * one {@link #reset}, or when the connection ends. Pausing it stops its sender and nobody else. All
- * handlers are called on the context on which it was made.
+ * A bidirectional byte stream to a peer. It closes when both ends have called {@link #end}, when
+ * one calls {@link #reset}, or when the connection closes. Pausing it applies backpressure to its
+ * sender, and affects no other stream. All handlers run on the context that created it.
  */
 public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer> {
-  /** What the windows of all streams may grow by, in bytes: a sixteenth of the heap. */
+  /** The memory that all stream windows may grow by, in bytes: a sixteenth of the heap. */
   static final AtomicLong SPARE = new AtomicLong(Runtime.getRuntime().maxMemory() / 16);
 
   private static final long OPEN_MILLIS = 10_000;
 
   private static final long NO_TIMER = -1;
 
-  /** A piece of so many bytes is not worth a buffer of its own. */
+  /** Chunks up to this size share a buffer. */
   private static final int SMALL = 1_024;
 
   private final Vertx vertx;
@@ -109,7 +109,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     this.context = vertx.getOrCreateContext();
     this.peer = peer;
     this.topic = topic;
-    // A turn of its own each: a handler may wait, on a virtual thread, and has to hear of credit.
+    // One task per message: on a virtual thread a handler may block, and credit must still arrive.
     this.consumer = bus.listen(
         bus.addresses().stream(number),
         DirectMessage.class,
@@ -117,7 +117,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     consumer.endHandler(gone -> end(Failure.REFUSED, "its verticle was undeployed", 0));
   }
 
-  /** Bytes that wait for credit, and who waits for them. */
+  /** A write that waits for credit. */
   private static final class Writing {
     private final Buffer bytes;
     private final Promise<Void> written = Promise.promise();
@@ -128,17 +128,17 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
   }
 
-  /** Who is at the other end. */
+  /** The identity of the other end. */
   public PeerId peer() {
     return peer;
   }
 
-  /** What it is about. */
+  /** The topic that the stream was opened on. */
   public String topic() {
     return topic;
   }
 
-  // How it begins.
+  // Opening.
 
   /** The number of the address at which this end listens. */
   long number() {
@@ -149,7 +149,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     return consumer.completion();
   }
 
-  /** The server has opened it; done when the peer has taken it. */
+  /** The server has opened the stream. Completes when the peer has accepted it. */
   Future<PeerStream> opened(Opened answer) {
     if (answer.failure() != null || answer.token() == null) {
       Failure failure = answer.failure() == null ? Failure.NOT_CONNECTED : answer.failure();
@@ -169,7 +169,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     return opening.future();
   }
 
-  /** It takes what the peer has opened. */
+  /** Accepts a stream that the peer has opened. */
   void accept(ConnectionToken connection, long id) {
     inTurn(() -> {
       token = connection;
@@ -179,7 +179,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     });
   }
 
-  /** The peer's application gives credit as soon as it knows that somebody is here. */
+  /** Starts the open timeout. The peer grants credit as soon as it knows that this end exists. */
   private void endUnlessAnswered(String why) {
     if (!answered && !forgotten) {
       patience = vertx.setTimer(
@@ -199,12 +199,12 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
   }
 
-  /** Nobody wants it; there may be no server that knows of it. */
+  /** Releases a stream that was never opened. No server may know of it. */
   void giveUp() {
     inTurn(this::forget);
   }
 
-  /** It is over, and the node keeps nothing of it. The application may keep the stream itself. */
+  /** Releases the node's resources of a closed stream. The application may keep the object. */
   private void forget() {
     if (!forgotten) {
       forgotten = true;
@@ -221,7 +221,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     return spare.getAndUpdate(left -> left < more ? left : left - more) >= more;
   }
 
-  // What the peer's end says.
+  // Messages from the peer.
 
   private void heard(DirectMessage message) {
     if (forgotten) {
@@ -257,7 +257,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
   }
 
-  /** Small pieces that wait share a buffer: alone, each would take much more than its size. */
+  /** Small chunks share a buffer: separate buffers would take much more than their size. */
   private void arrived(Bytes piece) {
     if (piece.size() > SMALL) {
       arrived.add(VertxInternals.buffer(Unpooled.wrappedBuffer(piece.unwrap())));
@@ -280,7 +280,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     };
   }
 
-  /** It is over at once: whoever waits for anything is told why. */
+  /** Closes the stream immediately, and fails everything that is pending. */
   private void fail(PeerException why) {
     if (over != null || isDone()) {
       return;
@@ -303,7 +303,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     call(awaiting, null); // a pipe that waits for it would never end
   }
 
-  /** If a handler fails, its context is told so, and the stream goes on. */
+  /** If a handler throws, that is reported to its context, and the stream continues. */
   private <T> void call(@Nullable Handler<T> called, @Nullable T event) {
     if (called != null) {
       VertxInternals.dispatch(context, event, called);
@@ -316,7 +316,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
 
   // Reading.
 
-  /** Does what can be done now: a handler that was called here may wait for what it writes. */
+  /** Delivers and sends what it can. A handler that is called here may wait for its own write. */
   private void drain() {
     if (!draining && over == null) {
       draining = true;
@@ -330,7 +330,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
   }
 
-  /** Hands on what has arrived, as far as somebody wants it. */
+  /** Delivers received data, up to the demand. */
   private void handOn() {
     while (!arrived.isEmpty() && handler != null && demand > 0 && over == null) {
       Buffer next = arrived.remove();
@@ -367,7 +367,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     return inTurn(() -> endHandler = taker);
   }
 
-  /** Is told why the stream is over, if that is not its end: a {@link PeerException}. */
+  /** Sets the handler that gets a {@link PeerException} if the stream closes abnormally. */
   @Override
   public PeerStream exceptionHandler(@Nullable Handler<Throwable> taker) {
     return inTurn(() -> {
@@ -399,7 +399,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
 
   // Writing.
 
-  /** Done when the bytes have left this application: the peer's has room for them. */
+  /** Writes bytes. Completes when they fit the peer's flow-control window, and go to the node. */
   @Override
   public Future<Void> write(Buffer data) {
     return bus.call(() -> {
@@ -417,7 +417,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     });
   }
 
-  /** Ends this direction; done when the peer's application has taken everything. */
+  /**
+   * Ends this direction (half-close). Completes when the peer's application has read every byte.
+   */
   @Override
   public Future<Void> end() {
     return bus.call(() -> {
@@ -427,7 +429,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   }
 
   /**
-   * Ends both directions at once; what is on its way is lost.
+   * Aborts both directions immediately. Data in flight is lost.
    *
    * @param code what the peer's {@link PeerException#code()} will be, 0 to 4,294,967,295
    */
@@ -467,7 +469,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     });
   }
 
-  /** Gives the node as much as the peer's application has room for. */
+  /** Sends as much as the peer's window allows. */
   private void push() {
     drainAwaited |= writeQueueFull();
     while (!writing.isEmpty() && (sent < allowed || writing.peek().bytes.length() == 0)) {
@@ -505,9 +507,8 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   }
 
   /**
-   * At once if the caller is on our thread. His context may be another one, for each delivery of
-   * the bus has its own: a pause that came a turn later could come after the resume that follows
-   * it.
+   * Runs immediately on the stream's thread. Contexts can't be compared: each event-bus delivery
+   * has its own. A deferred pause could run after the resume that follows it.
    */
   private PeerStream inTurn(Runnable change) {
     if (VertxInternals.inThread(context)) {

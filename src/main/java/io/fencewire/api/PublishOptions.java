@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * or at one that is named. In an open network anybody can claim a copy, so name the nodes.
  */
 public final class PublishOptions {
-  /** The most copies, and the most named nodes. */
+  /** The maximum number of copies, and of named replicas. */
   public static final int COPIES_MAX = 16;
 
   /** The default timeout. */
@@ -59,7 +59,7 @@ public final class PublishOptions {
     return this;
   }
 
-  /** Sets how long the copies are waited for, 1 ms to 1 h. Replication goes on after that. */
+  /** Sets the timeout for the copies, 1 ms to 1 h. Replication continues after it. */
   public PublishOptions setTimeout(Duration limit) {
     if (PeerNetwork.given(limit, "timeout").compareTo(Duration.ofMillis(1)) < 0
         || limit.compareTo(TIMEOUT_MAX) > 0) {
@@ -79,7 +79,7 @@ public final class PublishOptions {
     return replicas;
   }
 
-  /** How long the copies are waited for. */
+  /** The timeout for the copies. */
   public Duration getTimeout() {
     return timeout;
   }

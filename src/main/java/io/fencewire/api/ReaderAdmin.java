@@ -12,9 +12,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The dead letters and the position of one named reader. It works from every JVM of a cluster,
- * whether the reader runs or not. A change succeeds when it is durable, and all running JVMs of the
- * node have it. All methods fail with an {@link IllegalArgumentException} if there is no such reader.
+ * Administers the dead letters and the offsets of one durable consumer (a named reader). It works
+ * from every JVM of a cluster, whether the reader runs or not. A change succeeds when it is
+ * fsynced, and all running JVMs of the node have it. All methods fail with an
+ * {@link IllegalArgumentException} if there is no such reader.
  */
 public final class ReaderAdmin {
   private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
@@ -63,12 +64,14 @@ public final class ReaderAdmin {
     return count(() -> new ReaderCommand.Discard(null));
   }
 
-  /** Moves the reader to the oldest message. Every seek keeps the dead letters, and forgets the gaps. */
+  /**
+   * Moves the reader to the oldest message. Every seek keeps the dead letters, and clears the gaps.
+   */
   public Future<Void> seekToStart() {
     return count(ReaderCommand.SeekToStart::new).mapEmpty();
   }
 
-  /** Moves the reader behind all that is published until now, as {@link Reading#setFromNow} does. */
+  /** Moves the reader past all that is published until now, as {@link Reading#setFromNow} does. */
   public Future<Void> seekToEnd() {
     return count(ReaderCommand.SeekToEnd::new).mapEmpty();
   }

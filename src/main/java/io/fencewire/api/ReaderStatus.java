@@ -1,10 +1,10 @@
 package io.fencewire.api;
 
 /**
- * A reader with a name.
+ * The status of a durable consumer (a named reader).
  *
- * @param topic what it reads
- * @param lag how many messages that this node knows it has not done
- * @param isReading whether an application of this JVM reads with that name now
+ * @param topic the topic that it consumes
+ * @param lag how many of the messages that this node knows it has not acknowledged
+ * @param isReading whether it is running in this JVM
  */
 public record ReaderStatus(String topic, String name, long lag, boolean isReading) {}

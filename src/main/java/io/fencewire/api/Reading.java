@@ -6,7 +6,7 @@ import io.vertx.core.Handler;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How a reader with a name reads; without anything, it begins with all there is. */
+/** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
 public final class Reading {
   private static final Duration DURATION_MAX = Duration.ofDays(365);
 
@@ -19,27 +19,29 @@ public final class Reading {
   private @Nullable Handler<Gap> gaps;
   private @Nullable Handler<SyncStatus> statusHandler;
 
-  /** With the first start of its name, a reader begins with what is published from then on. */
+  /** Whether a new consumer skips the history. It has no effect once the name has offsets. */
   public Reading setFromNow(boolean fromNow) {
     isFromNow = fromNow;
     return this;
   }
 
-  /** Is told of messages that will never come, in their place among those of their author. */
+  /**
+   * Sets the handler for gaps: messages that will not be delivered. Called in the author's order.
+   */
   public Reading setGapHandler(Handler<Gap> handler) {
     gaps = PeerNetwork.given(handler, "handler");
     return this;
   }
 
-  /** Is called with the reader's sync status when it starts to read, and with each change. */
+  /** Sets a handler for the consumer's sync status. Called at the start, and with each change. */
   public Reading setStatusHandler(Handler<SyncStatus> handler) {
     statusHandler = PeerNetwork.given(handler, "handler");
     return this;
   }
 
   /**
-   * After so many failed attempts a message becomes a {@link DeadLetter}, and the reader continues.
-   * By default there is no limit. The count starts again when the reader does.
+   * After this many failed attempts a message becomes a {@link DeadLetter}, and the consumer
+   * continues. By default there is no limit. The count restarts when the consumer does.
    */
   public Reading setMaxAttempts(int attempts) {
     if (attempts < 1) {

@@ -15,18 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A topic whose messages are more than bytes. Anybody can publish anything on it: what the codec
- * can't read is rejected if there is a validator, and for a subscriber it is a gap, {@link
- * Gap.Reason#UNREADABLE}. Where nobody is told of gaps, the log says so, once for each author. A
- * named reader also keeps it as a {@link DeadLetter}.
+ * A typed topic: its messages are encoded with a {@link Codec}. Any node can publish any bytes on
+ * it. An undecodable message is rejected if there is a validator. For a subscriber it is a gap,
+ * {@link Gap.Reason#UNREADABLE}; without a gap handler it is logged, once per author. A durable
+ * consumer also keeps it as a {@link DeadLetter}.
  */
 public final class Topic<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Topic.class);
 
-  /** Identities cost nothing: the log names no more authors than these. */
+  /**
+   * Limits the authors that are logged, because an attacker can create any number of identities.
+   */
   static final int AUTHORS_MAX = 100;
 
-  /** The longest reason in the log, in characters; a stranger may have written it. */
+  /** The longest reason in the log, in characters. It may come from an untrusted peer. */
   private static final int REASON_MAX = 300;
 
   private final PeerNetwork network;
@@ -37,7 +39,7 @@ public final class Topic<T> {
   Topic(PeerNetwork network, String name, Codec<T> codec) {
     this.network = network;
     this.name = name;
-    // Anybody can send the JSON null: no handler must expect one.
+    // Any peer can send the JSON null. Handlers must never get it.
     this.codec = Codec.of(
         body -> codec.encode(PeerNetwork.given(body, "message")),
         bytes -> PeerNetwork.given(codec.decode(bytes), "message"));
@@ -100,25 +102,24 @@ public final class Topic<T> {
   }
 
   /**
-   * A table of the latest message of each key, which is kept up to date, and kept by the node for its
-   * next start.
+   * Opens a last-value table of this topic. It is continuously updated, and the node persists it
+   * for its next start.
    *
-   * @param read says which key a message is about, and whether it removes that; null if it is none of
-   *     the table
+   * @param read returns a message's key, or a tombstone; null to leave the message out
    */
   public Latest<T> latest(Function<T, Key> read) {
     return latest("", read);
   }
 
-  /** One of several tables of this topic; each has a name. */
+  /** Opens a named last-value table. A topic can have several. */
   public Latest<T> latest(String table, Function<T, Key> read) {
     return network.latest(name, PeerNetwork.given(table, "name"), codec, read, null);
   }
 
   /**
-   * A table with a rule of its own, where several authors have said something of one key.
+   * Opens a last-value table with a custom rule for conflicts between authors.
    *
-   * @param rule the greater of their messages counts; where they are equal, the later one
+   * @param rule the greater message wins; on a tie, the later one
    */
   public Latest<T> latest(String table, Function<T, Key> read, Comparator<Message<T>> rule) {
     return network.latest(
@@ -130,7 +131,7 @@ public final class Topic<T> {
     return network.validate(name, codec, this::report, validator);
   }
 
-  /** The same topic for requests that any node may answer, with what it answers. */
+  /** Returns this topic for typed, load-balanced requests, with a codec for the replies. */
   public <A> Work<T, A> answeredBy(Codec<A> answer) {
     PeerNetwork.given(answer, "codec");
     return new Work<>(
@@ -142,7 +143,7 @@ public final class Topic<T> {
             bytes -> PeerNetwork.given(answer.decode(bytes), "answer")));
   }
 
-  /** An author whose program is newer than ours goes on like that. */
+  /** Logs once per author: one with a newer program would otherwise flood the log. */
   private void report(PeerId author, Throwable problem) {
     boolean isNew;
     synchronized (unreadable) {

@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A topic on which any node may answer, where questions and answers are more than bytes. A question
- * that a handler's codec can't read is refused, and so is an answer for which the caller has no use.
+ * A topic for typed, load-balanced requests, which any node that handles it may answer. A request
+ * fails if the handler's codec can't decode it, or if the caller's codec can't decode the reply.
  */
 public final class Work<Q, A> {
   private final PeerNetwork network;
@@ -32,7 +32,7 @@ public final class Work<Q, A> {
     });
   }
 
-  /** The same for a handler that wants to know the node that asks. */
+  /** Like {@link #handle(int, Function)}, but the handler also gets the caller's identity. */
   public Future<Subscription> handle(int atOnce, BiFunction<PeerId, Q, Future<A>> handler) {
     return network.call(() -> {
       BiFunction<PeerId, Q, Future<A>> given = PeerNetwork.given(handler, "handler");

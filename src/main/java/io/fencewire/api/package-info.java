@@ -1,4 +1,4 @@
-/** What an application uses: the peer network as seen from any other verticle. */
+/** The messaging API for applications. Start at {@link io.fencewire.api.PeerNetwork}. */
 @NullMarked
 package io.fencewire.api;
 

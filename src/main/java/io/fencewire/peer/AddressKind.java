@@ -4,22 +4,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an IP address is good for. After the IANA registries of special-purpose IPv4 and IPv6
- * addresses (RFC 6890 and later), those of multicast, and the two IPv6 blocks that were given up.
+ * The scope of an IP address. It follows the IANA registries of special-purpose IPv4 and IPv6
+ * addresses (RFC 6890 and later), the multicast ranges, and the two deprecated IPv6 blocks.
  */
 public enum AddressKind {
-  /** "This" network, unspecified, multicast or broadcast: nobody listens there. */
+  /** "This" network, unspecified, multicast or broadcast: not dialable. */
   NOWHERE,
-  /** This very machine. */
+  /** This machine. */
   LOOPBACK,
-  /** Private, shared or unique-local: means something only within one's own walls. */
+  /** Private, shared or unique-local: valid only within one site. */
   PRIVATE,
-  /** Link-local: means something only on one cable, or one Wi-Fi. */
+  /** Link-local: valid only on one network segment. */
   LINK_LOCAL,
   /**
-   * Documentation, benchmarks, translation, tunnels, anycast services, future use: told
-   * by a peer, it is an error or a lie. Tunnels and translation would lead to an IPv4 address that
-   * nobody has looked at.
+   * Documentation, benchmarks, translation, tunnels, anycast services, future use. A peer that
+   * advertises one is mistaken or malicious. Tunnels and translation would lead to an unchecked
+   * IPv4 address.
    */
   RESERVED,
   PUBLIC;
@@ -39,19 +39,19 @@ public enum AddressKind {
       Block.of("172.16.0.0", 12, PRIVATE),
       Block.of("192.168.0.0", 16, PRIVATE),
       Block.of("fc00::", 7, PRIVATE), // unique-local
-      Block.of("fec0::", 10, PRIVATE), // site-local, given up
+      Block.of("fec0::", 10, PRIVATE), // site-local, deprecated
       Block.of("169.254.0.0", 16, LINK_LOCAL),
       Block.of("192.0.0.0", 24, RESERVED), // protocol assignments
       Block.of("192.0.2.0", 24, RESERVED), // documentation
       Block.of("192.31.196.0", 24, RESERVED), // AS112
       Block.of("192.52.193.0", 24, RESERVED), // multicast tunnels (AMT)
-      Block.of("192.88.99.0", 24, RESERVED), // 6to4 relays, given up
+      Block.of("192.88.99.0", 24, RESERVED), // 6to4 relays, deprecated
       Block.of("192.175.48.0", 24, RESERVED), // AS112
       Block.of("198.18.0.0", 15, RESERVED), // benchmarks
       Block.of("198.51.100.0", 24, RESERVED), // documentation
       Block.of("203.0.113.0", 24, RESERVED), // documentation
       Block.of("240.0.0.0", 4, RESERVED), // future use
-      Block.of("::", 96, RESERVED), // IPv4-compatible, given up
+      Block.of("::", 96, RESERVED), // IPv4-compatible, deprecated
       Block.of("64:ff9b::", 96, RESERVED), // translation to IPv4
       Block.of("64:ff9b:1::", 48, RESERVED), // translation to IPv4, local
       Block.of("100::", 64, RESERVED), // discard
@@ -71,9 +71,9 @@ public enum AddressKind {
   }
 
   /**
-   * Whether somebody whom we see at one address can reach another one, as far as addresses tell.
-   * Everybody reaches a public address, and only this machine its loopback. A private address is
-   * reached from the same private range, and from this machine.
+   * Whether a host at one address can reach another, judged by the addresses alone. Every host
+   * reaches a public address, and only this machine its loopback. A private address is reachable
+   * from the same private range, and from this machine.
    */
   public static boolean reaches(ListenAddress from, ListenAddress address) {
     return switch (of(address)) {
@@ -94,7 +94,7 @@ public enum AddressKind {
     return null;
   }
 
-  /** The addresses that share their first bits. */
+  /** A CIDR block. */
   private static final class Block {
     private final byte[] prefix;
     private final int bits;

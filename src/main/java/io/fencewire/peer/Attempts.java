@@ -6,11 +6,11 @@ import java.util.ArrayDeque;
 import java.util.Map;
 
 /**
- * How often something was tried with each IP address within a window of time. Loopback is not
- * counted: whatever comes from this machine comes from one address.
+ * A sliding-window rate limiter per IP address. Loopback is not counted, because all local
+ * processes share one address.
  */
 public final class Attempts {
-  /** Addresses that are remembered; the one that was tried longest ago is forgotten first. */
+  /** The number of tracked addresses. The least recently used one is evicted first. */
   public static final int REMEMBERED_MAX = 10_000;
 
   private final int max;
@@ -18,21 +18,21 @@ public final class Attempts {
   private final Map<String, ArrayDeque<Long>> times = new BoundedMap<>(REMEMBERED_MAX);
 
   /**
-   * Nothing was tried yet.
+   * Creates an empty limiter.
    *
-   * @param max how often an address may be tried within the window
+   * @param max the attempts per address and window
    */
   public Attempts(int max, Duration window) {
     this.max = max;
     this.windowNanos = window.toNanos();
   }
 
-  /** Whether this address has had all its attempts. */
+  /** Whether this address has reached the limit. */
   public boolean isSpent(ListenAddress address, long now) {
     return count(address, now) >= max;
   }
 
-  /** How many there were within the window. */
+  /** The number of this address's attempts within the window. */
   public int count(ListenAddress address, long now) {
     ArrayDeque<Long> past = times.get(address.ip());
     if (past == null) {
@@ -44,18 +44,18 @@ public final class Attempts {
     return past.size();
   }
 
-  /** Counts one, if the address has one left; false if it has not. */
+  /** Counts an attempt if the address is below the limit; otherwise returns false. */
   public boolean take(ListenAddress address, long now) {
     boolean spent = isSpent(address, now);
     if (!spent) {
       add(address, now);
     } else {
-      past(address); // it is not the one that was tried longest ago
+      past(address); // marks it as recently used
     }
     return !spent;
   }
 
-  /** Counts one, whether the address has one left or not. */
+  /** Counts an attempt, even beyond the limit. */
   public void add(ListenAddress address, long now) {
     if (!address.inetAddress().isLoopbackAddress()) {
       past(address).addLast(now);
@@ -71,7 +71,7 @@ public final class Attempts {
     return past;
   }
 
-  /** Counts one attempt of this moment no more. */
+  /** Refunds an attempt that was counted at this time. */
   public void giveBack(ListenAddress address, long takenAt) {
     ArrayDeque<Long> past = times.get(address.ip());
     if (past != null) {

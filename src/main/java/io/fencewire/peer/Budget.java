@@ -1,8 +1,8 @@
 package io.fencewire.peer;
 
 /**
- * How much somebody may do in a second, and how much at once. It is kept as time: what was done, at
- * its rate, and has not gone by yet.
+ * A rate limiter with a burst (a leaky bucket). Its state is a time: how long the units that were
+ * taken still need to drain at the rate.
  */
 public final class Budget {
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -13,13 +13,13 @@ public final class Budget {
   private long at;
   private long busySince;
 
-  /** This many units a second; those of so many seconds may come at once. */
+  /** Allows this many units per second, and a burst of this many seconds' worth. */
   public Budget(long perSecond, int burstSeconds) {
     this.eachNanos = (double) SECOND_NANOS / perSecond;
     this.burstNanos = burstSeconds * SECOND_NANOS;
   }
 
-  /** Takes so many units, also where there are none left: then it is over. */
+  /** Takes units, even beyond the limit. {@link #isOver} is then true. */
   public void take(long units, long now) {
     if (busyNanos(now) == 0) {
       busySince = now;
@@ -28,17 +28,17 @@ public final class Budget {
     at = now;
   }
 
-  /** Whether more was taken than there is. */
+  /** Whether the limit is exceeded. */
   public boolean isOver(long now) {
     return workNanos(now) > burstNanos;
   }
 
-  /** When it is over no more, if nothing else is taken. */
+  /** When the limit is no longer exceeded, if nothing more is taken. */
   public long freeAt() {
     return at + workNanos - burstNanos;
   }
 
-  /** For how long half of the burst or more has been in use. Whoever makes a pause begins anew. */
+  /** How long more than half of the burst has been in use without a break. */
   public long busyNanos(long now) {
     return workNanos(now) > burstNanos / 2 ? now - busySince : 0;
   }

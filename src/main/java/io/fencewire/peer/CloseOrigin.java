@@ -4,10 +4,10 @@ package io.fencewire.peer;
 public enum CloseOrigin {
   /** A fenced command of a role or an application. */
   COMMAND,
-  /** This server's own judgement, from what it saw on the socket or in its tables. */
+  /** This server, because of what it saw on the socket or in its tables. */
   SERVER,
   /** The peer, with a Disconnect or a Verdict that names the reason. */
   PEER,
-  /** The socket ended or failed without a word. */
+  /** The socket closed or failed without a disconnect message. */
   SOCKET
 }

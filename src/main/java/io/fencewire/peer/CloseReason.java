@@ -1,9 +1,8 @@
 package io.fencewire.peer;
 
 /**
- * Why a connection ended, or was refused. Codes 0 to 18 are snarkOS's Disconnect reasons; codes
- * from 64 on are understood between nodes with extensions, and every other peer is told the nearest
- * of snarkOS's.
+ * Why a connection was closed or refused. Codes 0 to 18 are snarkOS's Disconnect reasons. Codes
+ * from 64 on are used between nodes with extensions; other peers get the nearest snarkOS code.
  */
 public enum CloseReason {
   EXCEEDED_FORK_RANGE(0, "the fork of its chain is out of range"),
@@ -45,12 +44,13 @@ public enum CloseReason {
   OTHER_NETWORK(71, 1, "the other end is on another network, see network.name"),
   CHANNEL_MISMATCH(72, 1, "TLS has proven another key than the handshake"),
   LOOKED(73, 4, "it was only to see who is at an address"),
-  /** Wrong certificate, wrong version, given up. */
+  /** A wrong certificate, a wrong version, or an aborted handshake. */
   TLS_FAILED(-1, 4, "the TLS handshake came to nothing"),
   PLAIN_ON_TLS(-1, 4, "the other end does not speak TLS, see listen.transport"),
   TLS_ON_PLAIN(-1, 5, "the other end speaks TLS, this one does not, see listen.transport"),
   /**
-   * It was the oldest handshake when a further one began, or found no room to wait for its threads.
+   * It was the oldest pending handshake when another began, or the queue of the handshake threads
+   * was full.
    */
   PENDING_FULL(-1, 12, "too many handshakes were under way, see server.pending"),
   TOO_MANY_ATTEMPTS(-1, 12, "too many attempts came from its IP address, see server.attempts"),
@@ -71,15 +71,12 @@ public enum CloseReason {
     this.meaning = meaning;
   }
 
-  /**
-   * What it means, as the rest of a sentence about the connection; names the key of the
-   * configuration.
-   */
+  /** A description for logs and errors. It names the configuration key, if there is one. */
   public String meaning() {
     return meaning;
   }
 
-  /** Whether another connection to the same peer is there, or will be in a moment. */
+  /** Whether another connection to the same peer exists, or is about to. */
   public boolean isLostToAnother() {
     return this == TIE_BREAK || this == ALREADY_CONNECTING || this == ALREADY_CONNECTED;
   }
@@ -89,7 +86,7 @@ public enum CloseReason {
     return extensions && extensionCode >= 0 ? extensionCode : plainCode;
   }
 
-  /** The reason with this code; {@link #NO_REASON_GIVEN} for one that nobody knows. */
+  /** The reason with this code; {@link #NO_REASON_GIVEN} for an unknown code. */
   public static CloseReason ofCode(int code) {
     for (CloseReason reason : values()) {
       if (reason.extensionCode == code && code >= 0) {

@@ -5,19 +5,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of one generation: one TCP session of one server. Every command about a connection
- * carries it, and the owner of the socket compares it in the turn in which it acts.
+ * The fencing token of one connection: one TCP session of one server. Every command about a
+ * connection carries it. The socket's owner checks it in the same event-loop task in which it acts.
  *
- * @param serverId the start of the server that owns the socket
- * @param sequence drawn when the connection enters PREPARING; never used twice by one server
+ * @param serverId the server instance that owns the socket
+ * @param sequence assigned when the connection enters PREPARING; never reused by a server
  */
 public record ConnectionToken(ServerId serverId, long sequence) {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,18})@([0-9a-f]{16})([0-9a-f]{16})");
 
   /**
-   * Reads what {@link #text()} writes.
+   * Parses the format of {@link #text()}.
    *
-   * @throws IllegalArgumentException if it is anything else; says what would be right
+   * @throws IllegalArgumentException for any other text
    */
   public static ConnectionToken parse(String text) {
     Matcher parts = FORM.matcher(String.valueOf(text));

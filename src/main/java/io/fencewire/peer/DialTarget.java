@@ -2,21 +2,19 @@ package io.fencewire.peer;
 
 import java.util.regex.Pattern;
 
-/**
- * What can be dialled: an IP address, or a host name that stands for one or several, and a port.
- */
+/** A dialable endpoint: an IP address or a host name, and a port. */
 public sealed interface DialTarget permits ListenAddress, HostAddress {
-  /** Where its IP address or name is written with digits, dots and colons alone. */
+  /** Matches a host that is parsed as an IP literal, and never resolved. */
   Pattern LITERAL = Pattern.compile("\\[.*|[0-9.]*|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*|localhost");
 
   /** The port. */
   int port();
 
   /**
-   * Reads {@code 1.2.3.4:4130}, {@code [::1]:4130} or {@code peer.example.org:4130}. Never asks a
-   * name server: what looks like an IP address and is none is refused.
+   * Parses {@code 1.2.3.4:4130}, {@code [::1]:4130} or {@code peer.example.org:4130}. Makes no DNS
+   * lookup. A malformed IP address is rejected.
    *
-   * @throws IllegalArgumentException if the text is anything else, or the port is not 1 to 65535
+   * @throws IllegalArgumentException for any other text, or if the port is not 1 to 65535
    */
   static DialTarget parse(String text) {
     int colon = ListenAddress.colon(text);

@@ -2,26 +2,26 @@ package io.fencewire.peer;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a request to a peer, or a stream, came to nothing. */
+/** Why a request or a stream has failed. */
 public enum Failure {
-  /** The peer's handler failed, or one of both ends has reset the stream. */
+  /** The peer's handler failed, or one end has reset the stream. */
   REFUSED(1, true),
   /** The peer has no handler for this topic. */
   NO_HANDLER(2, false),
-  /** Too much is open with this peer already, at one of both ends. */
+  /** One end has too many requests or streams in flight. */
   BUSY(3, false),
 
   /** There is no connection to this peer. */
   NOT_CONNECTED(false),
-  /** The peer does not know requests and streams. */
+  /** The peer does not support requests and streams. */
   UNSUPPORTED(false),
-  /** It is longer than a request may be. */
+  /** The request exceeds the size limit. */
   TOO_LARGE(false),
-  /** The connection ended before the request had left. */
+  /** The connection closed before the request was sent. */
   NOT_SENT(false),
-  /** The connection ended while the request was open. */
+  /** The connection closed while the request was in flight. */
   PEER_GONE(true),
-  /** There was no answer in time. */
+  /** No reply came within the timeout. */
   TIMEOUT(true);
 
   private final int code;
@@ -36,12 +36,12 @@ public enum Failure {
     this.mayHaveBeenProcessed = mayHaveBeenProcessed;
   }
 
-  /** The number by which a peer is told; 0 for what each end has to find out by itself. */
+  /** The code on the wire; 0 for failures that each end detects locally. */
   public int code() {
     return code;
   }
 
-  /** The failure that a peer has told by its number, or null if there is none with this one. */
+  /** The failure with this wire code; null for an unknown code. */
   public static @Nullable Failure ofCode(int code) {
     return switch (code) {
       case 1 -> REFUSED;
@@ -51,7 +51,7 @@ public enum Failure {
     };
   }
 
-  /** Whether the peer's handler may have seen it; if not, it can be repeated without harm. */
+  /** Whether the peer's handler may have seen the request. If not, a retry is safe. */
   public boolean mayHaveBeenProcessed() {
     return mayHaveBeenProcessed;
   }

@@ -1,19 +1,19 @@
 package io.fencewire.peer;
 
 /**
- * Messages that a subscriber will not get.
+ * A range of messages that a subscriber will not receive.
  *
- * @param from the number of the first
- * @param to the number of the last
+ * @param from the number of the first message
+ * @param to the number of the last message, inclusive
  */
 public record Gap(LogId log, long from, long to, Reason reason) {
-  /** Why he won't. */
+  /** Why the messages are missing. */
   public enum Reason {
-    /** Nobody has them any more, or no validator has judged them in time. */
+    /** No node that was asked supplied them, or their validation timed out. */
     LOST,
-    /** He was too slow: they had to make room for others before he read them. */
+    /** The subscriber was too slow: they were evicted before it read them. */
     TOO_LATE,
-    /** It is there, and the codec of its topic can't read it. */
+    /** The message has arrived, but the topic's codec can't decode it. */
     UNREADABLE
   }
 }

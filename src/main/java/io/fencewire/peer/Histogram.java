@@ -3,18 +3,18 @@ package io.fencewire.peer;
 import java.util.Map;
 
 /**
- * How long something took, in buckets whose bounds never change. Its numbers go among a role's
- * counters, as {@code name_nanos.le.<bound>} (how many took that long at most, and longer than the
- * bucket before), {@code name_nanos.le.more} and {@code name_nanos.sum}.
+ * A latency histogram with fixed buckets. It is exported among a role's counters as
+ * {@code name_nanos.le.<bound>} (the count of that bucket alone, not cumulative),
+ * {@code name_nanos.le.more} and {@code name_nanos.sum}.
  */
 public final class Histogram {
-  /** What its counters have in their names, before the bound. */
+  /** The part of a bucket's counter name before its bound. */
   public static final String BUCKET = "_nanos.le.";
 
   /** The bucket without a bound. */
   public static final String MORE = "more";
 
-  /** What the counter of the sum has in its name. */
+  /** The suffix of the sum's counter name. */
   public static final String SUM = "_nanos.sum";
 
   private static final long[] BOUNDS = {
@@ -39,12 +39,12 @@ public final class Histogram {
   private final long[] counts = new long[BOUNDS.length + 1];
   private long sum;
 
-  /** An empty one with this name. */
+  /** Creates an empty histogram. */
   public Histogram(String name) {
     this.name = name;
   }
 
-  /** Takes in one duration; a negative one counts as none at all. */
+  /** Records a duration. A negative one counts as 0. */
   public void add(long nanos) {
     long duration = Math.max(0, nanos);
     int bucket = 0;
@@ -55,7 +55,7 @@ public final class Histogram {
     sum += duration;
   }
 
-  /** Puts its numbers among counters. */
+  /** Exports the buckets and the sum into this map. */
   public void into(Map<String, Long> counters) {
     for (int bucket = 0; bucket < BOUNDS.length; bucket++) {
       counters.put(name + BUCKET + BOUNDS[bucket], counts[bucket]);

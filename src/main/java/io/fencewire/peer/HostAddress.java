@@ -4,10 +4,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A host name and a port. It stays a name as long as it can: whoever dials asks for its addresses
- * at that moment.
+ * A host name and a port. The name is resolved at each dial.
  *
- * @param name in lower case, letters, digits, hyphens and dots; other scripts in their xn-- form
+ * @param name lower-case letters, digits, hyphens and dots; international names in their xn-- form
  * @param port 1 to 65535
  */
 public record HostAddress(String name, int port) implements DialTarget {
@@ -21,9 +20,9 @@ public record HostAddress(String name, int port) implements DialTarget {
       Pattern.compile("(?!" + NUMBERS + ")(?:" + LABEL + "\\.)*" + LABEL + "\\.?");
 
   /**
-   * Puts the name into lower case.
+   * Converts the name to lower case.
    *
-   * @throws IllegalArgumentException if it can be no host name, or the port is out of range
+   * @throws IllegalArgumentException if it is not a valid host name, or the port is out of range
    */
   public HostAddress {
     name = name.toLowerCase(Locale.ROOT);

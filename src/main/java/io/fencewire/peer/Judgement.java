@@ -1,11 +1,11 @@
 package io.fencewire.peer;
 
-/** What a validator can say. */
+/** The result of a validator. */
 public enum Judgement {
-  /** Deliver and relay it. */
+  /** Deliver and forward the message. */
   ACCEPT,
-  /** Neither; it was of no use here, but not bad. */
+  /** Drop the message, without a penalty. */
   IGNORE,
-  /** Neither, and it was bad: who publishes such again and again is not listened to. */
+  /** Drop the message as invalid. An author that keeps publishing such messages is ignored. */
   REJECT
 }

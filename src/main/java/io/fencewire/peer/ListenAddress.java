@@ -7,20 +7,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a peer listens: an IP literal and a port. Not the remote address of a socket, whose port is
- * the dialer's own.
+ * A peer's listen address: an IP literal and a port. It is not a socket's remote address, which has
+ * the dialer's ephemeral port.
  *
- * @param ip an IPv4 or IPv6 literal in the form the JDK prints; IPv4-mapped IPv6 becomes IPv4. Of a
- *     link-local IPv6 address that was typed, the {@link #zone()} may follow, as in {@code
- *     fe80:0:0:0:0:0:0:1%eth0}. Of a peer that is reached through another one it means nothing: see
- *     {@link #relay()}
- * @param port 0 to 65535; 0 is "not known" and never dialled
+ * @param ip an IPv4 or IPv6 literal as the JDK prints it; IPv4-mapped IPv6 becomes IPv4. A
+ *     configured link-local IPv6 address may have a {@link #zone()}, as in
+ *     {@code fe80:0:0:0:0:0:0:1%eth0}. For a relayed peer it is a placeholder: see {@link #relay()}
+ * @param port 0 to 65535; 0 means unknown, and is never dialled
  */
 public record ListenAddress(String ip, int port) implements DialTarget {
-  /** Stands where there is no address. */
+  /** The placeholder for no address. */
   public static final ListenAddress NOWHERE = new ListenAddress("0.0.0.0", 0);
 
-  /** How many connections through one peer can be told apart. */
+  /** How many circuits through one relay can be distinguished. */
   public static final int THROUGH_MAX = 65_535;
 
   private static final String IPV6_LETTERS = "0123456789abcdefABCDEF:.";
@@ -30,7 +29,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   private static final int PORT_MAX = 65_535;
 
   /**
-   * Puts the literal into its one printed form.
+   * Normalizes the literal.
    *
    * @throws IllegalArgumentException if it is not an IP literal or the port is out of range
    */
@@ -58,9 +57,8 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   }
 
   /**
-   * Stands for the address of a peer that is reached through another one. It begins with 0, where
-   * nothing can be, and has the same IP address for all that one relay carries. The identity of the
-   * relay is in the place of a zone.
+   * Creates the placeholder address of a relayed peer. Its IP address is in the unroutable
+   * 0.0.0.0/8, and is the same for all circuits of one relay. Its zone is the relay's identity.
    *
    * @param number 0 to {@value #THROUGH_MAX}
    */
@@ -70,29 +68,26 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     return new ListenAddress(ip + "%" + relay, number);
   }
 
-  /** Whether it stands for a peer that is reached through another one. */
+  /** Whether this is the placeholder of a relayed peer. */
   public boolean isThrough() {
     return ip.startsWith("0.") && ip.indexOf('%') > 0;
   }
 
-  /** Whether it stands for a peer that is reached through this one. */
+  /** Whether this is the placeholder of a peer that is reached through this relay. */
   public boolean isThrough(PeerId relay) {
     return relay.equals(relay());
   }
 
-  /**
-   * The peer that passes on what comes from and goes to the one that this stands for; null if it is
-   * an address, where that one can be dialled.
-   */
+  /** The relay of a placeholder address; null for a real address. */
   public @Nullable PeerId relay() {
     return isThrough() ? PeerId.parse(zone()) : null;
   }
 
   /**
-   * Reads {@code 1.2.3.4:4130} or {@code [::1]:4130}; {@code localhost} stands for 127.0.0.1, and a
-   * link-local address may have its zone, as in {@code [fe80::1%eth0]:4130}.
+   * Parses {@code 1.2.3.4:4130} or {@code [::1]:4130}. {@code localhost} means 127.0.0.1. A
+   * link-local address may have a zone, as in {@code [fe80::1%eth0]:4130}.
    *
-   * @throws IllegalArgumentException if the text is anything else
+   * @throws IllegalArgumentException for any other text
    */
   public static ListenAddress parse(String text) {
     int colon = colon(text);
@@ -104,7 +99,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
         host.equals("localhost") ? "127.0.0.1" : host, port(text.substring(colon + 1)));
   }
 
-  /** Where the colon is that stands between host and port. */
+  /** The index of the colon between host and port. */
   static int colon(String text) {
     if (text == null) {
       throw new IllegalArgumentException("null is no address; host:port would be right");
@@ -139,7 +134,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
   }
 
-  /** Reads a port; 0 is one. */
+  /** Parses a port, including 0. */
   static int port(String text) {
     int port = PORT.matcher(text).matches() ? Integer.parseInt(text) : PORT_MAX + 1;
     if (port > PORT_MAX) {
@@ -161,15 +156,15 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   }
 
   /**
-   * The network interface of this machine by which a link-local address is reached, such as {@code
-   * eth0}; an empty text if none was named. It means nothing to other machines.
+   * The local network interface of a link-local address, such as {@code eth0}; empty if none was
+   * named. It has no meaning on other machines.
    */
   public String zone() {
     int length = beforeZone(ip).length();
     return length == ip.length() ? "" : ip.substring(length + 1);
   }
 
-  /** The same address as others know it. */
+  /** The address without its zone, as other machines know it. */
   public ListenAddress withoutZone() {
     return zone().isEmpty() ? this : new ListenAddress(beforeZone(ip), port);
   }
@@ -179,18 +174,14 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     return inetAddress().getAddress();
   }
 
-  /**
-   * The parsed literal without its zone, for questions such as "is it loopback?"; never asks a name
-   * server.
-   */
+  /** The parsed literal, without its zone. Makes no DNS lookup. */
   public InetAddress inetAddress() {
     return literal(beforeZone(ip));
   }
 
   /**
-   * The network it lies in, as far as an address can tell: the IPv4 /16, the IPv6 /32. Within one's
-   * own walls all may be in one, so there each machine is a network of its own, and on loopback
-   * each listener.
+   * Its netgroup: the IPv4 /16 or the IPv6 /32. A whole private network may be in one subnet, so
+   * there each host is its own group, and on loopback each listener.
    */
   public String network() {
     AddressKind kind = AddressKind.of(this);
@@ -213,7 +204,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     return zone < 0 ? ip : ip.substring(0, zone);
   }
 
-  /** Whatever else is none for the JDK, which would take it for a name, and look it up. */
+  /** The JDK would treat anything else as a host name, and resolve it. */
   private static boolean isLiteral(String text) {
     return text.indexOf(':') < 0
         ? isIpv4(text)
@@ -221,7 +212,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
             && text.chars().allMatch(letter -> IPV6_LETTERS.indexOf(letter) >= 0);
   }
 
-  /** Four numbers without leading zeros, with which some systems mean octal ones. */
+  /** Four numbers without leading zeros, which some systems read as octal. */
   private static boolean isIpv4(String text) {
     int numbers = 0;
     int value = -1;
@@ -250,7 +241,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
   }
 
-  /** As it is typed; what stands for a relayed peer reads {@code through 3b6a27bc}. */
+  /** The format of {@link #parse}. A relayed peer prints as {@code through 3b6a27bc}. */
   @Override
   public String toString() {
     PeerId relay = relay();

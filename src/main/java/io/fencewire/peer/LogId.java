@@ -3,14 +3,14 @@ package io.fencewire.peer;
 import java.util.HexFormat;
 
 /**
- * One log: what one author says on one topic, numbered from 1 on. Whenever an author starts anew it
- * begins new logs, so that no number is ever used twice.
+ * Identifies a log: one author's messages on one topic, numbered from 1. An author starts new logs
+ * after each restart, so no number is reused.
  *
  * @param author the identity of the node that writes it
- * @param run the author's own number for it
+ * @param run the log's epoch, which the author chooses
  */
 public record LogId(PeerId author, long run) implements Comparable<LogId> {
-  /** By author, then by run: peers choose both, and a crowded hash table stays quick. */
+  /** Orders by run, then by author. Peers choose both, so hash collisions must stay cheap. */
   @Override
   public int compareTo(LogId other) {
     int byRun = Long.compare(run, other.run);

@@ -3,17 +3,16 @@ package io.fencewire.peer;
 import java.util.HexFormat;
 
 /**
- * The name of a message, the same at every node. Equal texts that are published twice are two
- * messages.
+ * The id of a message, the same at every node. A body that is published twice gets two ids.
  *
- * @param log whose it is, and in which run of its author
- * @param number its place in the log, from 1 on
+ * @param log the author's log
+ * @param number the sequence number in that log, from 1
  */
 public record MessageId(LogId log, long number) {
   /**
-   * Reads what {@link #toString()} writes.
+   * Parses the format of {@link #toString()}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException for any other text
    */
   public static MessageId parse(String text) {
     String[] parts = String.valueOf(text).strip().split("\\.", -1);
@@ -23,7 +22,7 @@ public record MessageId(LogId log, long number) {
         return new MessageId(log, Long.parseLong(parts[2]));
       }
     } catch (IllegalArgumentException wrong) {
-      // said below
+      // reported below
     }
     throw new IllegalArgumentException("'" + text
         + "' is no message id; one has an author, a run and a number, with dots between");

@@ -1,6 +1,6 @@
 package io.fencewire.peer;
 
-/** What a node says it is; the ordinal is the byte on the wire. */
+/** The type that a node announces. The ordinal is the byte on the wire. */
 public enum NodeType {
   CLIENT,
   PROVER,

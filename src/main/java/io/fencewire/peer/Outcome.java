@@ -1,11 +1,11 @@
 package io.fencewire.peer;
 
 /**
- * How a command about a connection ended. Checked in the order of declaration; none of them closes
- * anything.
+ * The result of a command about a connection. The cases are checked in the order of declaration.
+ * None of them closes the connection.
  */
 public enum Outcome {
-  /** The generation, or the lease on it, is gone: drop the task. */
+  /** The connection's token, or the lease on it, is no longer valid: drop the task. */
   STALE,
   /** The command came after its deadline and was not executed. */
   EXPIRED,
@@ -13,16 +13,16 @@ public enum Outcome {
   NOT_READY,
   /** The connection is closing; its end will be or has been announced. */
   CLOSING,
-  /** This peer can't get this message: its protocol doesn't have it, or it did not ask for it. */
+  /** This peer can't get this message: its protocol lacks it, or it did not request it. */
   UNSUPPORTED,
   /** The message is longer than this peer accepts. */
   TOO_LARGE,
-  /** The bounded queue of this connection, or of all of them, has no room; try later. */
+  /** The send queue of this connection, or the total of all queues, is full; retry later. */
   FULL,
   /** A request or a stream is open on this connection: it is not rotated now. */
   BUSY,
-  /** Accepted into this generation's queue; it promises nothing about the peer. */
+  /** Accepted into this connection's send queue. The peer may never receive it. */
   WRITTEN,
-  /** The bus gave no answer: the sender alone says this, the server never does. */
+  /** No reply came on the event bus. Only the sender reports this, never the server. */
   UNKNOWN
 }

@@ -1,16 +1,16 @@
 package io.fencewire.peer;
 
 /**
- * What the server tells the other roles about one connection when it prepares it. Never changes
- * during the life of the connection.
+ * An immutable description of one connection. The server sends it to the other roles when it
+ * prepares the connection.
  *
- * @param token the generation
- * @param peer the proven identity of the other end
- * @param address where we dialled the peer; of one that dialled us, where it says it listens, which
- *     nothing proves, and the port may be 0 (not known). If the connection runs through another
- *     peer, {@link ListenAddress#relay()} says through which
- * @param direction who dialled
- * @param traits what the peer said of itself in the handshake
+ * @param token the connection's fencing token
+ * @param peer the authenticated identity of the other end
+ * @param address outbound, the dialled address. Inbound, the listen address that the peer claims:
+ *     it is unverified, and its port may be 0 (unknown). For a relayed connection,
+ *     {@link ListenAddress#relay()} names the relay
+ * @param direction which end dialled
+ * @param traits what the peer announced in the handshake
  * @param session the same number at both ends: the first 8 bytes of the SHA-256 of both nonces
  */
 public record PeerConnection(

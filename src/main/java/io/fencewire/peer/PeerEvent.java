@@ -1,16 +1,16 @@
 package io.fencewire.peer;
 
-/** What happens to the node's connections, as it is announced to everybody. */
+/** A lifecycle event of one of the node's connections. */
 public sealed interface PeerEvent
     permits PeerEvent.Abandoned, PeerEvent.Connected, PeerEvent.Disconnected {
-  /** A connection is LIVE; said exactly once, and before its {@link Disconnected}. */
+  /** A connection is LIVE. Published exactly once, before its {@link Disconnected}. */
   record Connected(PeerConnection connection) implements PeerEvent {}
 
-  /** A connection that was LIVE is over; said exactly once. */
+  /** A LIVE connection has closed. Published exactly once. */
   record Disconnected(PeerConnection connection, CloseReason reason, CloseOrigin origin)
       implements PeerEvent {}
 
-  /** A connection ended after the identity was proven and before it was LIVE. */
+  /** A connection closed after authentication, and before it was LIVE. */
   record Abandoned(long session, PeerId peer, CloseReason reason, CloseOrigin origin)
       implements PeerEvent {}
 }

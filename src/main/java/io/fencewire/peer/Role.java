@@ -5,17 +5,17 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The parts of a node that meet on the bus. */
+/** The parts of a node that communicate over the event bus. */
 public enum Role {
   SERVER,
   HEARTBEAT,
   GOSSIP,
   REFRESH;
 
-  /** All of them: what a node in one JVM has. */
+  /** All roles, as in a node that runs in one JVM. */
   public static final Set<Role> ALL = Collections.unmodifiableSet(EnumSet.allOf(Role.class));
 
-  /** The word used in addresses, options and logs. */
+  /** The name used in addresses, options and logs. */
   public String word() {
     return EnumNames.of(this);
   }

@@ -3,21 +3,22 @@ package io.fencewire.peer;
 import java.util.HexFormat;
 
 /**
- * One start of one role in one JVM. It says again and again that it is there.
+ * One instance of a role in one JVM. It announces itself periodically.
  *
- * @param id drawn at random at each start
- * @param jvm the JVM it runs in: the same for all roles in that JVM, another for each JVM; empty
- *     where there is no cluster
+ * @param id random, and new at each start
+ * @param jvm the id of its JVM, shared by all roles in that JVM; empty without a cluster
  */
 public record RoleInstance(Role role, long id, String jvm) {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
-  /** How often it says that it is there: more often where words get lost, and JVMs hang. */
+  /**
+   * The interval of its announcements. Shorter in a cluster, where messages get lost and JVMs hang.
+   */
   public long beatNanos() {
     return jvm.isEmpty() ? 5 * SECOND_NANOS : SECOND_NANOS;
   }
 
-  /** Who has not heard of it for so long may take it for gone. */
+  /** After this long without an announcement, it may be considered dead. */
   public long silenceNanos() {
     return jvm.isEmpty() ? 15 * SECOND_NANOS : 5 * SECOND_NANOS;
   }

@@ -10,12 +10,12 @@ package io.fencewire.peer;
 public record Rtt(long lastNanos, long minNanos, long smoothedNanos) {
   private static final int WEIGHT = 8;
 
-  /** What is known after one sample. */
+  /** The statistics of a first sample. */
   public static Rtt first(long sampleNanos) {
     return new Rtt(sampleNanos, sampleNanos, sampleNanos);
   }
 
-  /** What is known after one sample more. */
+  /** The statistics after one more sample. */
   public Rtt next(long sampleNanos) {
     return new Rtt(
         sampleNanos,

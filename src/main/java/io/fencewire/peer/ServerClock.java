@@ -1,14 +1,15 @@
 package io.fencewire.peer;
 
 /**
- * An estimate of another party's monotonic clock from the readings that came with its events and
- * answers. A reading is always older on arrival than it says, so the estimate can be early and
- * never late: a deadline computed from it may expire too soon, which is harmless, and never lives
- * too long. The clocks of two machines drift apart, so a reading counts for one to two minutes and
- * no longer: the estimate is late by their drift over that time at the most.
+ * An estimate of a remote monotonic clock, from the readings in its events and replies. A reading
+ * has aged when it arrives, so the estimate lags and never leads. A deadline that is computed from
+ * it may expire early, which is harmless, but never late.
+ *
+ * <p>The clocks of two machines drift apart, so a reading is used for only one to two minutes. The
+ * estimate leads by at most the drift in that time.
  */
 public final class ServerClock {
-  /** How long the best reading of a time counts, at least; twice that at the most. */
+  /** The best reading of a window is used for at least this long, and at most twice as long. */
   static final long WINDOW_NANOS = 60_000_000_000L;
 
   private long offset;
@@ -16,7 +17,7 @@ public final class ServerClock {
   private long recentSince;
   private boolean known;
 
-  /** Takes in a reading of the server's clock that arrived at {@code now} of the local one. */
+  /** Records a reading of the server's clock that arrived at the local time {@code now}. */
   public void read(long reading, long now) {
     long candidate = reading - now;
     if (!known) {
@@ -37,7 +38,7 @@ public final class ServerClock {
     return known;
   }
 
-  /** The server's clock at {@code now} of the local one, never later than it truly is. */
+  /** A lower bound of the server's clock at the local time {@code now}. */
   public long at(long now) {
     if (!known) {
       throw new IllegalStateException("no reading of the server's clock has arrived yet");

@@ -3,8 +3,8 @@ package io.fencewire.peer;
 import java.util.HexFormat;
 
 /**
- * One start of one peer server: 128 bits drawn at random each time, so that the tokens of a server
- * that was killed and started again never fit the new one.
+ * Identifies one instance of a peer server: 128 random bits, new at each start. So the tokens of a
+ * server are never valid after its restart.
  */
 public record ServerId(long high, long low) {
   /** 32 hexadecimal digits; part of the server's address on the bus. */

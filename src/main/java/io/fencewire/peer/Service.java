@@ -1,9 +1,9 @@
 package io.fencewire.peer;
 
 /**
- * What a node can do for others.
+ * A service that a node offers to other nodes.
  *
- * @param topic what it is about
- * @param isStream whether it takes streams; else it answers requests
+ * @param topic the topic that it handles
+ * @param isStream whether it accepts streams; otherwise it answers requests
  */
 public record Service(String topic, boolean isStream) {}

@@ -1,7 +1,7 @@
 package io.fencewire.peer;
 
 /**
- * How a node, a replay, a reader or a table compares with the replicas.
+ * How a node, a replay, a durable consumer or a table compares with the replicas.
  *
  * @param replicas how many other stores with a folder were compared and are reachable
  * @param missingBatches how many batches a replica lists that are still to be fetched
@@ -10,7 +10,7 @@ public record SyncStatus(State state, int replicas, long missingBatches) {
   /** No other store is reachable. */
   public static final SyncStatus ALONE = new SyncStatus(State.ALONE, 0, 0);
 
-  /** What "caught up" is worth. */
+  /** The progress of synchronization. */
   public enum State {
     /** No other store is reachable. Others may have more. */
     ALONE,

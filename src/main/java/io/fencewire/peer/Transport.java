@@ -1,9 +1,9 @@
 package io.fencewire.peer;
 
-/** What the frames travel over; a network uses one, for listening and dialling alike. */
+/** The transport of a network's connections, for both listening and dialling. */
 public enum Transport {
-  /** TLS 1.3, in which both ends prove the key that is their identity. */
+  /** TLS 1.3, with mutual authentication by the identity keys. */
   TLS,
-  /** TCP as it is: whoever sits in between can read and change everything. */
+  /** Plain TCP. An attacker on the path can read and change everything. */
   PLAIN
 }

@@ -3,16 +3,16 @@ package io.fencewire.peer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer that the operator has named.
+ * A peer that the operator has configured as trusted.
  *
- * @param address where it listens
- * @param identity who it must be, or null if that is not said
+ * @param address its listen address
+ * @param identity the identity that it must have; null for any
  */
 public record TrustedPeer(DialTarget address, @Nullable PeerId identity) {
   /**
-   * Reads {@code host:port} or {@code identity@host:port}.
+   * Parses {@code host:port} or {@code identity@host:port}.
    *
-   * @throws IllegalArgumentException if the text is anything else
+   * @throws IllegalArgumentException for any other text
    */
   public static TrustedPeer parse(String text) {
     if (text == null) {
@@ -23,7 +23,7 @@ public record TrustedPeer(DialTarget address, @Nullable PeerId identity) {
     return new TrustedPeer(DialTarget.parse(text.substring(at + 1)), identity);
   }
 
-  /** The text it was read from. */
+  /** The format of {@link #parse}. */
   @Override
   public String toString() {
     return identity == null ? address.toString() : identity + "@" + address;

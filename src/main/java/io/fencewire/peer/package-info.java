@@ -1,6 +1,6 @@
 /**
- * The words every room shares: who a peer is, which connection is meant, how a command ended, why a
- * connection closed.
+ * Value types that all layers share: identities, addresses, connection tokens, command outcomes and
+ * close reasons.
  */
 @NullMarked
 package io.fencewire.peer;

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test with a network of real nodes, for its parameter of the type {@link Net}. All of them are
- * connected to each other when it begins, and gone when it ends. It needs no {@code @Test}.
+ * Marks a test that gets a network of real nodes as its {@link Net} parameter. The nodes are fully
+ * connected before the test, and stopped after it. It needs no {@code @Test}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Test
 @ExtendWith(NetForTest.class)
 public @interface FencewireTest {
-  /** How many nodes there are at the beginning; at most 10. */
+  /** The initial number of nodes; at most 10. */
   int nodes() default 2;
 
-  /** Whether they keep their messages on disk, for {@link Net#stopAll} and {@link Net#startAll}. */
+  /** Whether the nodes persist their messages, for {@link Net#stopAll} and {@link Net#startAll}. */
   boolean keepsMessages() default false;
 }

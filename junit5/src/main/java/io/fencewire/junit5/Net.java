@@ -27,17 +27,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A network of real nodes for one test: TLS on loopback, free ports, and a Vert.x for each of them.
- * They are numbered from 0. What waits does so for 10 s at most, and then fails with the reason.
+ * A network of real nodes for one test: TLS on loopback, free ports, and one Vert.x per node. Nodes
+ * are numbered from 0. Blocking methods time out after 10 s, and fail with the reason.
  *
- * <p>{@link FencewireTest} brings one. Elsewhere, as for a whole class, make it and {@link #close}
- * it.
+ * <p>{@link FencewireTest} injects one. Elsewhere, such as for a whole class, create it and
+ * {@link #close} it.
  */
 public final class Net implements AutoCloseable {
-  /**
-   * Each is connected to each: with more, a small machine does not get through all the handshakes
-   * in time.
-   */
+  /** The nodes form a full mesh. With more, handshakes time out on a small machine. */
   private static final int NODES_MAX = 10;
 
   private static final long AGAIN_MILLIS = 50;
@@ -49,18 +46,18 @@ public final class Net implements AutoCloseable {
   private final Object news = new Object();
   private final boolean keepsMessages;
 
-  /** Longer at first: a new JVM has thousands of classes to load, maybe on a busy machine. */
+  /** Longer during startup: a new JVM loads thousands of classes, maybe on a busy machine. */
   Duration patience = Duration.ofSeconds(30);
 
-  /** Starts so many nodes, and connects them. */
+  /** Starts this many nodes, and connects them. */
   public Net(int nodes) {
     this(nodes, false);
   }
 
   /**
-   * The same.
+   * Starts this many nodes, and connects them.
    *
-   * @param keepsMessages whether each node keeps its messages on disk, so that they are there after
+   * @param keepsMessages whether each node persists its messages, so that it has them after
    *     {@link #startAll}
    */
   public Net(int nodes, boolean keepsMessages) {
@@ -83,31 +80,30 @@ public final class Net implements AutoCloseable {
     }
   }
 
-  /** How many nodes there were so far, the killed ones included. */
+  /** The number of nodes, including killed ones. */
   public int size() {
     return members.size();
   }
 
-  /** This node, for its {@code network()}. */
+  /** The running node with this number. */
   public Node node(int i) {
     return running(i).node();
   }
 
-  /** Its Vert.x, for the verticles that use it. */
+  /** The node's Vert.x, for deploying verticles that use it. */
   public Vertx vertx(int i) {
     return running(i).vertx();
   }
 
   /**
-   * Breaks the network between two nodes. Their sockets close without a goodbye, what was on its
-   * way is lost, and neither can dial the other until {@link #heal}. Through a third node they still
-   * reach each other.
+   * Partitions two nodes. Their sockets close abruptly, data in flight is lost, and neither can
+   * dial the other until {@link #heal}. They still reach each other through a third node.
    */
   public void cut(int a, int b) {
     await(link(a, b).cut());
   }
 
-  /** Lets two nodes reach each other again. {@link #awaitConnected} connects them at once. */
+  /** Ends the partition between two nodes. {@link #awaitConnected} reconnects them immediately. */
   public void heal(int a, int b) {
     Link link = link(a, b);
     if (link.isCut()) {
@@ -117,17 +113,17 @@ public final class Net implements AutoCloseable {
   }
 
   /**
-   * Makes all that two nodes say to each other arrive so much later, in each direction; {@link
-   * Duration#ZERO} ends that. With an hour nothing arrives any more, and no socket closes.
+   * Adds latency between two nodes, in each direction; {@link Duration#ZERO} removes it. An hour
+   * simulates a black hole: nothing arrives, and no socket closes.
    */
   public void delay(int a, int b, Duration time) {
     await(link(a, b).delay(time));
   }
 
   /**
-   * Puts a node behind a router: no other one can dial it any more. Its connections break, and
-   * {@link #awaitConnected} has it dial the others. Two such nodes are never connected directly, and
-   * reach each other through the rest.
+   * Puts a node behind NAT: no other node can dial it. Its connections break, and
+   * {@link #awaitConnected} makes it dial the others. Two hidden nodes never connect directly; the
+   * other nodes relay between them.
    */
   public void hide(int i) {
     Member hidden = running(i);
@@ -142,17 +138,19 @@ public final class Net implements AutoCloseable {
     uncut.forEach(Link::heal);
   }
 
-  /** Makes a node and its Vert.x stand still, as a long garbage collection does. */
+  /** Freezes a node and its Vert.x, like a long garbage collection pause. */
   public void pause(int i) {
     await(running(i).pause());
   }
 
-  /** Lets it go on. */
+  /** Resumes a paused node. */
   public void resume(int i) {
     running(i).resume();
   }
 
-  /** Ends a node and its Vert.x. Its peers get no goodbye: their sockets close. */
+  /**
+   * Crashes a node and its Vert.x. Its peers get no disconnect message: their sockets just close.
+   */
   public void kill(int i) {
     Member killed = running(i);
     killed.die();
@@ -167,7 +165,7 @@ public final class Net implements AutoCloseable {
         .map(Map.Entry::getValue);
   }
 
-  /** Starts a killed node again: with its identity, a new port, and a new Vert.x. */
+  /** Restarts a killed node, with the same identity, a new port and a new Vert.x. */
   public void start(int i) {
     Member killed = member(i);
     if (killed.runs()) {
@@ -176,7 +174,7 @@ public final class Net implements AutoCloseable {
     await(start(killed));
   }
 
-  /** All nodes end, as at night. Each says goodbye first. */
+  /** Shuts all nodes down gracefully. */
   public void stopAll() {
     List<Member> running = members.stream().filter(Member::runs).toList();
     await(Future.join(running.stream().map(Member::close).toList()));
@@ -186,14 +184,14 @@ public final class Net implements AutoCloseable {
     await(Future.join(running.stream().map(Member::closeVertx).toList()));
   }
 
-  /** Starts all nodes that don't run, and connects them. */
+  /** Starts all stopped nodes, and connects them. */
   public void startAll() {
     await(Future.all(
         members.stream().filter(member -> !member.runs()).map(this::start).toList()));
     awaitConnected();
   }
 
-  /** Starts one more. {@link #awaitConnected} connects it. */
+  /** Starts an additional node, and returns its number. {@link #awaitConnected} connects it. */
   public int start() {
     int next = size();
     await(join());
@@ -201,8 +199,8 @@ public final class Net implements AutoCloseable {
   }
 
   /**
-   * Connects all nodes that run, and waits until both ends of every connection have it. Only pairs
-   * that are {@link #cut} or both {@link #hide hidden} are left out.
+   * Connects all running nodes, and waits until both ends see every connection. Pairs that are
+   * {@link #cut} or both {@link #hide hidden} are skipped.
    */
   public void awaitConnected() {
     until(
@@ -233,8 +231,8 @@ public final class Net implements AutoCloseable {
   }
 
   /**
-   * The result. If there is none, an {@link AssertionError} whose cause is the failure of the
-   * future.
+   * Waits for a future's result. Throws an {@link AssertionError} on a timeout, or with the
+   * future's failure as its cause.
    */
   public <T> T await(Future<T> future) {
     try {
@@ -247,7 +245,7 @@ public final class Net implements AutoCloseable {
     }
   }
 
-  /** Ends all nodes. */
+  /** Stops all nodes, and deletes their files. */
   @Override
   public void close() {
     await(Future.join(members.stream().map(Member::close).toList()));
@@ -281,7 +279,7 @@ public final class Net implements AutoCloseable {
     return member.start(told -> lead(member, told));
   }
 
-  /** Where a node really dials: the link to the one who listens there. */
+  /** Redirects a dial to the link that leads to the node at that address. */
   private SocketAddress lead(Member dialler, SocketAddress told) throws ConnectException {
     for (Member listener : members) {
       if (listener != dialler

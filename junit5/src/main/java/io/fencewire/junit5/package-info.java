@@ -1,2 +1,2 @@
-/** Tests of applications that use Fencewire: real nodes, and what can happen to them. */
+/** A JUnit 5 test kit for applications: a network of real nodes, with fault injection. */
 package io.fencewire.junit5;
