@@ -47,8 +47,7 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own) {
             return ask(tries - 1);
           }
           LOG.warn(
-              "no other JVM of node '{}' has said which key it has; going on",
-              bus.addresses().node());
+              "Identity check of node '{}' got no reply from its other JVMs within {} ms; starting anyway", bus.addresses().node(), TRIES * ANSWER_MILLIS);
           return Future.succeededFuture();
         });
   }

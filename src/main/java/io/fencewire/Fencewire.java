@@ -21,8 +21,8 @@ public final class Fencewire {
    */
   public static Future<Node> start(Vertx vertx, FencewireOptions options) {
     try {
-      given(vertx, "Vert.x");
-      NodeVerticle verticle = new NodeVerticle(given(options, "set of options"));
+      given(vertx, "vertx");
+      NodeVerticle verticle = new NodeVerticle(given(options, "options"));
       return vertx
           .deployVerticle(verticle)
           .map(id -> new Node(vertx, verticle.name(), verticle, id));

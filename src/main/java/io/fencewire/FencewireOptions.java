@@ -43,7 +43,7 @@ public final class FencewireOptions {
 
   /** Creates a copy. */
   public FencewireOptions(FencewireOptions other) {
-    drawn = given(other, "set of options").drawn;
+    drawn = given(other, "options").drawn;
     keys = other.keys.copy();
     settings = other.settings;
     discovery = other.discovery;
@@ -73,7 +73,7 @@ public final class FencewireOptions {
    */
   public FencewireOptions setBootstrap(String... addresses) {
     return set(
-        "peers.bootstrap", new JsonArray(Arrays.asList(given(addresses, "list of addresses"))));
+        "peers.bootstrap", new JsonArray(Arrays.asList(given(addresses, "addresses"))));
   }
 
   /** Sets a source of peer addresses that are looked up at run time. */
@@ -131,7 +131,7 @@ public final class FencewireOptions {
   /** Returns the argument, or throws if it is null. */
   static <T> T given(@Nullable T value, String what) {
     if (value == null) {
-      throw new IllegalArgumentException("null is no " + what);
+      throw new IllegalArgumentException(what + " must not be null");
     }
     return value;
   }

@@ -193,7 +193,7 @@ public final class NodeVerticle extends VerticleBase {
       try {
         keyLock.close();
       } catch (IOException problem) {
-        LOG.warn("the lock of the key file could not be given back", problem);
+        LOG.warn("Failed to release the lock of the key file", problem);
       }
     }
   }
@@ -203,7 +203,7 @@ public final class NodeVerticle extends VerticleBase {
     if (settings.admin().enabled()) {
       throw new ConfigurationException(
           "admin.enabled = true is wrong: only fencewire.jar, the program, has an"
-              + " admin port; a node inside of another program is asked through PeerNetwork");
+              + " admin port; use PeerNetwork for an embedded node");
     }
     return NodeOptions.of(settings);
   }

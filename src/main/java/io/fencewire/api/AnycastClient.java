@@ -90,7 +90,7 @@ record AnycastClient(
             0,
             Failure.NOT_CONNECTED,
             NodeBus.isAbsence(problem)
-                ? "this node can't look for others that handle it"
+                ? "handler discovery does not run on this node"
                 : "this node did not answer on the event bus: " + problem.getMessage(),
             (failure, way, isHandedBack) -> {}));
   }
@@ -193,8 +193,7 @@ record AnycastClient(
       long soon = nanoTime.getAsLong() + RESTART_REACH_NANOS;
       long reachUntil = chosen.isRestarting() && soon - until < 0 ? soon : until;
       Future<Buffer> answer = chosen.isHere()
-          ? requests.askHere(new Asked(peer, service.topic(), call, body), millisLeft())
-          : requests.ask(peer, service.topic(), body, call, until, reachUntil);
+          ? requests.askHere(new Asked(peer, service.topic(), call, body), millisLeft(), how.patience()) : requests.ask(peer, service.topic(), body, call, how.patience(), until, reachUntil);
       answer.onComplete(result -> {
         vertx.cancelTimer(timer);
         open.remove(peer);

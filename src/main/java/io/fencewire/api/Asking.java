@@ -18,7 +18,7 @@ public final class Asking {
    * request also stays queued that long while all nodes are busy.
    */
   public Asking setPatience(Duration waits) {
-    patience = PeerNetwork.given(waits, "patience");
+    patience = PeerNetwork.given(waits, "timeout");
     return this;
   }
 

@@ -57,7 +57,7 @@ public final class Blocks {
    */
   public Future<Void> tell(long height, LongFunction<byte[]> hashes) {
     return bus.call(() -> {
-      given(hashes, "function that knows the hashes");
+      given(hashes, "hashes");
       return tellAll(BlockLocators.upTo(
           height, each -> Bytes.of(given(hashes.apply(each), "hash of block " + each))));
     });
@@ -93,12 +93,11 @@ public final class Blocks {
       PeerQuestion.ForBlocks question, byte[] blocks, int consensusVersion) {
     return answer(question, () -> {
       if (consensusVersion < 1 || consensusVersion > CONSENSUS_MAX) {
-        throw new IllegalArgumentException("the consensus version is " + consensusVersion
-            + "; 1 to " + CONSENSUS_MAX + " would be right");
+        throw new IllegalArgumentException("consensusVersion must be 1 to " + CONSENSUS_MAX + ", not " + consensusVersion);
       }
       int named = consensusVersion < BlockResponse.CONSENSUS_MIN ? 0 : consensusVersion;
       return new BlockResponse(
-          question.start(), question.end(), Bytes.of(given(blocks, "list of blocks")), named);
+          question.start(), question.end(), Bytes.of(given(blocks, "blocks")), named);
     });
   }
 
@@ -136,7 +135,7 @@ public final class Blocks {
     return answer(
         question,
         () -> new PuzzleResponse(
-            Bytes.of(given(epochHash, "hash")), Bytes.of(given(header, "header"))));
+            Bytes.of(given(epochHash, "epochHash")), Bytes.of(given(header, "header"))));
   }
 
   private Future<Outcome> answer(
@@ -189,7 +188,7 @@ public final class Blocks {
       }
       if (answer.outcome() != Outcome.WRITTEN) {
         return Future.failedFuture(new IllegalStateException(
-            "a server of the node was not told of the blocks: " + answer.outcome()));
+            "failed to advertise the blocks on a server of the node: " + answer.outcome()));
       }
     }
     return Future.succeededFuture();

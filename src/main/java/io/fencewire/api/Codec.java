@@ -27,11 +27,11 @@ public interface Codec<T> {
    *     {@code com.fasterxml.jackson.core:jackson-databind}
    */
   static <T> Codec<T> json(Class<T> type) {
-    PeerNetwork.given(type, "class");
+    PeerNetwork.given(type, "type");
     if (Json.CODEC.getClass() == JacksonCodec.class) {
       throw new IllegalStateException("Codec.json(" + type.getSimpleName() + ".class) needs"
           + " com.fasterxml.jackson.core:jackson-databind on the class path; Codec.json() does"
-          + " without");
+          + " not");
     }
     return of(Json::encodeToBuffer, bytes -> Json.decodeValue(bytes, type));
   }
@@ -44,7 +44,7 @@ public interface Codec<T> {
    */
   static <T> Codec<T> lenientJson(Class<T> type) {
     return of(
-        Json::encodeToBuffer, LenientJsonDecoder.of(Json.CODEC, PeerNetwork.given(type, "class")));
+        Json::encodeToBuffer, LenientJsonDecoder.of(Json.CODEC, PeerNetwork.given(type, "type")));
   }
 
   /** Creates a codec from two functions. */

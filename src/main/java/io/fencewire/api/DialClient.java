@@ -63,7 +63,7 @@ final class DialClient {
     }
     if (answer.refusal() == null) {
       return Future.failedFuture(new IllegalStateException(
-          "the dial of " + address + " was not carried out: " + answer.outcome()));
+          "the dial of " + address + " was not executed: " + answer.outcome()));
     }
     return Future.failedFuture(new DialException(
         answer.refusal(), address + ": " + answer.refusal().meaning() + ": " + answer.detail()));

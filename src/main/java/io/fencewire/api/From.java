@@ -27,7 +27,7 @@ public final class From {
   public static From last(int messages) {
     if (messages < 1 || messages > LAST_MAX) {
       throw new IllegalArgumentException(
-          "a replay begins with the last 1 to " + LAST_MAX + " messages, not " + messages);
+          "From.last takes 1 to " + LAST_MAX + " messages, not " + messages);
     }
     return new From(messages, null);
   }

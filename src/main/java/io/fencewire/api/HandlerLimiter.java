@@ -69,6 +69,6 @@ final class HandlerLimiter {
 
   /** The text of a refusal. */
   String whyFull() {
-    return "it works on " + count + " already";
+    return "the handler is at its limit of " + count + " concurrent requests";
   }
 }

@@ -78,7 +78,7 @@ final class JsonCommandParser {
     throw new Fault(
         key,
         json.containsKey(key)
-            ? key + " must be a text, not " + json.getValue(key)
+            ? key + " must be a string, not " + json.getValue(key)
             : key + " is missing" + given());
   }
 
@@ -86,7 +86,7 @@ final class JsonCommandParser {
   private String given() {
     Set<String> names = new TreeSet<>(json.fieldNames());
     names.remove("do");
-    return names.isEmpty() ? "" : "; there are only " + names;
+    return names.isEmpty() ? "" : "; the command has only " + names;
   }
 
   /** A text that means something; what the reader throws says what would be right. */

@@ -110,7 +110,7 @@ public final class JsonCommands {
     String topic = request.text("topic", JsonCommands::topic);
     int most = (int) request.number("most", 1, READ_MAX, READ);
     if (request.has("last") && request.has("after")) {
-      throw new JsonCommandParser.Fault("last", "either last or after can be given, and not both");
+      throw new JsonCommandParser.Fault("last", "last and after can't be combined");
     }
     From from = request.has("last")
         ? From.last((int) request.number("last", 1, From.LAST_MAX))

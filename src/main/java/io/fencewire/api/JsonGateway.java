@@ -82,8 +82,7 @@ public final class JsonGateway extends VerticleBase {
       String topic = request.text("topic", JsonCommands::topic);
       request.end();
       if (streams.size() >= TOPICS_MAX && !streams.containsKey(topic)) {
-        throw new IllegalStateException("this gateway has " + TOPICS_MAX
-            + " topics already, the most there can be; use the REST interface, or fewer topics");
+        throw new IllegalStateException("can't subscribe to '" + topic + "': the gateway is at its limit of " + TOPICS_MAX + " topics; use the REST interface, or fewer topics");
       }
       String address = bus.addresses().jsonTopic(topic) + "." + id;
       streams.computeIfAbsent(topic, none -> begin(topic, address));
@@ -108,7 +107,7 @@ public final class JsonGateway extends VerticleBase {
       String address = bus.addresses().jsonReader(topic, name);
       if (readers.size() >= TOPICS_MAX && !readers.containsKey(address)) {
         throw new IllegalStateException(
-            "this gateway has " + TOPICS_MAX + " readers already, the most there can be");
+            "can't start reader '" + name + "' of '" + topic + "': the gateway is at its limit of " + TOPICS_MAX + " readers");
       }
       how.setGapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap)));
       return end(readers.remove(address))

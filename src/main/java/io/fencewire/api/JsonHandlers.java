@@ -102,7 +102,7 @@ final class JsonHandlers {
           .map(found -> {
             if (!found.list().contains(true)) {
               throw new JsonCommandParser.Fault(
-                  "topic", "can't drain '" + topic + "': no command handle has named this topic");
+                  "topic", "can't drain '" + topic + "': it has no JSON handler");
             }
             return new JsonObject().put("topic", topic);
           });

@@ -72,7 +72,7 @@ final class JsonTables {
     if (table == null) {
       if (tables.size() >= TABLES_MAX) {
         throw new IllegalStateException(
-            "this gateway has " + TABLES_MAX + " tables already, the most there can be");
+            "can't open a table of '" + name.topic + "': the gateway is at its limit of " + TABLES_MAX + " tables");
       }
       table = network
           .topic(name.topic, PeerNetwork.BYTES)
@@ -89,7 +89,7 @@ final class JsonTables {
     JsonObject json = new JsonObject(message);
     Object about = json.getValue(keyField);
     if (about == null) {
-      throw new IllegalArgumentException("it is about nothing in this table");
+      throw new IllegalArgumentException("the message has no field '" + keyField + "'");
     }
     String key = about.toString();
     return Boolean.TRUE.equals(json.getValue(removedField)) ? Key.removed(key) : Key.of(key);

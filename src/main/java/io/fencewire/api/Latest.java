@@ -498,8 +498,7 @@ public final class Latest<T> {
           .compose(saved -> stale == 0
               ? Future.succeededFuture()
               : Future.failedFuture(
-                  new IllegalStateException("no reachable log or table decides on " + stale
-                      + " stale keys; publish their values or removals again")));
+                  new IllegalStateException("rebuild of " + label() + " left " + stale + " stale keys that no reachable log or table resolves; publish their values or tombstones again")));
       callers.forEach(caller -> result.onSuccess(caller::tryComplete).onFailure(caller::tryFail));
     }
     settle();
@@ -637,7 +636,7 @@ public final class Latest<T> {
       Promise<Void> rebuilt = Promise.promise();
       synchronized (bindLock) {
         if (over || complete.future().failed()) {
-          throw new IllegalStateException("the table is closed, or could not be opened");
+          throw new IllegalStateException("can't rebuild " + label() + ": it is closed, or failed to open");
         }
         rebuilds.add(rebuilt);
       }
@@ -668,12 +667,12 @@ public final class Latest<T> {
       over = true;
     }
     TableService.holders(context.owner(), bus.addresses().node()).remove(holder);
-    giveUp("the table was closed before it had all there is");
+    giveUp(label() + " was closed before it had caught up");
     TableService tables = node;
     return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
   }
 
-  private void giveUp(String why) {
+  private String label() { return "table '" + name + "' of '" + topic + "'"; } private void giveUp(String why) {
     IllegalStateException problem = new IllegalStateException(why);
     complete.tryFail(problem);
     readable.tryFail(problem);
@@ -756,7 +755,7 @@ public final class Latest<T> {
     @Override
     public void nodeHasEnded() {
       node = null;
-      giveUp("the node has ended before the table had all there is");
+      giveUp("the node stopped before " + label() + " had caught up");
     }
   }
 }

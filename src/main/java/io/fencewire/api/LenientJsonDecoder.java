@@ -34,7 +34,7 @@ final class LenientJsonDecoder {
       throw new IllegalStateException(
           "Codec.lenientJson(" + type.getSimpleName() + ".class) needs"
               + " com.fasterxml.jackson.core:jackson-databind on the class path; Codec.json() does"
-              + " without",
+              + " not",
           absent);
     }
     return bytes -> {

@@ -490,7 +490,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   @Override
   public MessageStream<T> fetch(long amount) {
     if (amount < 0) {
-      throw new IllegalArgumentException("fetch takes 0 or more, not " + amount);
+      throw new IllegalArgumentException("fetch amount must be 0 or more, not " + amount);
     }
     return inTurn(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
   }

@@ -144,8 +144,8 @@ final class PeerDirectory {
         .otherwise(problem -> new Reached(
             false,
             NodeBus.isAbsence(problem)
-                ? "this node does not look for ways"
-                : "no way was found in time"));
+                ? "route lookup does not run on this node"
+                : "route lookup timed out after " + wanted.millis() + " ms"));
   }
 
   private <T> Future<T> atHome(
@@ -181,14 +181,13 @@ final class PeerDirectory {
   private Future<@Nullable Home> find(PeerId peer, long until) {
     if (seekers.size() >= ServerClient.IN_FLIGHT_MAX) {
       return Future.failedFuture(
-          new PeerException(Failure.BUSY, "too much is asked of peers at once; ask again later"));
+          new PeerException(Failure.BUSY, "can't locate peer " + peer.brief() + ": the limit of " + ServerClient.IN_FLIGHT_MAX + " pending lookups is reached; retry later"));
     }
     Seeker seeker = new Seeker(peer, Promise.promise());
     seekers.add(seeker);
-    long timer = vertx.setTimer(
-        Math.max(1, (until - nanoTime.getAsLong()) / 1_000_000),
+    long millis = Math.max(1, (until - nanoTime.getAsLong()) / 1_000_000); long timer = vertx.setTimer(millis,
         late -> seeker.learned.tryFail(new PeerException(
-            Failure.NOT_SENT, "no server has said in time that it has " + peer.brief())));
+            Failure.NOT_SENT, "looking up the server of peer " + peer.brief() + " timed out after " + millis + " ms")));
     seeker.learned.future().onComplete(end -> vertx.cancelTimer(timer));
     learn();
     return seeker.learned.future().compose(learned -> {

@@ -82,7 +82,7 @@ public final class PeerNetwork {
 
   /** Returns the API of the node with this name. */
   public static PeerNetwork of(Vertx vertx, String node) {
-    return new PeerNetwork(given(vertx, "Vert.x"), new NodeBus(vertx, given(node, "name")));
+    return new PeerNetwork(given(vertx, "vertx"), new NodeBus(vertx, given(node, "node")));
   }
 
   /**
@@ -102,7 +102,7 @@ public final class PeerNetwork {
   public Future<MessageId> publish(String topic, Buffer body) {
     return bus.call(() -> {
       if (topic == null || body == null) {
-        throw new IllegalArgumentException("a message needs a topic and a body");
+        throw new IllegalArgumentException("topic and body must not be null");
       }
       return publisher.publish(topic, body, null);
     });
@@ -116,7 +116,7 @@ public final class PeerNetwork {
     return bus.call(() -> publisher.publish(
         given(topic, "topic"),
         given(body, "body"),
-        given(options, "PublishOptions").toCommand(null)));
+        given(options, "options").toCommand(null)));
   }
 
   /** Waits up to 20 s until all that this node has published has one copy. */
@@ -137,7 +137,7 @@ public final class PeerNetwork {
 
   Future<Void> flush(@Nullable String topic, PublishOptions options) {
     return bus.call(() -> {
-      AwaitCopies command = given(options, "PublishOptions").toCommand(topic);
+      AwaitCopies command = given(options, "options").toCommand(topic);
       return command == null ? Future.succeededFuture() : publisher.flush(command);
     });
   }
@@ -160,7 +160,7 @@ public final class PeerNetwork {
    * from the folders of other nodes.
    */
   public MessageStream<Buffer> replay(String topic, From from) {
-    return stream(topic, given(from, "begin of a replay"), BYTES);
+    return stream(topic, given(from, "from"), BYTES);
   }
 
   /**
@@ -209,7 +209,7 @@ public final class PeerNetwork {
         topic,
         name,
         codec,
-        given(read, "function"),
+        given(read, "key function"),
         rule,
         () -> TableService.all(vertx).get(bus.addresses().node()),
         RuntimeEnvironment.of(vertx).wallMillis());
@@ -328,7 +328,7 @@ public final class PeerNetwork {
    */
   public Future<Buffer> request(PeerId peer, String topic, Buffer body, Duration patience) {
     return bus.call(() ->
-        requests.ask(given(peer, "peer"), topic, given(body, "body"), given(patience, "patience")));
+        requests.ask(given(peer, "peer"), topic, given(body, "body"), given(patience, "timeout")));
   }
 
   /** Sends a request to any node that handles the topic, with a timeout of 5 s. */
@@ -345,7 +345,7 @@ public final class PeerNetwork {
    * @param body at most 128 KiB, like the reply
    */
   public Future<Buffer> request(String topic, Buffer body, Asking how) {
-    return bus.call(() -> anyNode.ask(topic, given(body, "body"), given(how, "way to ask")));
+    return bus.call(() -> anyNode.ask(topic, given(body, "body"), given(how, "request options")));
   }
 
   /**
@@ -396,7 +396,7 @@ public final class PeerNetwork {
    *     JVM
    */
   public Future<Subscription> onStream(String topic, Handler<PeerStream> taker) {
-    return bus.call(() -> streams.take(topic, given(taker, "taker")));
+    return bus.call(() -> streams.take(topic, given(taker, "stream handler")));
   }
 
   /** Adds a listener for every connection that becomes LIVE or closes. */
@@ -443,7 +443,7 @@ public final class PeerNetwork {
   public Future<Outcome> ban(PeerId peer, Duration time) {
     return bus.call(() -> {
       if (peer == null || time == null) {
-        throw new IllegalArgumentException("a ban needs a peer and a time");
+        throw new IllegalArgumentException("peer and time must not be null");
       }
       if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(365)) > 0) {
         throw new IllegalArgumentException("a ban lasts 1ms to 365 days, not " + time);
@@ -492,7 +492,7 @@ public final class PeerNetwork {
   /** Returns an argument or a handler's result, or throws if it is null. */
   static <T> T given(@Nullable T value, String what) {
     if (value == null) {
-      throw new IllegalArgumentException("null is no " + what);
+      throw new IllegalArgumentException(what + " must not be null");
     }
     return value;
   }

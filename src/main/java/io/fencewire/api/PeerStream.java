@@ -114,7 +114,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
         bus.addresses().stream(number),
         DirectMessage.class,
         message -> context.runOnContext(turn -> heard(message.body())));
-    consumer.endHandler(gone -> end(Failure.REFUSED, "its verticle was undeployed", 0));
+    consumer.endHandler(gone -> end(Failure.REFUSED, label() + " was reset: its verticle was undeployed", 0));
   }
 
   /** A write that waits for credit. */
@@ -156,15 +156,13 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       return Future.failedFuture(new PeerException(
           failure,
           failure == Failure.BUSY
-              ? "too many streams to " + peer.brief()
-                  + " are being opened, or this node is about to stop; try again later"
-              : "no stream to " + peer.brief()));
+              ? "can't open " + label() + ": too many are being opened, or this node is stopping; retry later" : "can't open " + label()));
     }
     ConnectionToken connection = answer.token();
     inTurn(() -> {
       token = connection;
       stream = answer.stream();
-      endUnlessAnswered("the peer has neither taken nor refused it");
+      endUnlessAnswered("opening");
     });
     return opening.future();
   }
@@ -175,18 +173,18 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       token = connection;
       stream = id;
       opening.tryComplete(this); // unless it is over already
-      endUnlessAnswered("whoever opened it has given it up");
+      endUnlessAnswered("accepting");
     });
   }
 
   /** Starts the open timeout. The peer grants credit as soon as it knows that this end exists. */
-  private void endUnlessAnswered(String why) {
+  private void endUnlessAnswered(String operation) {
     if (!answered && !forgotten) {
       patience = vertx.setTimer(
           OPEN_MILLIS,
           late -> inTurn(() -> {
             if (!answered) {
-              end(Failure.TIMEOUT, why, 0);
+              end(Failure.TIMEOUT, operation + " " + label() + " timed out after " + OPEN_MILLIS + " ms", 0);
             }
           }));
     }
@@ -228,7 +226,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       return; // it was on its way when this end had gone
     }
     if (message instanceof Ended ended) {
-      fail(new PeerException(Failure.PEER_GONE, "the connection has ended: " + ended.why()));
+      fail(new PeerException(Failure.PEER_GONE, label() + " lost its connection: " + ended.why()));
     } else if (message instanceof Said said) {
       heard(said.message());
     }
@@ -270,13 +268,13 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     small.setBytes(small.length(), piece.toRead());
   }
 
-  private String why(Failure failure) {
+  private String label() { return "stream '" + topic + "' with peer " + peer.brief(); } private String why(Failure failure) {
     return switch (failure) {
-      case NO_HANDLER -> peer.brief() + " takes no streams on '" + topic + "'";
+      case NO_HANDLER -> peer.brief() + " has no stream handler for '" + topic + "'";
       case BUSY ->
         "too many streams with " + peer.brief()
-            + " are open; one is over when both ends have ended it, or one has reset it";
-      default -> "the peer has refused or reset it";
+            + " are open; a stream closes when both ends have ended it, or one has reset it";
+      default -> label() + " was refused or reset by the peer";
     };
   }
 
@@ -392,7 +390,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   @Override
   public PeerStream fetch(long amount) {
     if (amount < 0) {
-      throw new IllegalArgumentException("fetch takes 0 or more, not " + amount);
+      throw new IllegalArgumentException("fetch amount must be 0 or more, not " + amount);
     }
     return inTurn(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
   }
@@ -403,12 +401,12 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   @Override
   public Future<Void> write(Buffer data) {
     return bus.call(() -> {
-      Writing one = new Writing(PeerNetwork.given(data, "bytes to write"));
+      Writing one = new Writing(PeerNetwork.given(data, "data"));
       waiting.addAndGet(data.length());
       inTurn(() -> {
         if (over != null || ending) {
           waiting.addAndGet(-data.length());
-          one.written.fail(over != null ? over : new IllegalStateException("the stream has ended"));
+          one.written.fail(over != null ? over : new IllegalStateException("can't write to " + label() + " after end()"));
         } else {
           writing.add(one);
         }
@@ -436,9 +434,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   public Future<Void> reset(long code) {
     return bus.call(() -> {
       if (code < 0 || code > 0xffff_ffffL) {
-        throw new IllegalArgumentException("a code is 0 to 4294967295, not " + code);
+        throw new IllegalArgumentException("reset code must be 0 to 4294967295, not " + code);
       }
-      inTurn(() -> end(Failure.REFUSED, "it was reset here", code));
+      inTurn(() -> end(Failure.REFUSED, label() + " was reset locally", code));
       return Future.succeededFuture();
     });
   }

@@ -83,8 +83,7 @@ final class PublishClient {
       inFlight.addAndGet(-size);
       return Future.failedFuture(
           new IllegalStateException(
-              IN_FLIGHT_MAX
-                  + " bytes of messages are on their way to the network; publish again when some are done"));
+              "can't publish on '" + topic + "': the limit of " + IN_FLIGHT_MAX + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
     Promise<MessageId> name = Promise.promise();
     Letter letter = new Letter(Bytes.wrap(body.getBytes()), wanted, name);
@@ -194,7 +193,7 @@ final class PublishClient {
     return bus.ask(published.keeper(), question, ServerDirectory.ANSWER_MILLIS, Taken.class)
         .recover(problem -> Future.failedFuture(
             problem instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT
-                ? new IOException("it is not on disk within 5 s", problem)
+                ? new IOException("fsync timed out after 5 s", problem)
                 : new IOException(problem.getMessage(), problem)));
   }
 
@@ -214,8 +213,7 @@ final class PublishClient {
             problem.getCause() instanceof ReplyException reply
                     && reply.failureType() == ReplyFailure.TIMEOUT
                 ? new IllegalStateException(
-                    "not published within 5 s: the peers can't take more, the validator of this"
-                        + " topic does not answer, or a JVM of the node hangs",
+                    "publish on '" + topic + "' timed out after 5 s: the peers can't keep up, the topic's" + " validator does not answer, or a JVM of the node hangs",
                     problem)
                 : problem));
   }

@@ -42,12 +42,12 @@ public final class PublishOptions {
 
   /** Names the nodes whose copies count. With none, all count that retain the topic. */
   public PublishOptions setReplicas(PeerId... nodes) {
-    return setReplicas(Arrays.asList(PeerNetwork.given(nodes, "list of replicas")));
+    return setReplicas(Arrays.asList(PeerNetwork.given(nodes, "replicas")));
   }
 
   /** See {@link #setReplicas(PeerId...)}. */
   public PublishOptions setReplicas(Collection<PeerId> nodes) {
-    List<PeerId> distinct = PeerNetwork.given(nodes, "list of replicas").stream()
+    List<PeerId> distinct = PeerNetwork.given(nodes, "replicas").stream()
         .map(node -> PeerNetwork.given(node, "replica"))
         .distinct()
         .toList();

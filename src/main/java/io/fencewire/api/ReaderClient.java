@@ -42,7 +42,7 @@ final class ReaderClient {
       Function<Message<T>, Future<Void>> handler) {
     return bus.call(() -> {
       check(topic, name);
-      PeerNetwork.given(how, "way to read");
+      PeerNetwork.given(how, "reader options");
       PeerNetwork.given(handler, "handler");
       boolean isFromNow = how.isFromNow();
       Handler<SyncStatus> statusHandler = how.statusHandler();
@@ -95,7 +95,7 @@ final class ReaderClient {
   private static void check(String topic, String name) {
     TopicMessage.check(topic);
     int length =
-        PeerNetwork.given(name, "name of a reader").getBytes(StandardCharsets.UTF_8).length;
+        PeerNetwork.given(name, "reader name").getBytes(StandardCharsets.UTF_8).length;
     if (length < 1 || length > NAME_MAX) {
       throw new IllegalArgumentException(
           "the name of a reader has 1 to " + NAME_MAX + " bytes of UTF-8, not " + length);

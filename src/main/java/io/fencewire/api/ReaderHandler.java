@@ -60,7 +60,7 @@ record ReaderHandler<T>(
     }
     try {
       Future<Void> done = PeerNetwork.given(
-          handler.apply(new Message<>(message.id(), topic, message.time(), body)), "future");
+          handler.apply(new Message<>(message.id(), topic, message.time(), body)), "the handler's future");
       return policy.timeoutMillis() == 0 || done.isComplete()
           ? done
           : withTimeout(context, done, message.id());
@@ -105,7 +105,7 @@ record ReaderHandler<T>(
         gaps.handle(gap);
       } else if (gap.reason() == Gap.Reason.UNREADABLE) {
         bookmark.logSkip("message " + new MessageId(gap.log(), gap.from())
-            + ", which its codec can't read, and keeps it as a dead letter");
+            + ", which its codec can't decode, and keeps it as a dead letter");
       } else {
         bookmark.logSkip("messages " + gap.from() + " to " + gap.to() + " of " + gap.log() + ": "
             + gap.reason());

@@ -46,7 +46,7 @@ public final class Reading {
   public Reading setMaxAttempts(int attempts) {
     if (attempts < 1) {
       throw new IllegalArgumentException(
-          "the maximum number of attempts is at least 1, not " + attempts);
+          "maxAttempts must be at least 1, not " + attempts);
     }
     maxAttempts = attempts;
     return this;
@@ -58,7 +58,7 @@ public final class Reading {
     long maxMillis = millis(max, "maximum backoff");
     if (maxMillis < firstMillis) {
       throw new IllegalArgumentException(
-          "the maximum backoff is at least the first one, " + first + ", not " + max);
+          "the maximum backoff must be at least the first one, " + first + ", not " + max);
     }
     backoffMillis = firstMillis;
     maxBackoffMillis = maxMillis;
@@ -86,7 +86,7 @@ public final class Reading {
   static long millis(Duration duration, String what) {
     if (PeerNetwork.given(duration, what).compareTo(Duration.ofMillis(1)) < 0
         || duration.compareTo(DURATION_MAX) > 0) {
-      throw new IllegalArgumentException("the " + what + " is 1 ms to 365 days, not " + duration);
+      throw new IllegalArgumentException("the " + what + " must be 1 ms to 365 days, not " + duration);
     }
     return duration.toMillis();
   }

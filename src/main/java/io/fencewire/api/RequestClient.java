@@ -35,13 +35,13 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
 
   /** One request, however often it is tried. */
   private record Call(
-      PeerId peer, String topic, Bytes body, long id, long until, long reachUntil) {}
+      PeerId peer, String topic, Bytes body, long id, Duration timeout, long until, long reachUntil) {}
 
   static void check(String topic, Duration patience) {
     TopicMessage.check(topic);
     if (patience.toMillis() < 1 || patience.compareTo(PATIENCE_MAX) > 0) {
       throw new IllegalArgumentException(
-          "an answer is waited for from 1ms to 1h, not for " + patience);
+          "request timeout must be 1ms to 1h, not " + patience);
     }
   }
 
@@ -52,7 +52,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
         : new PeerException(
             Failure.TOO_LARGE,
             "a request has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not " + body.length()
-                + "; a stream takes any number");
+                + "; use a stream for more");
   }
 
   Future<Buffer> ask(PeerId peer, String topic, Buffer body, Duration patience) {
@@ -62,7 +62,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     long id = RuntimeEnvironment.of(vertx).random().nextLong();
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
-        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, until, until);
+        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, patience, until, until);
   }
 
   /**
@@ -72,17 +72,17 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
    * @param reachUntil until when it waits for a connection, if there is none
    */
   Future<Buffer> ask(
-      PeerId peer, String topic, Bytes body, long call, long until, long reachUntil) {
-    return attempt(new Call(peer, topic, body, call, until, reachUntil), 1);
+      PeerId peer, String topic, Bytes body, long call, Duration timeout, long until, long reachUntil) {
+    return attempt(new Call(peer, topic, body, call, timeout, until, reachUntil), 1);
   }
 
   /** Asks the handler of this node. */
-  Future<Buffer> askHere(Asked asked, long millis) {
+  Future<Buffer> askHere(Asked asked, long millis, Duration timeout) {
     return bus.handle(asked.topic(), () -> asked, Math.max(1, millis))
         .map(body -> Buffer.buffer(body.toArray()))
         .recover(problem -> Future.failedFuture(
             NodeBus.isTimeout(problem)
-                ? new PeerException(Failure.TIMEOUT, "there was no answer in time")
+                ? new PeerException(Failure.TIMEOUT, timedOut(asked.topic(), "this node", timeout))
                 : new PeerException(NodeBus.failure(problem), why(problem))));
   }
 
@@ -110,17 +110,17 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     return promise.future();
   }
 
-  private static PeerException failure(Call call, Failure failure, Bytes body) {
-    String why = new String(body.toArray(), StandardCharsets.UTF_8);
+  private static String timedOut(String topic, String target, Duration timeout) { return "request on topic '" + topic + "' to " + target + " timed out after " + timeout.toMillis() + " ms"; } private static PeerException failure(Call call, Failure failure, Bytes body) {
+    String why = failure == Failure.TIMEOUT ? "" : new String(body.toArray(), StandardCharsets.UTF_8);
     return new PeerException(
         failure,
         why.isEmpty()
             ? switch (failure) {
               case NOT_CONNECTED -> "there is no connection to " + call.peer.brief();
               case NO_HANDLER -> call.peer.brief() + " has no handler for '" + call.topic + "'";
-              case BUSY -> "too much is open with " + call.peer.brief() + "; ask again later";
-              case UNSUPPORTED -> call.peer.brief() + " does not know requests";
-              case TIMEOUT -> "there was no answer in time";
+              case BUSY -> "too many requests to " + call.peer.brief() + " are in flight; retry later";
+              case UNSUPPORTED -> call.peer.brief() + " does not support requests";
+              case TIMEOUT -> timedOut(call.topic, "peer " + call.peer.brief(), call.timeout);
               default -> "";
             }
             : why);
@@ -135,7 +135,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
     TopicMessage.check(topic);
     if (atOnce < 1) {
-      throw new IllegalArgumentException("a handler works on 1 or more at once, not " + atOnce);
+      throw new IllegalArgumentException("a handler's concurrency must be 1 or more, not " + atOnce);
     }
     HandlerLimiter places = new HandlerLimiter(atOnce, nanoTime);
     if (!TopicMessage.isInternal(topic)) {
@@ -203,14 +203,14 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     Handler<Throwable> reporter = bus.reporter(); // the peer is told, but it is for us to mend
     Future<Buffer> answer;
     try {
-      answer = PeerNetwork.given(handler.apply(request), "future of the handler");
+      answer = PeerNetwork.given(handler.apply(request), "the handler's future");
     } catch (Throwable problem) { // an error, too: else the peer would wait for nothing
       reporter.handle(problem);
       return Future.failedFuture(problem);
     }
     return answer.compose(bytes -> Future.succeededFuture(bytes)
         .map(given -> Handled.of(
-            PeerNetwork.given(given, "answer; Buffer.buffer() is an empty one").getBytes()))
+            PeerNetwork.given(given, "the reply (use Buffer.buffer() for an empty one)").getBytes()))
         .onFailure(reporter));
   }
 }

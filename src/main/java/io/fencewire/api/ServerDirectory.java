@@ -93,7 +93,7 @@ final class ServerDirectory {
   private Future<List<Snapshot>> inspectAll(Function<ServerId, Future<Inspection>> question) {
     if (questions >= QUESTIONS_MAX) {
       return Future.failedFuture(new IllegalStateException(
-          QUESTIONS_MAX + " questions to node '" + name() + "' are under way; ask again later"));
+          "node '" + name() + "' is at its limit of " + QUESTIONS_MAX + " queries in flight; retry later"));
     }
     questions++;
     return all()

@@ -31,7 +31,7 @@ record StreamClient(
     TopicMessage.check(topic);
     return bus.listenAlone(
             bus.addresses().streams(topic),
-            "somebody who takes streams on '" + topic + "'",
+            "a stream handler for '" + topic + "'",
             Offered.class,
             message -> bus.afterTurn(
                 () -> offered(message, taker))) // the application may wait for its end

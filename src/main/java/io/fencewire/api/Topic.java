@@ -42,7 +42,7 @@ public final class Topic<T> {
     // Any peer can send the JSON null. Handlers must never get it.
     this.codec = Codec.of(
         body -> codec.encode(PeerNetwork.given(body, "message")),
-        bytes -> PeerNetwork.given(codec.decode(bytes), "message"));
+        bytes -> PeerNetwork.given(codec.decode(bytes), "decoded message"));
   }
 
   /** Like {@link PeerNetwork#publish(String, Buffer)}. */
@@ -56,7 +56,7 @@ public final class Topic<T> {
   }
 
   private Buffer encode(T body) {
-    return PeerNetwork.given(codec.encode(body), "body");
+    return PeerNetwork.given(codec.encode(body), "encoded message");
   }
 
   /** Like {@link PeerNetwork#flush()}, for this topic. */
@@ -81,7 +81,7 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#replay(String, From)}. */
   public MessageStream<T> replay(From from) {
-    return network.stream(name, PeerNetwork.given(from, "begin of a replay"), codec)
+    return network.stream(name, PeerNetwork.given(from, "from"), codec)
         .whenUnreadable(this::report);
   }
 
@@ -113,7 +113,7 @@ public final class Topic<T> {
 
   /** Opens a named last-value table. A topic can have several. */
   public Latest<T> latest(String table, Function<T, Key> read) {
-    return network.latest(name, PeerNetwork.given(table, "name"), codec, read, null);
+    return network.latest(name, PeerNetwork.given(table, "table name"), codec, read, null);
   }
 
   /**
@@ -123,7 +123,7 @@ public final class Topic<T> {
    */
   public Latest<T> latest(String table, Function<T, Key> read, Comparator<Message<T>> rule) {
     return network.latest(
-        name, PeerNetwork.given(table, "name"), codec, read, PeerNetwork.given(rule, "rule"));
+        name, PeerNetwork.given(table, "table name"), codec, read, PeerNetwork.given(rule, "rule"));
   }
 
   /** Like {@link PeerNetwork#validate}. */
@@ -139,8 +139,8 @@ public final class Topic<T> {
         name,
         codec,
         Codec.of(
-            body -> answer.encode(PeerNetwork.given(body, "answer")),
-            bytes -> PeerNetwork.given(answer.decode(bytes), "answer")));
+            body -> answer.encode(PeerNetwork.given(body, "reply")),
+            bytes -> PeerNetwork.given(answer.decode(bytes), "decoded reply")));
   }
 
   /** Logs once per author: one with a newer program would otherwise flood the log. */
@@ -152,7 +152,7 @@ public final class Topic<T> {
     if (isNew) {
       String reason = String.valueOf(problem).replaceAll("\\p{Cntrl}+", " ");
       LOG.warn(
-          "what {} publishes on '{}' can't be read here, and is left out: {}",
+          "Skipping undecodable messages of {} on topic '{}': {}",
           author,
           name,
           reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) + "…" : reason);

@@ -76,8 +76,8 @@ final class ValidatorRegistration<T> {
     }
     Handler<Throwable> reporter = bus.reporter();
     return Future.succeededFuture(new Message<>(id, topic, time, body))
-        .compose(message -> PeerNetwork.given(judge.apply(message), "future of the validator"))
-        .map(judgement -> PeerNetwork.given(judgement, "judgement"))
+        .compose(message -> PeerNetwork.given(judge.apply(message), "the validator's future"))
+        .map(judgement -> PeerNetwork.given(judgement, "the validator's result"))
         .onFailure(reporter); // else nobody would learn why the message is missing
   }
 }

@@ -41,7 +41,7 @@ public final class Work<Q, A> {
           atOnce,
           request -> PeerNetwork.given(
                   given.apply(request.from(), question.decode(request.body())),
-                  "future of the handler")
+                  "the handler's future")
               .map(answer::encode));
     });
   }

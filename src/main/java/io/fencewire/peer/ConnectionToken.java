@@ -24,8 +24,7 @@ public record ConnectionToken(ServerId serverId, long sequence) {
     if (!parts.matches()) {
       throw new IllegalArgumentException("'"
           + text
-          + "' is no token; a number, @ and the 32 hexadecimal digits of a server, as in the list of"
-          + " peers, would be right");
+          + "' is not a connection token; expected a number, @ and the 32 hexadecimal digits of a" + " server, as in the list of peers");
     }
     ServerId server = new ServerId(
         HexFormat.fromHexDigitsToLong(parts.group(2)),

@@ -44,8 +44,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
     InetAddress literal = literal(address);
     if (!zone.isEmpty() && !mayFollow(zone, literal)) {
-      throw new IllegalArgumentException("'" + ip + "' is not an IP address; one from fe80:: on may"
-          + " have a zone, as in fe80::1%eth0, and no other has");
+      throw new IllegalArgumentException("'" + ip + "' is not an IP address; only a link-local IPv6" + " address may have a zone, as in fe80::1%eth0");
     }
     ip = literal.getHostAddress() + zone;
   }
@@ -102,7 +101,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   /** The index of the colon between host and port. */
   static int colon(String text) {
     if (text == null) {
-      throw new IllegalArgumentException("null is no address; host:port would be right");
+      throw new IllegalArgumentException("address must not be null; expected host:port");
     }
     int colon = text.lastIndexOf(':');
     int bracket = text.indexOf(']');
@@ -120,7 +119,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
     if (problem != null) {
       throw new IllegalArgumentException(
-          "'" + text + "' " + problem + "; host:port, ip:port or [ipv6]:port would be right");
+          "'" + text + "' " + problem + "; expected host:port, ip:port or [ipv6]:port");
     }
     return colon;
   }
@@ -146,7 +145,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   /** An address from the 4 or 16 bytes of an IP address, in network order. */
   public static ListenAddress of(byte[] ip, int port) {
     if (ip == null) {
-      throw new IllegalArgumentException("null is no IP address; it has 4 or 16 bytes");
+      throw new IllegalArgumentException("ip must not be null; expected 4 or 16 bytes");
     }
     try {
       return new ListenAddress(InetAddress.getByAddress(ip).getHostAddress(), port);

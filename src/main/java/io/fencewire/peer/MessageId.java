@@ -25,7 +25,7 @@ public record MessageId(LogId log, long number) {
       // reported below
     }
     throw new IllegalArgumentException("'" + text
-        + "' is no message id; one has an author, a run and a number, with dots between");
+        + "' is not a message id; expected author.run.number");
   }
 
   /** The author, the run and the number, as in {@code 5a…5a.00000000000000ff.12}. */

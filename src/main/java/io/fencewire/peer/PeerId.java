@@ -28,7 +28,7 @@ public final class PeerId implements Comparable<PeerId> {
    */
   public static PeerId of(byte[] bytes) {
     if (bytes == null) {
-      throw new IllegalArgumentException("null is no identity; " + SIZE + " bytes are one");
+      throw new IllegalArgumentException("identity must not be null; expected " + SIZE + " bytes");
     }
     if (bytes.length != SIZE) {
       throw new IllegalArgumentException("an identity has " + SIZE + " bytes, not " + bytes.length);
@@ -42,7 +42,7 @@ public final class PeerId implements Comparable<PeerId> {
       return of(HexFormat.of().parseHex(String.valueOf(hex)));
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(
-          "'" + hex + "' is no identity; " + 2 * SIZE + " hexadecimal digits would be right",
+          "'" + hex + "' is not an identity; expected " + 2 * SIZE + " hexadecimal digits",
           wrong);
     }
   }

@@ -16,7 +16,7 @@ public record TrustedPeer(DialTarget address, @Nullable PeerId identity) {
    */
   public static TrustedPeer parse(String text) {
     if (text == null) {
-      throw new IllegalArgumentException("null is no peer; host:port would be right");
+      throw new IllegalArgumentException("trusted peer must not be null; expected host:port");
     }
     int at = text.indexOf('@');
     PeerId identity = at < 0 ? null : PeerId.parse(text.substring(0, at));

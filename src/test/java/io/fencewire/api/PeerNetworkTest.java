@@ -261,7 +261,7 @@ class PeerNetworkTest {
     assertThat(there.text()).isEqualTo("good");
     assertThat(reported)
         .extracting(Throwable::getMessage)
-        .containsExactly("no judge today", "null is no future of the validator");
+        .containsExactly("no judge today", "the validator's future must not be null");
   }
 
   @Test

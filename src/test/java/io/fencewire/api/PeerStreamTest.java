@@ -268,7 +268,7 @@ class PeerStreamTest {
     PeerException there = (PeerException) Ear.failure(arrived);
     assertThat(there.failure()).isEqualTo(Failure.REFUSED);
     assertThat(there.code()).isEqualTo(42);
-    assertThat(Ear.failure(returned)).hasMessageContaining("it was reset here");
+    assertThat(Ear.failure(returned)).hasMessageContaining("was reset locally");
     assertThat(Ear.failure(ours.write(random(1)))).isInstanceOf(PeerException.class);
   }
 

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 /** Publishing while gossip gives no answer: bounded in number and in time. */
 class PublishBoundTest {
   private static final String FULL =
-      "33554432 bytes of messages are on their way to the network; publish again when some are done";
+      "can't publish on 'prices': the limit of 33554432 bytes in flight is reached; retry when"
+          + " earlier publishes have completed";
   private static final Buffer LONG = Buffer.buffer(new byte[131_072]);
   private static final int MOST = 255;
 

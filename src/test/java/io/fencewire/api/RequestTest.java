@@ -81,7 +81,7 @@ class RequestTest {
     Duration patience = Duration.ofSeconds(1); // a card of the peer is awaited for longer
     assertThatThrownBy(() -> await(alpha.request(nodes.betaId(), "chess", QUESTION, patience)))
         .hasMessageContaining("NOT_CONNECTED")
-        .hasMessageEndingWith("no way was found in time");
+        .hasMessageMatching(".*route lookup timed out after [0-9]+ ms");
   }
 
   @Test
@@ -294,7 +294,7 @@ class RequestTest {
     assertThat(failsWith(Failure.REFUSED, alpha.request(nodes.betaId(), "lacks", QUESTION)))
         .hasMessage("REFUSED: Board");
     assertThat(failsWith(Failure.REFUSED, alpha.request(nodes.betaId(), "forgets", QUESTION)))
-        .hasMessage("REFUSED: null is no future of the handler");
+        .hasMessage("REFUSED: the handler's future must not be null");
     assertThat(reported).as("what was thrown, not what was refused").hasSize(3);
   }
 
@@ -320,6 +320,7 @@ class RequestTest {
     PeerException late = failsWith(
         Failure.TIMEOUT, alpha.request(nodes.betaId(), "slow", QUESTION, Duration.ofMillis(200)));
     assertThat(late.mayHaveBeenProcessed()).isTrue();
+    assertThat(late).hasMessage("TIMEOUT: request on topic 'slow' to peer " + nodes.betaId().brief() + " timed out after 200 ms");
   }
 
   @Test

@@ -72,8 +72,8 @@ class TopicTest {
       assertThat(log.lines())
           .singleElement(InstanceOfAssertFactories.STRING)
           .startsWith(
-              "what " + node.identity() + " publishes on 'prices' can't be read here, and is"
-                  + " left out: io.vertx.core.json.DecodeException: ")
+              "Skipping undecodable messages of " + node.identity() + " on topic 'prices':"
+                  + " io.vertx.core.json.DecodeException: ")
           .doesNotContain("\n");
     }
   }
@@ -110,7 +110,7 @@ class TopicTest {
         .topic("words", Codec.of(Buffer::buffer, bytes -> bytes.length() == 0 ? null : "word"));
     words.subscribe().gapHandler(heard::add).handler(message -> heard.add(message.number()));
 
-    assertThat(failure(words.publish(null))).hasMessage("null is no message");
+    assertThat(failure(words.publish(null))).hasMessage("message must not be null");
     MessageId none = await(node.network().publish("words", Buffer.buffer()));
 
     assertThat(next()).isEqualTo(new Gap(none.log(), 1, 1, Gap.Reason.UNREADABLE));
@@ -132,7 +132,7 @@ class TopicTest {
   void classesNeedDatabind() {
     assertThatThrownBy(() -> Codec.json(Gap.class))
         .hasMessage("Codec.json(Gap.class) needs com.fasterxml.jackson.core:jackson-databind on the"
-            + " class path; Codec.json() does without");
+            + " class path; Codec.json() does not");
   }
 
   private Object next() throws InterruptedException {

@@ -53,10 +53,10 @@ final class Link {
   /** Where the other one finds this listener. */
   SocketAddress towards(Member listener) throws ConnectException {
     if (cut) {
-      throw new ConnectException("the test has cut the way to " + listener);
+      throw new ConnectException("the test has cut the link to " + listener);
     }
     if (listener.isHidden()) {
-      throw new ConnectException("the test has put " + listener + " behind a router");
+      throw new ConnectException("the test has put " + listener + " behind NAT");
     }
     if (!listener.runs()) {
       throw new ConnectException("the test has killed " + listener);

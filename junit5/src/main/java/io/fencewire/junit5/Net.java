@@ -63,7 +63,7 @@ public final class Net implements AutoCloseable {
   public Net(int nodes, boolean keepsMessages) {
     this.keepsMessages = keepsMessages;
     if (nodes < 1 || nodes > NODES_MAX) {
-      throw new IllegalArgumentException("nodes = " + nodes + " is wrong: 1 to " + NODES_MAX);
+      throw new IllegalArgumentException("nodes must be 1 to " + NODES_MAX + ", not " + nodes);
     }
     try {
       keys = Files.createTempDirectory("fencewire");
@@ -169,7 +169,7 @@ public final class Net implements AutoCloseable {
   public void start(int i) {
     Member killed = member(i);
     if (killed.runs()) {
-      throw new IllegalStateException(killed + " runs; kill it first");
+      throw new IllegalStateException(killed + " is running; kill it first");
     }
     await(start(killed));
   }
@@ -241,7 +241,7 @@ public final class Net implements AutoCloseable {
       // Many failures of Vert.x have no stack trace: this one has the line of the test.
       throw future.isComplete()
           ? new AssertionError(problem)
-          : new AssertionError("there is no result after " + patience.toSeconds() + " s", problem);
+          : new AssertionError("await timed out after " + patience.toSeconds() + " s", problem);
     }
   }
 
@@ -294,7 +294,7 @@ public final class Net implements AutoCloseable {
   private Member member(int i) {
     if (i < 0 || i >= size()) {
       throw new IllegalArgumentException(
-          "there is no node " + i + ": they are 0 to " + (size() - 1));
+          "there is no node " + i + "; the nodes are 0 to " + (size() - 1));
     }
     return members.get(i);
   }
@@ -309,7 +309,7 @@ public final class Net implements AutoCloseable {
 
   private Link link(int a, int b) {
     if (a == b) {
-      throw new IllegalArgumentException("it takes two nodes, not " + a + " and " + b);
+      throw new IllegalArgumentException("a link needs two different nodes, not " + a + " and " + b);
     }
     return links.get(Set.of(member(a), member(b)));
   }

@@ -60,7 +60,7 @@ class NetTest {
     net.awaitApart(0, 1);
     String refusal =
         failure(net, net.node(0).network().connect(net.node(1).address())).getMessage();
-    assertTrue(refusal.contains("the test has cut the way to node-1"), refusal);
+    assertTrue(refusal.contains("the test has cut the link to node-1"), refusal);
   }
 
   @FencewireTest(nodes = 3)
@@ -82,7 +82,7 @@ class NetTest {
     net.hide(1);
     String refusal =
         failure(net, net.node(1).network().connect(net.node(0).address())).getMessage();
-    assertTrue(refusal.contains("the test has put node-0 behind a router"), refusal);
+    assertTrue(refusal.contains("the test has put node-0 behind NAT"), refusal);
   }
 
   @FencewireTest

@@ -38,6 +38,6 @@ class CloseReasonTextsTest {
   @Test
   void reasonsOfTheProtocolAreNotTheirOwnNames() {
     assertThat(CloseReasonTexts.of(CloseReason.TLS_FAILED, CloseOrigin.SOCKET))
-        .isEqualTo("The socket ended without a word: the TLS handshake came to nothing.");
+        .isEqualTo("The socket ended without a word: the TLS handshake failed.");
   }
 }

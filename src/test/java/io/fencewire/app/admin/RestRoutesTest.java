@@ -243,7 +243,7 @@ class RestRoutesTest {
         "publish          | {'a':x}                              | 400 |       |  at line: 1, column: ",
         "peers/connect    | {'address':'nowhere'}                | 400 | address | has no port",
         "peers/connect    | {'address':'127.0.0.1:1'}            | 502 |       | 127.0.0.1:1: the dial failed",
-        "peers/disconnect | {'token':'x'}                        | 400 | token | is no token",
+        "peers/disconnect | {'token':'x'}                        | 400 | token | is not a connection token",
         "peers/ban        | {'peer':'x','seconds':1}             | 400 | peer  | peer:",
         "peers/ban?node=x | {}                                   | 404 | node  | known are [alpha, beta]",
       })

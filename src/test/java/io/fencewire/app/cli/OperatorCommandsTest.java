@@ -195,7 +195,7 @@ class OperatorCommandsTest {
         "1 | connect 127.0.0.1:1        | 127.0.0.1:1: the dial failed",
         "2 | connect nowhere            | has no port",
         "2 | connect                    | ADDRESS",
-        "2 | disconnect x               | is no token",
+        "2 | disconnect x               | is not a connection token",
         "1 | disconnect 7@" + ZEROS + " | stale",
         "1 | ban 00000000 1h            | nothing that begins with '00000000'",
         "2 | ban " + ZEROS + ZEROS + " 500ms | seconds must be",

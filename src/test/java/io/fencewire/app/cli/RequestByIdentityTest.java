@@ -56,7 +56,7 @@ class RequestByIdentityTest {
         "2 | --peer {bob} --key k a b                | --key has no effect beside --peer without",
         "2 | --peer {bob} --bootstrap {hub} --admin {admin} a b | --admin has no effect beside",
         "2 | --bootstrap {hub} {hub} a b             | --bootstrap has no effect beside an ADDRESS",
-        "2 | --peer {brief} --bootstrap {hub} a b    | 64 hexadecimal digits would be right",
+        "2 | --peer {brief} --bootstrap {hub} a b    | expected 64 hexadecimal digits",
         "2 | --peer bob --admin {admin} a b          | of which 8 are enough",
         "1 | --peer {bob} --admin {admin} chess e4   | NO_HANDLER: ",
         "1 | --topic chess --admin {admin} e4        | NO_HANDLER: 'chess': no node that can be",

@@ -81,7 +81,7 @@ class FlightFileTest {
         "3 | {'number': 1}                         | at is missing, or no whole number",
         "3 | {'number':1,'at':2,'connection':3}    | what is missing, or no text",
         "3 | {'number':1,'at':2,'connection':3,'what':'eaten'} | nothing is known that is called",
-        "3 | {'number':1,'at':2,'connection':3,'what':'connected','token':'x'} | 'x' is no token",
+        "3 | {'number':1,'at':2,'connection':3,'what':'connected','token':'x'} | 'x' is not a connection",
         "3 | {'number':1,'at':2,'connection':3,'what':'connected','peer':'x'} | 64 hexadecimal",
         "3 | {'number':1,'at':2,'connection':3,'what':'leased','role':'cook'} | is no Role",
       })

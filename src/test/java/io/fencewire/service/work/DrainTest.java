@@ -248,7 +248,7 @@ class DrainTest {
     command("handle", TOPIC);
     assertThat(await(ask(worker))).hasToString("small");
     assertThat(command("drain", "rezise").getString("error"))
-        .isEqualTo("can't drain 'rezise': no command handle has named this topic");
+        .isEqualTo("can't drain 'rezise': it has no JSON handler");
   }
 
   @Test
