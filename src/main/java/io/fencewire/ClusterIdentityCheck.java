@@ -12,17 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes all JVMs of a node prove themselves with one key: to its peers a node is one, and two
- * identities of one node would be connected to each other. A JVM that starts asks one that is
- * there. Without an answer in time it goes on: a JVM that hangs must not stop the others, and the
- * servers compare their identities later anyway.
+ * Checks that all JVMs of a node use the same key. Peers see one node, and two identities of one
+ * node would connect to each other. A starting JVM asks a running one. After a timeout it starts
+ * anyway: a hung JVM must not block the others, and the servers compare their identities later.
  */
 record ClusterIdentityCheck(NodeBus bus, PeerId own) {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentityCheck.class);
   private static final long ANSWER_MILLIS = 1_500;
   private static final int TRIES = 2;
 
-  /** Fails with {@link ConfigurationException} if the node has another key; else answers those that come. */
+  /**
+   * Fails with {@link ConfigurationException} if the node has another key; else answers later JVMs.
+   */
   Future<Void> begin() {
     return ask(TRIES).compose(agreed -> {
       MessageConsumer<BusRecord> consumer = bus.listen(bus.addresses().identity(), message -> {
@@ -47,7 +48,9 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own) {
             return ask(tries - 1);
           }
           LOG.warn(
-              "Identity check of node '{}' got no reply from its other JVMs within {} ms; starting anyway", bus.addresses().node(), TRIES * ANSWER_MILLIS);
+              "Identity check of node '{}' got no reply from its other JVMs within {} ms; starting anyway",
+              bus.addresses().node(),
+              TRIES * ANSWER_MILLIS);
           return Future.succeededFuture();
         });
   }

@@ -72,8 +72,7 @@ public final class FencewireOptions {
    * enough, because nodes exchange addresses. All addresses of a host name are tried.
    */
   public FencewireOptions setBootstrap(String... addresses) {
-    return set(
-        "peers.bootstrap", new JsonArray(Arrays.asList(given(addresses, "addresses"))));
+    return set("peers.bootstrap", new JsonArray(Arrays.asList(given(addresses, "addresses"))));
   }
 
   /** Sets a source of peer addresses that are looked up at run time. */

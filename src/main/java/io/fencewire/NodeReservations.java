@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one node of a Vert.x has for itself: its name, its port and its identity. Vert.x itself
- * would let two nodes share all of it, and hand each of them every other connection and message.
+ * Reserves a node's name, port and identity within one Vert.x. Vert.x itself would let two nodes
+ * share them, and distribute connections and messages round-robin.
  */
 final class NodeReservations {
   private final LocalMap<String, String> taken;
@@ -22,12 +22,12 @@ final class NodeReservations {
     this.node = node;
   }
 
-  /** What the node is called. */
+  /** The node's name. */
   String node() {
     return node;
   }
 
-  /** Takes the name. If another node has it, a node that may be renamed gets one that is free. */
+  /** Reserves the name. If it is in use, a node that may be renamed gets a free one. */
   void name(boolean mayRename) {
     if (!mayRename) {
       reserve(
@@ -63,7 +63,7 @@ final class NodeReservations {
     own.clear();
   }
 
-  /** Throws {@link ConfigurationException}, with the name of who has it. */
+  /** Throws a {@link ConfigurationException} that names the current owner. */
   private void reserve(String what, String refusal) {
     String other = taken.putIfAbsent(what, node);
     if (other != null) {

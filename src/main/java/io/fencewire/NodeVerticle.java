@@ -99,16 +99,16 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   /** An embedded node. */
-  NodeVerticle(FencewireOptions told) {
-    if (told.wantsAdminPort()) {
+  NodeVerticle(FencewireOptions config) {
+    if (config.wantsAdminPort()) {
       LOG.warn(
           "admin.enabled has no effect here: only fencewire.jar, the program, has an admin port");
     }
-    this.options = told.forNode();
-    this.identity = told.keepsKey() ? null : options.keys().create(new SecureRandom());
+    this.options = config.forNode();
+    this.identity = config.keepsKey() ? null : options.keys().create(new SecureRandom());
     this.startNumber = 0; // nobody knows this identity yet
-    this.discovery = told.discovery();
-    this.mayRename = told.isNameDrawn();
+    this.discovery = config.discovery();
+    this.mayRename = config.isNameDrawn();
   }
 
   /** Wraps the disk of {@code gossip.folder}, to inject faults. Call it before the start. */
@@ -138,16 +138,16 @@ public final class NodeVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    NodeOptions wished = options != null ? options : configured();
-    wished.rolesMustSuit(vertx.isClustered());
-    warnOfName(wished.server().profile().network());
-    NodeReservations made = new NodeReservations(vertx, wished.node());
+    NodeOptions requested = options != null ? options : configured();
+    requested.rolesMustSuit(vertx.isClustered());
+    warnOfName(requested.server().profile().network());
+    NodeReservations made = new NodeReservations(vertx, requested.node());
     reservations = made;
     return Future.succeededFuture()
         .compose(begun -> {
           made.name(mayRename);
-          made.port(wished.server().listen());
-          return begin(wished.named(made.node()), made);
+          made.port(requested.server().listen());
+          return begin(requested.named(made.node()), made);
         })
         .onFailure(problem -> release());
   }
@@ -229,22 +229,22 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   private Future<?> openJournal(NodeOptions chosen, SigningIdentity known) {
-    JournalOptions told = chosen.journal();
-    return told.folder() == null || !chosen.roles().contains(Role.GOSSIP)
+    JournalOptions config = chosen.journal();
+    return config.folder() == null || !chosen.roles().contains(Role.GOSSIP)
         ? Future.succeededFuture()
         : vertx.executeBlocking(() -> {
           try {
             journal = DiskJournal.open(
-                diskWrapper.apply(StorageDirectory.folder(Objects.requireNonNull(told.folder()))),
-                told,
+                diskWrapper.apply(StorageDirectory.folder(Objects.requireNonNull(config.folder()))),
+                config,
                 journalContext(chosen.gossip(), known));
           } catch (IOException problem) {
-            throw new ConfigurationException("gossip.folder = " + told.folder() + " is wrong: "
+            throw new ConfigurationException("gossip.folder = " + config.folder() + " is wrong: "
                 + (problem instanceof FileSystemException
                     ? problem.toString()
                     : problem.getMessage()));
           }
-          return told;
+          return config;
         });
   }
 

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The servers of a node for guests. Each is started when it is needed for the first time, and ends
- * with the verticle that has asked for it.
+ * The node's servers for on-demand and relayed connections. Each starts on first use, and is
+ * undeployed with the verticle that asked for it.
  */
 final class OnDemandServers implements ReachVerticle.Guests {
   private final Vertx vertx;
@@ -48,7 +48,7 @@ final class OnDemandServers implements ReachVerticle.Guests {
   @Override
   public void accept(PeerStream stream) {
     with(Purpose.RELAYED, server -> {
-          server.accept(passage(stream), stream.peer());
+          server.accept(circuit(stream), stream.peer());
           return Future.succeededFuture();
         })
         .onFailure(problem -> stream.reset(0));
@@ -56,7 +56,7 @@ final class OnDemandServers implements ReachVerticle.Guests {
 
   @Override
   public Future<ConnectAnswer> connect(PeerStream stream, PeerId peer) {
-    return with(Purpose.RELAYED, server -> server.connect(passage(stream), stream.peer(), peer));
+    return with(Purpose.RELAYED, server -> server.connect(circuit(stream), stream.peer(), peer));
   }
 
   @Override
@@ -72,10 +72,10 @@ final class OnDemandServers implements ReachVerticle.Guests {
         .toList();
   }
 
-  private static RelayCircuit passage(PeerStream stream) {
+  private static RelayCircuit circuit(PeerStream stream) {
     return new RelayCircuit(stream, stream, () -> {
-      stream.resume(); // what still comes is for nobody
-      var unused = stream.end(); // fails only if the stream is over already
+      stream.resume(); // discards further data
+      var unused = stream.end(); // fails only if the stream is already closed
     });
   }
 }

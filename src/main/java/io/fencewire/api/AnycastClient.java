@@ -26,26 +26,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks any node that handles a topic. What one has surely not processed goes to the next by itself;
- * what it may have processed, only if the caller says that repeating does no harm.
+ * Sends a request to any node that handles a topic. If a node has certainly not processed it, it is
+ * retried on the next. If it may have, only an idempotent request is retried.
  */
 record AnycastClient(
     Vertx vertx,
     NodeBus bus,
     RequestClient requests,
     StreamClient streams,
-    RttCache ways,
+    RttCache rtts,
     LongSupplier nanoTime) {
-  /** After so many connections that ended, the request may be what ends them. */
+  /** After this many closed connections, the request itself may be the cause. */
   private static final int GONE_MAX = 3;
 
-  /** When no second node was free for a slow request, it is tried again after so long. */
+  /** If no node was free for a hedged request, hedging is retried after this delay. */
   private static final long SLOW_MILLIS = 500;
 
-  /** How long an answer from another JVM of the node may be under way. */
+  /** The allowance for a reply from another JVM of the node. */
   private static final long BUS_MILLIS = 1_000;
 
-  /** A request waits only so long for a way to a worker that restarts. The search goes on. */
+  /** How long a request waits for a route to a restarting worker. The lookup continues. */
   private static final long RESTART_REACH_NANOS = 300_000_000L;
 
   Future<Buffer> ask(String topic, Buffer body, Asking how) {
@@ -53,7 +53,7 @@ record AnycastClient(
     PeerException tooLarge = RequestClient.tooLarge(body);
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
-        : new Delivery(topic, Bytes.wrap(body.getBytes()), how).begin();
+        : new AnycastRequest(topic, Bytes.wrap(body.getBytes()), how).begin();
   }
 
   /** Never fails: a choice without a peer has the reason. */
@@ -61,7 +61,7 @@ record AnycastClient(
       Service service, List<PeerId> without, int tries, long age, long millis) {
     WorkerSelector here = WorkerSelector.all(vertx).get(bus.addresses().node());
     if (here == null) {
-      return chooseElsewhere(new Choose(service, without, tries, age, millis * 1_000_000), millis);
+      return chooseRemotely(new Choose(service, without, tries, age, millis * 1_000_000), millis);
     }
     Promise<Choice> chosen = VertxInternals.promise(vertx.getOrCreateContext());
     here.choose(service, without, tries, age, millis * 1_000_000, chosen::complete);
@@ -69,10 +69,11 @@ record AnycastClient(
   }
 
   /** The node does not run in this JVM. */
-  private Future<Choice> chooseElsewhere(Choose choose, long millis) {
+  private Future<Choice> chooseRemotely(Choose choose, long millis) {
     return bus.ask(bus.addresses().work(), choose, millis + BUS_MILLIS, Chosen.class)
         .map(chosen -> {
-          var desk = new NodeBus.RemoteListener(chosen.jvm(), bus.addresses().work(chosen.jvm()));
+          var dispatcher =
+              new NodeBus.RemoteListener(chosen.jvm(), bus.addresses().work(chosen.jvm()));
           return new Choice(
               chosen.peer(),
               chosen.isHere(),
@@ -80,8 +81,9 @@ record AnycastClient(
               chosen.slowMillis(),
               chosen.failure(),
               chosen.why(),
-              (failure, way, isHandedBack) -> bus.tell(
-                  desk, new Done(choose.service(), chosen.number(), failure, way, isHandedBack)));
+              (failure, rtt, isHandedBack) -> bus.tell(
+                  dispatcher,
+                  new Done(choose.service(), chosen.number(), failure, rtt, isHandedBack)));
         })
         .otherwise(problem -> new Choice(
             null,
@@ -92,7 +94,7 @@ record AnycastClient(
             NodeBus.isAbsence(problem)
                 ? "handler discovery does not run on this node"
                 : "this node did not answer on the event bus: " + problem.getMessage(),
-            (failure, way, isHandedBack) -> {}));
+            (failure, rtt, isHandedBack) -> {}));
   }
 
   private static PeerException none(Service service, Choice given) {
@@ -110,8 +112,8 @@ record AnycastClient(
         && String.valueOf(failed.getMessage()).endsWith(DrainNotice.HANDED_BACK);
   }
 
-  /** One request, whoever gets it. */
-  private final class Delivery {
+  /** One request, across all its attempts. */
+  private final class AnycastRequest {
     private final Service service;
     private final Bytes body;
     private final Asking how;
@@ -124,7 +126,7 @@ record AnycastClient(
     private int gone;
     private @Nullable PeerException worst;
 
-    private Delivery(String topic, Bytes body, Asking how) {
+    private AnycastRequest(String topic, Bytes body, Asking how) {
       this.service = new Service(topic, false);
       this.body = body;
       this.how = how;
@@ -140,10 +142,10 @@ record AnycastClient(
       return end.future();
     }
 
-    /** Gives it to a node, or to one more if some have it already. */
+    /** Sends it to a node, or to one more if it is already in flight. */
     private void next() {
       long millis = millisLeft();
-      if (millis < 1) { // also when a place in line has taken all its time
+      if (millis < 1) { // also when it has spent its whole timeout in the queue
         if (open.isEmpty()) { // else the node that has it reports the timeout
           choose(service, List.of(), tries, nanoTime.getAsLong() - since, 0)
               .onSuccess(why -> fail(none(service, why)));
@@ -152,12 +154,12 @@ record AnycastClient(
       }
       Future<Choice> choice =
           choose(service, List.copyOf(open), tries, nanoTime.getAsLong() - since, millis);
-      boolean waits = !choice.isComplete(); // in line
+      boolean waits = !choice.isComplete(); // queued
       long timer = waits ? vertx.setTimer(millis, late -> next()) : -1;
       choice.onSuccess(chosen -> {
         vertx.cancelTimer(timer);
         if (waits && chosen.failure() == Failure.BUSY && how.isPatient()) {
-          next(); // it keeps its place
+          next(); // it keeps its position in the queue
         } else {
           chosen(chosen);
         }
@@ -169,31 +171,33 @@ record AnycastClient(
       if (peer != null && end.future().isComplete()) {
         chosen.ending().told(Failure.NOT_SENT, 0, false);
       } else if (peer != null) {
-        give(chosen, peer);
+        send(chosen, peer);
       } else if (open.isEmpty()) {
         fail(none(service, chosen));
       } else {
-        vertx.setTimer(SLOW_MILLIS, later -> company());
+        vertx.setTimer(SLOW_MILLIS, later -> hedge());
       }
     }
 
-    /** The node that has it takes long. */
-    private void company() {
+    /** Sends a hedged request, because the current node is slow. */
+    private void hedge() {
       if (!open.isEmpty() && !end.future().isComplete()) {
         next();
       }
     }
 
-    private void give(Choice chosen, PeerId peer) {
+    private void send(Choice chosen, PeerId peer) {
       tries++;
       open.add(peer);
       long timer = how.isRepeatable()
-          ? vertx.setTimer(Math.max(1, chosen.slowMillis()), slow -> company())
+          ? vertx.setTimer(Math.max(1, chosen.slowMillis()), slow -> hedge())
           : -1;
       long soon = nanoTime.getAsLong() + RESTART_REACH_NANOS;
       long reachUntil = chosen.isRestarting() && soon - until < 0 ? soon : until;
       Future<Buffer> answer = chosen.isHere()
-          ? requests.askHere(new Asked(peer, service.topic(), call, body), millisLeft(), how.patience()) : requests.ask(peer, service.topic(), body, call, how.patience(), until, reachUntil);
+          ? requests.askHere(
+              new Asked(peer, service.topic(), call, body), millisLeft(), how.patience())
+          : requests.ask(peer, service.topic(), body, call, how.patience(), until, reachUntil);
       answer.onComplete(result -> {
         vertx.cancelTimer(timer);
         open.remove(peer);
@@ -201,18 +205,18 @@ record AnycastClient(
             .ending()
             .told(
                 result.succeeded() ? null : failure(result.cause()),
-                ways.to(peer),
+                rtts.to(peer),
                 isHandedBack(result.cause()));
         if (result.succeeded()) {
           end.tryComplete(result.result());
         } else {
-          judge(result.cause());
+          retryOrFail(result.cause());
         }
       });
       how.tried().accept(peer); // last, for it may throw
     }
 
-    private void judge(Throwable problem) {
+    private void retryOrFail(Throwable problem) {
       Failure failure = failure(problem);
       gone += failure == Failure.PEER_GONE ? 1 : 0;
       boolean mayRepeat = switch (failure) {
@@ -232,13 +236,13 @@ record AnycastClient(
       }
     }
 
-    /** A node that may have processed the request is worth more than a later one that has not. */
+    /** A failure that may have been processed takes precedence over a later one that was not. */
     private void fail(Throwable problem) {
       end.tryFail(worst != null && !failure(problem).mayHaveBeenProcessed() ? worst : problem);
     }
   }
 
-  /** Opens a stream to any node that takes them; to another one as long as none has taken it. */
+  /** Opens a stream to any node that accepts the topic. Retries on others until one accepts. */
   Future<PeerStream> open(String topic) {
     TopicMessage.check(topic);
     return open(new Service(topic, true), 0, nanoTime.getAsLong() + 5_000_000_000L);
@@ -254,7 +258,7 @@ record AnycastClient(
               .open(Objects.requireNonNull(peer), service.topic())
               .onComplete(opened -> chosen
                   .ending()
-                  .told(opened.succeeded() ? null : failure(opened.cause()), ways.to(peer), false))
+                  .told(opened.succeeded() ? null : failure(opened.cause()), rtts.to(peer), false))
               .recover(problem -> until - nanoTime.getAsLong() > 0
                   ? open(service, tries + 1, until)
                   : Future.failedFuture(problem));

@@ -93,7 +93,8 @@ public final class Blocks {
       PeerQuestion.ForBlocks question, byte[] blocks, int consensusVersion) {
     return answer(question, () -> {
       if (consensusVersion < 1 || consensusVersion > CONSENSUS_MAX) {
-        throw new IllegalArgumentException("consensusVersion must be 1 to " + CONSENSUS_MAX + ", not " + consensusVersion);
+        throw new IllegalArgumentException(
+            "consensusVersion must be 1 to " + CONSENSUS_MAX + ", not " + consensusVersion);
       }
       int named = consensusVersion < BlockResponse.CONSENSUS_MIN ? 0 : consensusVersion;
       return new BlockResponse(

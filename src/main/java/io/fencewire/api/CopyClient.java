@@ -20,7 +20,8 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
   Future<CopyResult> await(Published published, LogRange messages, AwaitCopies wanted) {
     RoleInstance writer = published.writer();
     if (writer == null) {
-      return Future.succeededFuture(failure("the node's JVM runs a release that does not support copies"));
+      return Future.succeededFuture(
+          failure("the node's JVM runs a release that does not support copies"));
     }
     AwaitCopies command =
         new AwaitCopies(messages, null, wanted.copies(), wanted.replicas(), wanted.timeoutMillis());

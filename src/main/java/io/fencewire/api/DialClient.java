@@ -30,7 +30,7 @@ final class DialClient {
     return dial(DialTarget.parse(address), DIALS_MAX).compose(answer -> connected(address, answer));
   }
 
-  /** Where the peer dials us at the same time, his connection may win, and is there in a moment. */
+  /** In a simultaneous dial the peer's connection may win. A retry then finds it. */
   private Future<ConnectAnswer> dial(DialTarget target, int tries) {
     return servers
         .with(client ->

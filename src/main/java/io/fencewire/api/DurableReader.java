@@ -30,13 +30,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a topic under a name, and remembers what is done. Each author's messages are handled one
- * after the other, and those of several authors at a time. One that fails is retried after a backoff,
- * or becomes a dead letter. It holds up only its own author's later messages: when those become too
- * many, they are dropped from memory, and read again later.
+ * A durable consumer: reads a topic, and stores the offsets of acknowledged messages. Each author's
+ * messages are handled in order, and different authors concurrently. A failed message is retried
+ * after a backoff, or becomes a dead letter. It blocks only its own author's later messages. If too
+ * many of those queue up, they are dropped from memory and read again later.
  */
 final class DurableReader<T> {
-  /** Bytes that wait here for the application. */
+  /** The limit of bytes that are queued for the application. */
   private static final long HELD_MAX = 1024 * 1024;
 
   /** Failed messages have their own budget, so that they hold up no other author. */
@@ -44,12 +44,12 @@ final class DurableReader<T> {
 
   private static final int FAILED_COUNT_MAX = 10_000;
 
-  /** Messages that were dropped are read again so often at most. */
-  private static final long AGAIN_MILLIS = 1_000;
+  /** The minimum interval between rewinds for dropped messages. */
+  private static final long REWIND_MILLIS = 1_000;
 
   private static final int OVERHEAD = 128;
 
-  /** An application that takes so long for one message holds up no other author. */
+  /** A handler call that takes this long no longer blocks other authors. */
   private static final long SLOW_NANOS = 5_000_000_000L;
 
   private final Context context;
@@ -59,18 +59,18 @@ final class DurableReader<T> {
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
   private final LongSupplier nanoTime;
-  private final Map<PeerId, Author> authors = new LinkedHashMap<>();
+  private final Map<PeerId, AuthorQueue> authors = new LinkedHashMap<>();
   private final Set<PeerId> reserved = new LinkedHashSet<>();
   private long held;
   private long failedBytes;
   private int failedCount;
   private boolean hasReportedBudget;
   private boolean isPaused;
-  private boolean isComingAgain;
+  private boolean isRewindScheduled;
   private volatile boolean isStopped;
   private boolean over;
 
-  /** A message or a gap, in its place. An undecodable message is both. */
+  /** A queued message or gap. An undecodable message is both. */
   private static final class Item {
     private final @Nullable Message<Buffer> message;
     private final Position next;
@@ -92,14 +92,14 @@ final class DurableReader<T> {
     }
   }
 
-  /** What waits of one author. */
-  private static final class Author {
+  /** The queue of one author. */
+  private static final class AuthorQueue {
     private final ArrayDeque<Item> waiting = new ArrayDeque<>(1);
     private boolean isBusy;
     private long busySince;
-    private boolean isResting;
+    private boolean isBackingOff;
 
-    // Where it goes on, by log, if what came after this was dropped.
+    // The offsets to rewind to, by log, if later messages were dropped.
     private @Nullable Map<LogId, Position> missed;
 
     private boolean isIdle() {
@@ -107,7 +107,7 @@ final class DurableReader<T> {
     }
   }
 
-  /** Begins where the bookmark is. To be called on the context on which the handlers are to run. */
+  /** Starts at the stored offsets. Must be called on the context of the handlers. */
   DurableReader(
       Context context,
       NodeBus bus,
@@ -129,16 +129,16 @@ final class DurableReader<T> {
       Item item = new Item(null, new Position(gap.log(), stream.batch(), gap.to() + 1));
       item.gap = gap;
       item.batches = stream.gapBatches();
-      heard(gap.log(), item);
+      enqueue(gap.log(), item);
     });
-    stream.handler(message -> heard(
+    stream.handler(message -> enqueue(
         message.id().log(),
         new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1))));
     late.refresh();
   }
 
-  private void heard(LogId log, Item item) {
-    Author author = authors.computeIfAbsent(log.author(), none -> new Author());
+  private void enqueue(LogId log, Item item) {
+    AuthorQueue author = authors.computeIfAbsent(log.author(), none -> new AuthorQueue());
     Map<LogId, Position> missed = author.missed;
     if (missed != null) {
       missed.putIfAbsent(log, first(item));
@@ -147,21 +147,21 @@ final class DurableReader<T> {
     author.waiting.add(item);
     held += item.size;
     handle(log.author(), author);
-    makeRoom();
+    enforceLimit();
   }
 
-  /** Where a reader has to go to get this item once more. */
+  /** The offset at which this item is redelivered. */
   private static Position first(Item item) {
     Gap gap = item.gap;
     long message = gap != null ? gap.from() : item.next.message() - 1;
     return new Position(item.next.log(), item.next.batch(), message);
   }
 
-  /** Gives the application what is next, unless it works on that or has failed lately. */
-  private void handle(PeerId peer, Author author) {
+  /** Delivers an author's next items, unless one is in flight or backing off. */
+  private void handle(PeerId peer, AuthorQueue author) {
     while (!isStopped
         && !author.isBusy
-        && !author.isResting
+        && !author.isBackingOff
         && !author.waiting.isEmpty()
         && !reserved.contains(peer)) {
       Item item = author.waiting.element();
@@ -182,7 +182,7 @@ final class DurableReader<T> {
     if (author.isIdle()) {
       authors.remove(peer, author);
     } else if (author.waiting.isEmpty() && author.missed != null) {
-      comeAgain();
+      scheduleRewind();
     }
     if (isPaused && held < HELD_MAX / 2) {
       isPaused = false;
@@ -206,7 +206,7 @@ final class DurableReader<T> {
         : handler.attempt(context, Objects.requireNonNull(message));
   }
 
-  private void stepped(PeerId peer, Author author, AsyncResult<?> step) {
+  private void stepped(PeerId peer, AuthorQueue author, AsyncResult<?> step) {
     Item item = author.waiting.element();
     author.isBusy = false;
     if (item.deadLetter != null) {
@@ -223,10 +223,10 @@ final class DurableReader<T> {
     }
   }
 
-  private void failed(PeerId peer, Author author, Item item, Throwable problem) {
+  private void failed(PeerId peer, AuthorQueue author, Item item, Throwable problem) {
     Letter.Status status = handler.statusAfter(problem, item.attempts);
     if (item.message == null || item.isDeadLetter || status.isRetrying()) {
-      rest(peer, author, handler.policy().backoffMillis(item.attempts));
+      backOff(peer, author, handler.policy().backoffMillis(item.attempts));
     } else {
       item.deadLetter = status;
     }
@@ -236,11 +236,11 @@ final class DurableReader<T> {
   }
 
   /** Without space for its dead letter, a message blocks its author. */
-  private void added(PeerId peer, Author author, Item item, AsyncResult<?> reply) {
+  private void added(PeerId peer, AuthorQueue author, Item item, AsyncResult<?> reply) {
     MessageId id = Objects.requireNonNull(item.message).id();
     Letter.Status status = Objects.requireNonNull(item.deadLetter);
     if (!(reply.result() instanceof Done done) || done.count() == 0) {
-      rest(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
+      backOff(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
       if (reply.succeeded() && !item.hasWaitedForSpace) { // a failure restarts the reader
         item.hasWaitedForSpace = true;
         handler.reportFailure(context, handler.full(id));
@@ -257,7 +257,7 @@ final class DurableReader<T> {
     }
   }
 
-  private void finished(Author author, Item item) {
+  private void finished(AuthorQueue author, Item item) {
     author.waiting.remove();
     if (item.isCountedAsFailed) {
       failedBytes -= item.size;
@@ -275,14 +275,14 @@ final class DurableReader<T> {
     bookmark.put(item.next);
   }
 
-  private void rest(PeerId peer, Author author, long millis) {
-    author.isResting = true;
+  private void backOff(PeerId peer, AuthorQueue author, long millis) {
+    author.isBackingOff = true;
     context
         .owner()
         .setTimer(
             millis,
             due -> context.runOnContext(turn -> {
-              author.isResting = false;
+              author.isBackingOff = false;
               handle(peer, author);
             }));
     countAsFailed(author.waiting.element());
@@ -322,7 +322,7 @@ final class DurableReader<T> {
       for (PeerId other : List.copyOf(reserved)) {
         if (!other.equals(peer) && !isBusy(other)) {
           reserved.remove(other);
-          Author released = authors.get(other);
+          AuthorQueue released = authors.get(other);
           if (released != null) {
             handle(other, released);
           }
@@ -337,7 +337,7 @@ final class DurableReader<T> {
     }
 
     private boolean isBusy(PeerId peer) {
-      Author author = authors.get(peer);
+      AuthorQueue author = authors.get(peer);
       return author != null && author.isBusy;
     }
   }
@@ -347,16 +347,16 @@ final class DurableReader<T> {
     context.runOnContext(turn -> retrier.poll());
   }
 
-  /** What waits for a message that has failed goes first; else the application is slow. */
-  private void makeRoom() {
+  /** Drops the backlog of blocked authors first. If there is none, pauses the stream. */
+  private void enforceLimit() {
     while (held > HELD_MAX) {
-      List<Author> retried = reserved.stream()
+      List<AuthorQueue> retried = reserved.stream()
           .map(authors::get)
           .filter(one -> one != null && !one.isBusy)
           .toList();
-      Author most = authors.values().stream()
+      AuthorQueue most = authors.values().stream()
           .filter(one -> one.waiting.size() > 1)
-          .filter(one -> one.isResting || retried.contains(one) || isSlow(one))
+          .filter(one -> one.isBackingOff || retried.contains(one) || isSlow(one))
           .max(Comparator.comparingInt(one -> one.waiting.size()))
           .orElse(null);
       if (most == null) {
@@ -366,7 +366,7 @@ final class DurableReader<T> {
           context
               .owner()
               .setTimer(
-                  SLOW_NANOS / 1_000_000 + 1, due -> context.runOnContext(turn -> lookForRoom()));
+                  SLOW_NANOS / 1_000_000 + 1, due -> context.runOnContext(turn -> recheckLimit()));
         }
         return;
       }
@@ -374,21 +374,21 @@ final class DurableReader<T> {
     }
   }
 
-  private boolean isSlow(Author author) {
+  private boolean isSlow(AuthorQueue author) {
     return author.isBusy && nanoTime.getAsLong() - author.busySince >= SLOW_NANOS;
   }
 
-  private void lookForRoom() {
+  private void recheckLimit() {
     if (isPaused && !over) {
       isPaused = false;
-      makeRoom();
+      enforceLimit();
       if (!isPaused) {
         stream.resume();
       }
     }
   }
 
-  private void drop(Author author) {
+  private void drop(AuthorQueue author) {
     Map<LogId, Position> missed = new LinkedHashMap<>();
     Item head = author.waiting.remove();
     for (Item item : author.waiting) {
@@ -400,24 +400,24 @@ final class DurableReader<T> {
     author.missed = missed;
   }
 
-  /** Authors whose failed message is done get what was dropped behind it. */
-  private void comeAgain() {
-    if (!isComingAgain) {
-      isComingAgain = true;
+  /** Rewinds the authors whose blocking message is acknowledged, to redeliver what was dropped. */
+  private void scheduleRewind() {
+    if (!isRewindScheduled) {
+      isRewindScheduled = true;
       context
           .owner()
           .setTimer(
-              AGAIN_MILLIS,
+              REWIND_MILLIS,
               due -> context.runOnContext(turn -> {
-                isComingAgain = false;
+                isRewindScheduled = false;
                 Map<LogId, Position> from = new LinkedHashMap<>();
                 authors.forEach((peer, author) -> {
                   Map<LogId, Position> missed = author.missed;
                   if (missed != null && author.waiting.isEmpty()) {
                     from.putAll(missed);
-                    stream.waiting().forEach((log, place) -> {
+                    stream.waiting().forEach((log, offset) -> {
                       if (log.author().equals(peer)) {
-                        from.putIfAbsent(log, place);
+                        from.putIfAbsent(log, offset);
                       }
                     });
                     author.missed = null;

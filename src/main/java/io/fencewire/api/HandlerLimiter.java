@@ -6,34 +6,35 @@ import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
- * Requests that a handler works on at a time. As many more wait, so that it never has to; but only
- * where places become free so often that another node would not begin earlier.
+ * Limits a handler's concurrent requests. As many again may queue, so that the handler is never
+ * idle. They queue only while permits are released so often that another node would not start
+ * sooner.
  */
 final class HandlerLimiter {
   private static final long SOON_NANOS = 100_000_000L;
 
-  private final int count;
+  private final int permits;
   private final LongSupplier nanoTime;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
-  private int taken;
-  private long freedAt;
+  private int inUse;
+  private long releasedAt;
 
   private record Waiting(Runnable work, Runnable handBack) {}
 
-  HandlerLimiter(int count, LongSupplier nanoTime) {
-    this.count = count;
+  HandlerLimiter(int permits, LongSupplier nanoTime) {
+    this.permits = permits;
     this.nanoTime = nanoTime;
-    this.freedAt = nanoTime.getAsLong() - SOON_NANOS;
+    this.releasedAt = nanoTime.getAsLong() - SOON_NANOS;
   }
 
-  /** Runs one of these, now or later. After {@code work}, {@link #free} has to follow. */
+  /** Runs one of these, now or later. After {@code work}, the caller must call {@link #free}. */
   void take(Runnable work, Runnable refusal, Runnable handBack) {
     Runnable now = null;
     synchronized (this) {
-      if (taken < count) {
-        taken++;
+      if (inUse < permits) {
+        inUse++;
         now = work;
-      } else if (waiting.size() < count && nanoTime.getAsLong() - freedAt < SOON_NANOS) {
+      } else if (waiting.size() < permits && nanoTime.getAsLong() - releasedAt < SOON_NANOS) {
         waiting.add(new Waiting(work, handBack));
       } else {
         now = refusal;
@@ -44,20 +45,20 @@ final class HandlerLimiter {
     }
   }
 
-  /** One has ended, on any thread; the next one begins. */
+  /** Releases a permit, and starts the next queued request. May be called on any thread. */
   void free() {
     Waiting next;
     synchronized (this) {
-      freedAt = nanoTime.getAsLong();
+      releasedAt = nanoTime.getAsLong();
       next = waiting.poll();
-      taken -= next == null ? 1 : 0;
+      inUse -= next == null ? 1 : 0;
     }
     if (next != null) {
       next.work.run();
     }
   }
 
-  /** Hands back all that wait. */
+  /** Hands back all queued requests. */
   void handBack() {
     List<Waiting> all;
     synchronized (this) {
@@ -69,6 +70,6 @@ final class HandlerLimiter {
 
   /** The text of a refusal. */
   String whyFull() {
-    return "the handler is at its limit of " + count + " concurrent requests";
+    return "the handler is at its limit of " + permits + " concurrent requests";
   }
 }

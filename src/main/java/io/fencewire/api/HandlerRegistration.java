@@ -24,7 +24,7 @@ final class HandlerRegistration implements Subscription {
   private final Vertx vertx;
   private final NodeBus bus;
   private final String topic;
-  private final HandlerLimiter places;
+  private final HandlerLimiter limiter;
   private final Function<Message<Asked>, Future<?>> answer;
   private final JobRegistry.Handler jobs;
   private volatile MessageConsumer<?>[] consumers = {};
@@ -38,14 +38,14 @@ final class HandlerRegistration implements Subscription {
       Vertx vertx,
       NodeBus bus,
       String topic,
-      HandlerLimiter places,
+      HandlerLimiter limiter,
       Function<Message<Asked>, Future<?>> answer) {
     this.vertx = vertx;
     this.bus = bus;
     this.topic = topic;
-    this.places = places;
+    this.limiter = limiter;
     this.answer = answer;
-    this.jobs = JobRegistry.register(vertx, bus.addresses().node(), topic, places::handBack);
+    this.jobs = JobRegistry.register(vertx, bus.addresses().node(), topic, limiter::handBack);
   }
 
   Future<Subscription> start() {
@@ -74,21 +74,21 @@ final class HandlerRegistration implements Subscription {
   private void arrived(Message<Asked> message) {
     Context context = vertx.getOrCreateContext();
     if (jobs.isOpen()) {
-      places.take(
+      limiter.take(
           () -> bus.run(context, () -> run(message, context)),
-          () -> message.fail(NodeBus.BUSY, places.whyFull()),
+          () -> message.fail(NodeBus.BUSY, limiter.whyFull()),
           () -> handBack(message));
     } else {
       handBack(message);
     }
   }
 
-  /** In a turn of its own: on a virtual thread the handler may wait, and others are answered. */
+  /** Runs in its own task: on a virtual thread the handler may block while others are served. */
   private void run(Message<Asked> message, Context context) {
     JobRegistry.Job job = jobs.begin(context);
     if (job == null) {
       handBack(message);
-      places.free();
+      limiter.free();
     } else {
       answer.apply(message).onComplete(replied -> job.end());
     }

@@ -16,12 +16,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one command in JSON, and is strict: what is missing, of another type, or asked for by
- * nobody is a {@link Fault} that names the key.
+ * A strict parser of one JSON command. A missing, mistyped or unknown field is a {@link Fault} that
+ * names it.
  */
 final class JsonCommandParser {
   private final JsonObject json;
-  private final Set<String> asked = new HashSet<>(Set.of("do"));
+  private final Set<String> knownKeys = new HashSet<>(Set.of("do"));
 
   private JsonCommandParser(JsonObject json) {
     this.json = json;
@@ -38,7 +38,7 @@ final class JsonCommandParser {
             + (body == null ? "nothing" : "a " + body.getClass().getSimpleName()));
   }
 
-  /** What is wrong with a command, and with which of its keys; "" for the command as a whole. */
+  /** An invalid command. The key is the offending field, or "" for the whole command. */
   static final class Fault extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -56,22 +56,22 @@ final class JsonCommandParser {
 
   /** Whether there is such a key. */
   boolean has(String key) {
-    asked.add(key);
+    knownKeys.add(key);
     return json.containsKey(key);
   }
 
   /** True or false; false if it is missing. */
   boolean flag(String key) {
-    asked.add(key);
+    knownKeys.add(key);
     if (json.getValue(key, false) instanceof Boolean flag) {
       return flag;
     }
     throw new Fault(key, key + " must be true or false, not " + json.getValue(key));
   }
 
-  /** A text that must be there. */
+  /** A required string. */
   String text(String key) {
-    asked.add(key);
+    knownKeys.add(key);
     if (json.getValue(key) instanceof String text) {
       return text;
     }
@@ -79,39 +79,39 @@ final class JsonCommandParser {
         key,
         json.containsKey(key)
             ? key + " must be a string, not " + json.getValue(key)
-            : key + " is missing" + given());
+            : key + " is missing" + presentKeys());
   }
 
-  /** What is missing may be there under a mistyped name. */
-  private String given() {
+  /** Lists the present fields, because a missing one may be misspelled. */
+  private String presentKeys() {
     Set<String> names = new TreeSet<>(json.fieldNames());
     names.remove("do");
     return names.isEmpty() ? "" : "; the command has only " + names;
   }
 
-  /** A text that means something; what the reader throws says what would be right. */
-  <T> T text(String key, Function<String, T> reader) {
+  /** A required string, parsed. The parser's exception becomes the error text. */
+  <T> T text(String key, Function<String, T> parser) {
     String text = text(key);
     try {
-      return reader.apply(text);
+      return parser.apply(text);
     } catch (IllegalArgumentException problem) {
       throw new Fault(key, key + ": " + problem.getMessage());
     }
   }
 
-  /** A list of texts, or one text; empty if the key is missing. */
-  <T> List<T> texts(String key, Function<String, T> reader) {
+  /** A list of strings, or one string; empty if the key is missing. */
+  <T> List<T> texts(String key, Function<String, T> parser) {
     Object value = has(key) ? json.getValue(key) : new JsonArray();
     List<T> all = new ArrayList<>();
     for (Object one : value instanceof JsonArray array ? array : new JsonArray().add(value)) {
-      all.add(new JsonCommandParser(new JsonObject().put(key, one)).text(key, reader));
+      all.add(new JsonCommandParser(new JsonObject().put(key, one)).text(key, parser));
     }
     return all;
   }
 
-  /** A whole number in a range, that must be there. */
+  /** A required integer in a range. */
   long number(String key, long min, long max) {
-    asked.add(key);
+    knownKeys.add(key);
     Object value = json.getValue(key);
     long number = whole(key, value).orElse(min - 1);
     if (number < min || number > max) {
@@ -153,18 +153,19 @@ final class JsonCommandParser {
     }
   }
 
-  /** A whole number in a range, or the usual one if there is none. */
-  long number(String key, long min, long max, long usual) {
-    asked.add(key);
-    return json.containsKey(key) ? number(key, min, max) : usual;
+  /** An optional integer in a range, with a default. */
+  long number(String key, long min, long max, long defaultValue) {
+    knownKeys.add(key);
+    return json.containsKey(key) ? number(key, min, max) : defaultValue;
   }
 
   /** Bytes: as base64, of either alphabet, in "body", or as UTF-8 in "text". */
   byte[] body() {
-    asked.add("body");
-    asked.add("text");
+    knownKeys.add("body");
+    knownKeys.add("text");
     if (json.containsKey("body") == json.containsKey("text")) {
-      throw new Fault("body", "either body (base64) or text is needed, and not both" + given());
+      throw new Fault(
+          "body", "either body (base64) or text is needed, and not both" + presentKeys());
     }
     if (json.containsKey("text")) {
       return text("text").getBytes(StandardCharsets.UTF_8);
@@ -177,14 +178,15 @@ final class JsonCommandParser {
     }
   }
 
-  /** To be called last: refuses every key that was not asked for. */
+  /** Rejects every key that was not read. Must be called last. */
   void end() {
     Set<String> unknown = new TreeSet<>(json.fieldNames());
-    unknown.removeAll(asked);
+    unknown.removeAll(knownKeys);
     if (!unknown.isEmpty()) {
       String key = unknown.iterator().next();
       throw new Fault(
-          key, "there is no key '" + key + "' in this command; known are " + new TreeSet<>(asked));
+          key,
+          "there is no key '" + key + "' in this command; known are " + new TreeSet<>(knownKeys));
     }
   }
 }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonCommands {
   private static final long BAN_SECONDS_MAX = Duration.ofDays(365).toSeconds();
-  private static final long PATIENCE_SECONDS_MAX = Duration.ofHours(1).toSeconds();
-  private static final long PATIENCE_SECONDS = 5;
+  private static final long TIMEOUT_SECONDS_MAX = Duration.ofHours(1).toSeconds();
+  private static final long TIMEOUT_SECONDS = 5;
   private static final String COMMANDS =
       "publish, flush, subscribe, continue, readers, deadLetters, retry, discard, seek,"
           + " read, latest, forget, request, handle, drain, peers,"
@@ -101,8 +101,7 @@ public final class JsonCommands {
     return new PublishOptions()
         .setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, usual))
         .setReplicas(request.texts("replicas", PeerId::parse))
-        .setTimeout(
-            Duration.ofSeconds(request.number("seconds", 1, PATIENCE_SECONDS_MAX, seconds)));
+        .setTimeout(Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, seconds)));
   }
 
   /** Returns one page of history. The next page starts after its last message. */
@@ -179,14 +178,14 @@ public final class JsonCommands {
     PeerId peer = request.has("peer") ? request.text("peer", PeerId::parse) : null;
     String topic = request.text("topic", JsonCommands::topic);
     Buffer body = Buffer.buffer(request.body());
-    Duration patience =
-        Duration.ofSeconds(request.number("seconds", 1, PATIENCE_SECONDS_MAX, PATIENCE_SECONDS));
+    Duration timeout =
+        Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, TIMEOUT_SECONDS));
     boolean isRepeatable = peer == null && request.flag("repeatable");
     request.end();
     Future<Buffer> answer = peer == null
         ? network.request(
-            topic, body, new Asking().setPatience(patience).setRepeatable(isRepeatable))
-        : network.request(peer, topic, body, patience);
+            topic, body, new Asking().setPatience(timeout).setRepeatable(isRepeatable))
+        : network.request(peer, topic, body, timeout);
     return answer.map(given -> JsonMapper.withBody(new JsonObject(), given.getBytes()));
   }
 

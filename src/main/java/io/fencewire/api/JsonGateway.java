@@ -82,7 +82,9 @@ public final class JsonGateway extends VerticleBase {
       String topic = request.text("topic", JsonCommands::topic);
       request.end();
       if (streams.size() >= TOPICS_MAX && !streams.containsKey(topic)) {
-        throw new IllegalStateException("can't subscribe to '" + topic + "': the gateway is at its limit of " + TOPICS_MAX + " topics; use the REST interface, or fewer topics");
+        throw new IllegalStateException(
+            "can't subscribe to '" + topic + "': the gateway is at its limit of " + TOPICS_MAX
+                + " topics; use the REST interface, or fewer topics");
       }
       String address = bus.addresses().jsonTopic(topic) + "." + id;
       streams.computeIfAbsent(topic, none -> begin(topic, address));
@@ -106,8 +108,8 @@ public final class JsonGateway extends VerticleBase {
       request.end();
       String address = bus.addresses().jsonReader(topic, name);
       if (readers.size() >= TOPICS_MAX && !readers.containsKey(address)) {
-        throw new IllegalStateException(
-            "can't start reader '" + name + "' of '" + topic + "': the gateway is at its limit of " + TOPICS_MAX + " readers");
+        throw new IllegalStateException("can't start reader '" + name + "' of '" + topic
+            + "': the gateway is at its limit of " + TOPICS_MAX + " readers");
       }
       how.setGapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap)));
       return end(readers.remove(address))

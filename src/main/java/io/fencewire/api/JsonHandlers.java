@@ -49,8 +49,8 @@ final class JsonHandlers {
   }
 
   /**
-   * Nodes that look for a handler find the one that listens in JSON, too. It may come and go: while
-   * it is away, this node is none of those that handle the topic.
+   * Advertises a JSON consumer as the topic's handler. While the consumer is unregistered, this
+   * node does not handle the topic.
    */
   Future<JsonObject> handle(Object body) {
     return bus.call(() -> {

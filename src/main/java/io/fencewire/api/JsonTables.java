@@ -12,32 +12,32 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest message of each key, in JSON: messages are JSON objects too, and one of their fields is
- * the key. A table is kept up to date once somebody has asked for it.
+ * Last-value tables for JSON clients. Messages are JSON objects, and one field is the key. A table
+ * stays open after its first query.
  */
 final class JsonTables {
   private static final int TABLES_MAX = 64;
 
-  /** After so long the answer has what is there, and says that this is not all. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /** After this timeout the reply has the values so far, marked as incomplete. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final int READ = 100;
   private static final int READ_MAX = 1_000;
 
-  /** Bytes of messages in one answer, at most; the last one may be longer. */
+  /** A page ends with the message that reaches this many bytes. */
   private static final long READ_BYTES_MAX = 1024 * 1024;
 
   private final PeerNetwork network;
   private final Map<Name, Latest<Buffer>> tables = new HashMap<>();
 
-  /** Which table: of one topic there may be several. */
+  /** Identifies a table. A topic may have several. */
   private record Name(String topic, @Nullable String table, String key, String removed) {}
 
   JsonTables(PeerNetwork network) {
     this.network = network;
   }
 
-  /** Some values, in the order of their keys; or one. */
+  /** Returns a page of values in key order, or a single value. */
   Future<JsonObject> read(Object body) {
     try {
       JsonCommandParser request = JsonCommandParser.of(body);
@@ -51,17 +51,14 @@ final class JsonTables {
       String of = request.has("of") ? request.text("of") : null;
       request.end();
       Latest<Buffer> table = table(name);
-      return table
-          .readable()
-          .timeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-          .transform(done -> {
-            if (done.failed() && !(done.cause() instanceof TimeoutException)) {
-              tables.remove(name, table); // the next command opens it again
-              return Future.failedFuture(done.cause());
-            }
-            return Future.succeededFuture(
-                of == null ? values(table, after, most) : values(table, Set.of(of), 1));
-          });
+      return table.readable().timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).transform(done -> {
+        if (done.failed() && !(done.cause() instanceof TimeoutException)) {
+          tables.remove(name, table); // the next command opens it again
+          return Future.failedFuture(done.cause());
+        }
+        return Future.succeededFuture(
+            of == null ? values(table, after, most) : values(table, Set.of(of), 1));
+      });
     } catch (RuntimeException problem) {
       return Future.failedFuture(problem);
     }
@@ -71,8 +68,8 @@ final class JsonTables {
     Latest<Buffer> table = tables.get(name);
     if (table == null) {
       if (tables.size() >= TABLES_MAX) {
-        throw new IllegalStateException(
-            "can't open a table of '" + name.topic + "': the gateway is at its limit of " + TABLES_MAX + " tables");
+        throw new IllegalStateException("can't open a table of '" + name.topic
+            + "': the gateway is at its limit of " + TABLES_MAX + " tables");
       }
       table = network
           .topic(name.topic, PeerNetwork.BYTES)
@@ -87,11 +84,11 @@ final class JsonTables {
   /** Throws if the message is no JSON object, or lacks the key field. */
   static Key key(Buffer message, String keyField, String removedField) {
     JsonObject json = new JsonObject(message);
-    Object about = json.getValue(keyField);
-    if (about == null) {
+    Object keyValue = json.getValue(keyField);
+    if (keyValue == null) {
       throw new IllegalArgumentException("the message has no field '" + keyField + "'");
     }
-    String key = about.toString();
+    String key = keyValue.toString();
     return Boolean.TRUE.equals(json.getValue(removedField)) ? Key.removed(key) : Key.of(key);
   }
 

@@ -25,36 +25,37 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest message of each key. Batches may come in any order, and more than once: nodes that have
- * seen the same ones agree. Of each author only the last message for a key counts, by that author's
- * order. Between authors the rule decides; without another one it is the later time, and then the
- * identity. A message whose time is well ahead counts only once that has come. Removals are kept
- * like values. What time it is, the own clock does not say alone: where it stands in the past, every
- * message would be ahead.
+ * The latest message of each key. Batches may arrive in any order, and more than once: nodes that
+ * have seen the same ones converge.
  *
- * <p>When space runs out, tombstones go, oldest first. Then new keys are refused. A value pins its
- * whole signed batch, so an update may free nothing: updates may use twice the space.
+ * <p>For each key, an author's last message replaces its earlier ones. Between authors the rule
+ * decides; by default the later time wins, and then the identity. A future-dated message applies
+ * only when its time has come. Tombstones are stored like values. The current time is not taken
+ * from the local clock alone: if that is behind, every message would be future-dated.
+ *
+ * <p>When space runs out, tombstones are evicted, oldest first. Then new keys are refused. A value
+ * pins its whole signed batch, so an update may free nothing: updates may use twice the space.
  */
 final class LastValueMap {
-  /** Clocks differ; what is further ahead has to wait. */
+  /** The tolerated clock skew. A message that is further ahead is deferred. */
   static final long AHEAD_MILLIS = 600_000;
 
-  /** The year 2026: a clock that is before it is wrong for sure. */
+  /** The start of 2026. An earlier clock is certainly wrong. */
   private static final long FIRST_MILLIS = 1_767_225_600_000L;
 
-  /** So many authors are asked for the time. */
+  /** This many authors' clocks are used to estimate the time. */
   private static final int CLOCKS_MAX = 31;
 
   /** What a tombstone takes on the heap besides its batch, roughly. */
   private static final int TOMBSTONE_BYTES = 256;
 
   private final Consumer<Version> onDrop;
-  // Removals that win their key.
+  // Tombstones that win their key.
   private final TreeSet<Version> tombstones =
       new TreeSet<>(LATER.thenComparingLong(Version::number).thenComparing(Version::key));
   private final Comparator<Version> rule;
-  private final Map<String, Map<PeerId, Authored>> keys = new LinkedHashMap<>();
-  private final TreeMap<BatchId, Held> batches = new TreeMap<>();
+  private final Map<String, Map<PeerId, AuthorVersions>> keys = new LinkedHashMap<>();
+  private final TreeMap<BatchId, PinnedBatch> batches = new TreeMap<>();
   private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
   private long bytes;
@@ -77,7 +78,7 @@ final class LastValueMap {
       return batch.message(index);
     }
 
-    /** Whether the author has said this after the other one. */
+    /** Whether the author published this after the other version. */
     private boolean isAfter(@Nullable Version other) {
       if (other == null) {
         return true;
@@ -89,19 +90,19 @@ final class LastValueMap {
     }
   }
 
-  /** What one author has said last of a key, and what is to count later. */
-  private static final class Authored {
+  /** An author's current version of a key, and its deferred one. */
+  private static final class AuthorVersions {
     private @Nullable Version now;
     private @Nullable Version ahead;
   }
 
-  /** A batch with something that counts. */
-  private static final class Held {
+  /** A batch that is pinned by at least one version. */
+  private static final class PinnedBatch {
     private final Batch batch;
     private final BitSet messages = new BitSet();
     private int uses;
 
-    private Held(Batch batch) {
+    private PinnedBatch(Batch batch) {
       this.batch = batch;
     }
   }
@@ -127,7 +128,7 @@ final class LastValueMap {
     bytesMax = max;
   }
 
-  /** What time it is: the later of the own clock and what half of the authors have at least. */
+  /** The current time: the later of the local clock and the median of the authors' clocks. */
   long now(long wall) {
     long[] all = LongStream.concat(
             clocks.values().stream().mapToLong(Long::longValue), LongStream.of(wall))
@@ -138,16 +139,16 @@ final class LastValueMap {
   }
 
   /**
-   * A message is here.
+   * Applies a message.
    *
-   * @param wall what the own clock says, in milliseconds since 1970
+   * @param wall the local clock, in milliseconds since 1970
    * @return whether the value of its key has changed
    */
   boolean apply(Version version, long wall) {
     long time = version.batch.time();
     clocks.put(version.author(), time);
     boolean isAhead = time - wall > AHEAD_MILLIS && time - now(wall) > AHEAD_MILLIS;
-    Authored known = keys.getOrDefault(version.key, Map.of()).get(version.author());
+    AuthorVersions known = keys.getOrDefault(version.key, Map.of()).get(version.author());
     if (known != null
         && (!version.isAfter(known.now) || (isAhead && !version.isAfter(known.ahead)))) {
       return false;
@@ -159,9 +160,10 @@ final class LastValueMap {
       return false;
     }
     hold(version);
-    Map<PeerId, Authored> authors =
+    Map<PeerId, AuthorVersions> authors =
         keys.computeIfAbsent(version.key, none -> new LinkedHashMap<>(2));
-    Authored authored = authors.computeIfAbsent(version.author(), none -> new Authored());
+    AuthorVersions authored =
+        authors.computeIfAbsent(version.author(), none -> new AuthorVersions());
     if (isAhead) {
       release(takeAhead(authored));
       authored.ahead = version;
@@ -178,7 +180,7 @@ final class LastValueMap {
     while (bytes + (long) TOMBSTONE_BYTES * tombstones.size() > bytesMax && !tombstones.isEmpty()) {
       dropTombstone(tombstones.first());
     }
-    if (version.isRemoved && isThere(after) && bytes > bytesMax) {
+    if (version.isRemoved && isValue(after) && bytes > bytesMax) {
       drop(version.key, List.of(authored)); // it beat only its own author's value
     }
     return hasChanged;
@@ -193,7 +195,7 @@ final class LastValueMap {
           .orElse(null);
       if (oldest == null) {
         int growth = length(version) - length(winner);
-        return isThere(winner)
+        return isValue(winner)
             && (growth <= 0 || valueBytes + growth <= bytesMax)
             && bytesWith(version, replaced) <= Math.max(bytes, 2 * bytesMax);
       }
@@ -203,8 +205,8 @@ final class LastValueMap {
   }
 
   private long bytesWith(Version version, @Nullable Version replaced) {
-    Held added = batches.get(BatchId.of(version.batch));
-    Held freed = replaced == null ? null : batches.get(BatchId.of(replaced.batch));
+    PinnedBatch added = batches.get(BatchId.of(version.batch));
+    PinnedBatch freed = replaced == null ? null : batches.get(BatchId.of(replaced.batch));
     return bytes
         + (added == null ? version.batch.size() : 0)
         - (freed != null && freed != added && freed.uses == 1 ? freed.batch.size() : 0);
@@ -216,8 +218,8 @@ final class LastValueMap {
     drop(tombstone.key, keys.getOrDefault(tombstone.key, Map.of()).values());
   }
 
-  private void drop(String key, Collection<Authored> some) {
-    for (Authored one : some) {
+  private void drop(String key, Collection<AuthorVersions> some) {
+    for (AuthorVersions one : some) {
       if (one.now != null) {
         onDrop.accept(one.now);
       }
@@ -230,7 +232,7 @@ final class LastValueMap {
     });
   }
 
-  private @Nullable Version takeAhead(Authored authored) {
+  private @Nullable Version takeAhead(AuthorVersions authored) {
     Version ahead = authored.ahead;
     authored.ahead = null;
     if (ahead != null) {
@@ -250,20 +252,21 @@ final class LastValueMap {
       tombstones.add(after);
     }
     valueBytes += length(after) - length(before);
-    size += (isThere(after) ? 1 : 0) - (isThere(before) ? 1 : 0);
-    return !Objects.equals(before, after) && (isThere(before) || isThere(after));
+    size += (isValue(after) ? 1 : 0) - (isValue(before) ? 1 : 0);
+    return !Objects.equals(before, after) && (isValue(before) || isValue(after));
   }
 
   private static int length(@Nullable Version version) {
     return version == null || version.isRemoved ? 0 : version.body().length;
   }
 
-  private static boolean isThere(@Nullable Version version) {
+  private static boolean isValue(@Nullable Version version) {
     return version != null && !version.isRemoved;
   }
 
   private void hold(Version version) {
-    Held held = batches.computeIfAbsent(BatchId.of(version.batch), none -> new Held(version.batch));
+    PinnedBatch held =
+        batches.computeIfAbsent(BatchId.of(version.batch), none -> new PinnedBatch(version.batch));
     held.messages.set(version.index);
     if (held.uses++ == 0) {
       bytes += held.batch.size();
@@ -273,7 +276,7 @@ final class LastValueMap {
   private void release(@Nullable Version version) {
     if (version != null) {
       BatchId id = BatchId.of(version.batch);
-      Held held = batches.get(id);
+      PinnedBatch held = batches.get(id);
       if (held != null) {
         held.messages.clear(version.index);
       }
@@ -286,7 +289,7 @@ final class LastValueMap {
 
   private @Nullable Version winner(String key) {
     Version best = null;
-    for (Authored one : keys.getOrDefault(key, Map.of()).values()) {
+    for (AuthorVersions one : keys.getOrDefault(key, Map.of()).values()) {
       if (one.now != null && (best == null || rule.compare(one.now, best) > 0)) {
         best = one.now;
       }
@@ -294,11 +297,11 @@ final class LastValueMap {
     return best;
   }
 
-  /** What counts for a key now; null if there is nothing. */
+  /** The current value of a key; null if there is none. */
   @Nullable
   Version get(String key) {
     Version best = winner(key);
-    return isThere(best) ? best : null;
+    return isValue(best) ? best : null;
   }
 
   /** The keys that have a value. */
@@ -311,12 +314,12 @@ final class LastValueMap {
     return size;
   }
 
-  /** When the next message counts that was ahead of its time, in milliseconds since 1970. */
+  /** When the next deferred message is due, in milliseconds since 1970. */
   OptionalLong nextDue() {
     return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.firstKey());
   }
 
-  /** Some messages count from now on; answers whose keys have changed. */
+  /** Applies the deferred messages that are due. Returns the keys that have changed. */
   Collection<String> wake(long wall) {
     long now = now(wall);
     Map<String, Boolean> changed = new LinkedHashMap<>();
@@ -324,7 +327,7 @@ final class LastValueMap {
       for (Version ahead : due.pollFirstEntry().getValue()) {
         String key = ahead.key;
         Version before = winner(key);
-        for (Authored one : keys.getOrDefault(key, Map.of()).values()) {
+        for (AuthorVersions one : keys.getOrDefault(key, Map.of()).values()) {
           if (one.ahead != null && one.ahead.batch.time() - now <= AHEAD_MILLIS) {
             release(one.now);
             one.now = takeAhead(one);
@@ -338,7 +341,7 @@ final class LastValueMap {
     return changed.keySet();
   }
 
-  /** The keys of the messages in these batches that count, for the next start. */
+  /** All current and deferred versions, for saving. */
   Collection<Version> versions() {
     return keys.values().stream()
         .flatMap(some -> some.values().stream())
@@ -371,13 +374,13 @@ final class LastValueMap {
   /** The first batch of a log, from this number on, of which it holds a message. */
   @Nullable
   Batch nextBatch(LogId log, long from) {
-    Map.Entry<BatchId, Held> next = batches.ceilingEntry(new BatchId(log, from));
+    Map.Entry<BatchId, PinnedBatch> next = batches.ceilingEntry(new BatchId(log, from));
     return next == null || !next.getKey().log().equals(log) ? null : next.getValue().batch;
   }
 
   /** A bit for each message of this batch that it holds. */
   Bytes mask(Batch batch) {
-    Held held = batches.get(BatchId.of(batch));
+    PinnedBatch held = batches.get(BatchId.of(batch));
     return held == null ? Bytes.EMPTY : Bytes.wrap(held.messages.toByteArray());
   }
 }

@@ -89,18 +89,23 @@ final class LateMessageWatcher {
     }
     missing = batches;
     if (feed != null) {
-      feed.beginAgain();
+      feed.resubscribe();
     } else {
       RuntimeEnvironment environment = RuntimeEnvironment.of(context.owner());
       long id = environment.random().nextLong();
       feed = new SubscriptionClient(
-          bus, context, id, attempt -> wish(id, attempt), this::take, environment.nanoTime());
+          bus,
+          context,
+          id,
+          attempt -> subscribeCommand(id, attempt),
+          this::take,
+          environment.nanoTime());
       feed.begin();
     }
   }
 
-  /** What waits comes again. The node ignores a batch that it has already added. */
-  private Subscribe wish(long id, long attempt) {
+  /** Queued batches are redelivered. The node ignores a batch that it has already added. */
+  private Subscribe subscribeCommand(long id, long attempt) {
     waiting.clear();
     CursorOptions late = new CursorOptions(-1, List.of(), null, missing);
     return new Subscribe(
@@ -122,7 +127,7 @@ final class LateMessageWatcher {
       Batch batch = waiting.remove();
       adding = batch;
       feed.took(batch.size());
-      feed.tellWhatWasTaken();
+      feed.grantCredit();
       add(batch, 0);
     }
   }

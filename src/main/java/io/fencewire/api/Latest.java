@@ -238,7 +238,7 @@ public final class Latest<T> {
     if (isRestored) {
       readable.tryComplete();
     }
-    tell(changed);
+    notifyListeners(changed);
   }
 
   private void failOpen(Throwable problem) {
@@ -381,7 +381,7 @@ public final class Latest<T> {
       }
     }
     arm();
-    tell(changed);
+    notifyListeners(changed);
   }
 
   /** The node logs an error part, and retries. */
@@ -495,10 +495,13 @@ public final class Latest<T> {
     if (!callers.isEmpty()) {
       rebuilds.removeAll(callers);
       Future<Void> result = save()
-          .compose(saved -> stale == 0
-              ? Future.succeededFuture()
-              : Future.failedFuture(
-                  new IllegalStateException("rebuild of " + label() + " left " + stale + " stale keys that no reachable log or table resolves; publish their values or tombstones again")));
+          .compose(
+              saved -> stale == 0
+                  ? Future.succeededFuture()
+                  : Future.failedFuture(
+                      new IllegalStateException(
+                          "rebuild of " + label() + " left " + stale
+                              + " stale keys that no reachable log or table resolves; publish their values or tombstones again")));
       callers.forEach(caller -> result.onSuccess(caller::tryComplete).onFailure(caller::tryFail));
     }
     settle();
@@ -535,7 +538,7 @@ public final class Latest<T> {
             }));
   }
 
-  private void tell(Collection<String> changed) {
+  private void notifyListeners(Collection<String> changed) {
     listeners.send(() -> changes(changed));
   }
 
@@ -636,7 +639,8 @@ public final class Latest<T> {
       Promise<Void> rebuilt = Promise.promise();
       synchronized (bindLock) {
         if (over || complete.future().failed()) {
-          throw new IllegalStateException("can't rebuild " + label() + ": it is closed, or failed to open");
+          throw new IllegalStateException(
+              "can't rebuild " + label() + ": it is closed, or failed to open");
         }
         rebuilds.add(rebuilt);
       }
@@ -667,12 +671,16 @@ public final class Latest<T> {
       over = true;
     }
     TableService.holders(context.owner(), bus.addresses().node()).remove(holder);
-    giveUp(label() + " was closed before it had caught up");
+    failPending(label() + " was closed before it had caught up");
     TableService tables = node;
     return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
   }
 
-  private String label() { return "table '" + name + "' of '" + topic + "'"; } private void giveUp(String why) {
+  private String label() {
+    return "table '" + name + "' of '" + topic + "'";
+  }
+
+  private void failPending(String why) {
     IllegalStateException problem = new IllegalStateException(why);
     complete.tryFail(problem);
     readable.tryFail(problem);
@@ -742,7 +750,7 @@ public final class Latest<T> {
           if (feed != null) {
             subscribe();
           }
-          tell(removed);
+          notifyListeners(removed);
         });
       }
     }
@@ -755,7 +763,7 @@ public final class Latest<T> {
     @Override
     public void nodeHasEnded() {
       node = null;
-      giveUp("the node stopped before " + label() + " had caught up");
+      failPending("the node stopped before " + label() + " had caught up");
     }
   }
 }

@@ -131,7 +131,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.items = TopicMessage.isItem(topic)
         ? Collections.newSetFromMap(new BoundedMap<>(REMEMBERED_MAX, true))
         : null;
-    this.feed = new SubscriptionClient(bus, context, id, this::wish, this::take, nanoTime);
+    this.feed =
+        new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
     this.hook = new UndeployHook(context, () -> {
       over = true;
       feed.abandon();
@@ -150,7 +151,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   // From the node.
 
-  private Subscribe wish(long attempt) {
+  private Subscribe subscribeCommand(long attempt) {
     if (from != null && newest != null) { // publish times of two attempts can't be compared
       newest = new LastMessagesBuffer<>(from.last());
       positions.clear();
@@ -245,7 +246,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     Position before = positions.get(batch.log());
     if (before != null && batch.number() < before.batch()) {
       feed.took(batch.size());
-      return; // another instance has given it to us
+      return; // a duplicate from another instance
     }
     int last = batch.count() - 1;
     long first = firstWanted(batch.log(), before != null ? before : starts.get(batch.log()));
@@ -296,8 +297,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /** Sets the offsets to resume from. Must be called before the stream starts. */
-  void goTo(Collection<Position> places) {
-    places.forEach(place -> positions.put(place.log(), place));
+  void goTo(Collection<Position> offsets) {
+    offsets.forEach(offset -> positions.put(offset.log(), offset));
   }
 
   /** Rewinds these logs. Their queued messages are dropped, because they will be redelivered. */
@@ -313,7 +314,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       }
     }
     positions.putAll(from);
-    feed.beginAgain();
+    feed.resubscribe();
   }
 
   /** For each log, the offset of its first queued message or gap. */
@@ -353,7 +354,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         if (next == ALL) {
           catchUp();
         } else if (next instanceof Waiting message) {
-          give(message, handler);
+          deliver(message, handler);
         } else if (next instanceof WaitingGap lost && gapHandler != null) {
           batch = lost.batch;
           gapBatches = lost.batches;
@@ -363,7 +364,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     } finally {
       draining = false;
     }
-    feed.tellWhatWasTaken();
+    feed.grantCredit();
   }
 
   private void catchUp() {
@@ -376,14 +377,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /** Decodes only on delivery, so that a queued message takes no more memory than its bytes. */
-  private void give(Waiting next, Handler<Message<T>> taker) {
+  private void deliver(Waiting next, Handler<Message<T>> taker) {
     feed.took(next.bytes);
     batch = next.batch;
     T body;
     try {
       body = codec.decode(next.body);
     } catch (Throwable problem) { // in Kotlin it may be any
-      giveUp(next.name, problem);
+      reportUndecodable(next.name, problem);
       return;
     }
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
@@ -391,7 +392,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     VertxInternals.dispatch(context, new Message<>(next.name, topic, next.time, body), taker);
   }
 
-  private void giveUp(MessageId name, Throwable problem) {
+  private void reportUndecodable(MessageId name, Throwable problem) {
     if (gapHandler != null) {
       long number = name.number();
       VertxInternals.dispatch(

@@ -29,21 +29,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks single peers, through the server of the node that is connected to them. A peer may move to
- * another server at any time: if the one that had it last has it no more, all are asked.
+ * Routes requests and streams to the server that is connected to a peer. A peer may move to another
+ * server at any time. If the cached server no longer has it, all servers are queried.
  */
 final class PeerDirectory {
-  private static final long THROUGH_NANOS = 1_000_000_000L;
+  private static final long RELAYED_TTL_NANOS = 1_000_000_000L;
 
   private final Vertx vertx;
   private final NodeBus bus;
   private final ServerDirectory servers;
   private final LongSupplier nanoTime;
-  private final Map<PeerId, Home> homes = new HashMap<>();
+  private final Map<PeerId, Location> locations = new HashMap<>();
   private boolean oneIsSilent;
 
-  private List<Seeker> seekers = new ArrayList<>();
-  private boolean learning;
+  private List<Lookup> lookups = new ArrayList<>();
+  private boolean isRefreshing;
 
   PeerDirectory(Vertx vertx, NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
     this.vertx = vertx;
@@ -55,15 +55,14 @@ final class PeerDirectory {
   /**
    * The server that is connected to a peer, and whether it runs in this JVM.
    *
-   * @param usedUntil a connection through another node is looked for again after this time: there may
-   *     be a better one by then
+   * @param usedUntil when the entry of a relayed connection expires: a better one may exist by then
    */
-  private record Home(ServerId server, boolean isHere, OptionalLong usedUntil) {}
+  private record Location(ServerId server, boolean isHere, OptionalLong usedUntil) {}
 
-  /** A question that waits to learn where a peer is. */
-  private record Seeker(PeerId peer, Promise<Void> learned) {}
+  /** A pending lookup of a peer's server. */
+  private record Lookup(PeerId peer, Promise<Void> learned) {}
 
-  /** Asks a peer, over the connection that there is now, or one that is made by {@code reachUntil}. */
+  /** Sends a request over an existing connection, or one that is made by {@code reachUntil}. */
   Future<Replied> ask(
       PeerId peer, String topic, long call, Bytes body, long until, long reachUntil) {
     return servers.with(client -> orReach(
@@ -71,14 +70,14 @@ final class PeerDirectory {
         topic,
         reachUntil,
         Replied::failure,
-        () -> atHome(
+        () -> sendViaServer(
             peer,
             topic,
-            home -> client
-                .ask(home.server, peer, topic, call, body, until - nanoTime.getAsLong())
+            location -> client
+                .ask(location.server, peer, topic, call, body, until - nanoTime.getAsLong())
                 .onSuccess(replied -> {
                   if (replied.failure() == Failure.TIMEOUT) {
-                    homes.remove(peer, home); // its JVM may be gone, and the peer elsewhere
+                    locations.remove(peer, location); // its JVM may be gone, and the peer elsewhere
                   }
                 }),
             replied -> replied.failure() == Failure.NOT_CONNECTED,
@@ -89,19 +88,20 @@ final class PeerDirectory {
   /** Opens a stream to a peer whose connection is in this JVM. */
   Future<Opened> open(PeerId peer, String topic, long end) {
     return servers.with(client -> {
-      homes.computeIfPresent( // it may have come, or there may be a better one
-          peer, (same, home) -> home.isHere && home.usedUntil.isEmpty() ? home : null);
+      locations.computeIfPresent( // it may have come, or there may be a better one
+          peer,
+          (same, location) -> location.isHere && location.usedUntil.isEmpty() ? location : null);
       long until = nanoTime.getAsLong() + ServerDirectory.ANSWER_MILLIS * 1_000_000;
       return orReach(
           peer,
           topic,
           until,
           Opened::failure,
-          () -> atHome(
+          () -> sendViaServer(
               peer,
               topic,
-              home -> home.isHere
-                  ? client.open(home.server, peer, topic, end)
+              location -> location.isHere
+                  ? client.open(location.server, peer, topic, end)
                   : Future.failedFuture(new PeerException(
                       Failure.NOT_CONNECTED,
                       "the connection to " + peer.brief()
@@ -113,22 +113,22 @@ final class PeerDirectory {
   }
 
   /**
-   * Asks a peer, and if there is no connection to it, looks for a way and asks again. What nodes say
-   * to each other to find ways goes to direct peers alone.
+   * Sends to a peer. Without a connection, it looks up a route and retries. The messages of route
+   * lookup itself go only to direct peers.
    */
   private <T> Future<T> orReach(
       PeerId peer,
       String topic,
       long until,
       Function<T, @Nullable Failure> failure,
-      Supplier<Future<T>> question) {
-    return question.get().compose(answer -> {
+      Supplier<Future<T>> request) {
+    return request.get().compose(answer -> {
       long millis = (until - nanoTime.getAsLong()) / 1_000_000;
       return failure.apply(answer) != Failure.NOT_CONNECTED || isForPeers(topic) || millis < 1
           ? Future.succeededFuture(answer)
           : reach(new Reach(peer, millis, topic.startsWith(TopicMessage.OF_KEEPERS)))
               .compose(reached -> reached.connected()
-                  ? question.get()
+                  ? request.get()
                   : Future.failedFuture(new PeerException(
                       Failure.NOT_CONNECTED,
                       "there is no connection to " + peer.brief() + ": " + reached.why())));
@@ -148,102 +148,113 @@ final class PeerDirectory {
                 : "route lookup timed out after " + wanted.millis() + " ms"));
   }
 
-  private <T> Future<T> atHome(
+  private <T> Future<T> sendViaServer(
       PeerId peer,
       String topic,
-      Function<Home, Future<T>> send,
+      Function<Location, Future<T>> send,
       Predicate<T> isAway,
       T nowhere,
       long until) {
-    Function<Home, Future<T>> question = home -> {
-      if (home.usedUntil.isPresent() && !topic.startsWith(TopicMessage.OF_NODES)) {
+    Function<Location, Future<T>> request = location -> {
+      if (location.usedUntil.isPresent() && !topic.startsWith(TopicMessage.OF_NODES)) {
         bus.tell(bus.addresses().reach(), new BypassRelay(peer));
       }
-      return send.apply(home);
+      return send.apply(location);
     };
-    Home last = homes.computeIfPresent(peer, (same, home) -> isInUse(home) ? home : null);
-    Future<T> first = last == null ? Future.succeededFuture(nowhere) : question.apply(last);
+    Location last =
+        locations.computeIfPresent(peer, (same, location) -> isInUse(location) ? location : null);
+    Future<T> first = last == null ? Future.succeededFuture(nowhere) : request.apply(last);
     return first.compose(answer -> {
       if (!isAway.test(answer)) {
         return Future.succeededFuture(answer);
       }
-      homes.remove(peer, last);
+      locations.remove(peer, last);
       return find(peer, until)
-          .compose(home -> home == null ? Future.succeededFuture(nowhere) : question.apply(home));
+          .compose(location ->
+              location == null ? Future.succeededFuture(nowhere) : request.apply(location));
     });
   }
 
-  private boolean isInUse(Home home) {
-    return home.usedUntil.isEmpty() || home.usedUntil.getAsLong() - nanoTime.getAsLong() > 0;
+  private boolean isInUse(Location location) {
+    return location.usedUntil.isEmpty()
+        || location.usedUntil.getAsLong() - nanoTime.getAsLong() > 0;
   }
 
-  /** Where a peer is now; null if it is nowhere. Fails if a server that is silent may have it. */
-  private Future<@Nullable Home> find(PeerId peer, long until) {
-    if (seekers.size() >= ServerClient.IN_FLIGHT_MAX) {
-      return Future.failedFuture(
-          new PeerException(Failure.BUSY, "can't locate peer " + peer.brief() + ": the limit of " + ServerClient.IN_FLIGHT_MAX + " pending lookups is reached; retry later"));
+  /** Finds a peer's server; null if there is none. Fails if an unresponsive server may have it. */
+  private Future<@Nullable Location> find(PeerId peer, long until) {
+    if (lookups.size() >= ServerClient.IN_FLIGHT_MAX) {
+      return Future.failedFuture(new PeerException(
+          Failure.BUSY,
+          "can't locate peer " + peer.brief() + ": the limit of " + ServerClient.IN_FLIGHT_MAX
+              + " pending lookups is reached; retry later"));
     }
-    Seeker seeker = new Seeker(peer, Promise.promise());
-    seekers.add(seeker);
-    long millis = Math.max(1, (until - nanoTime.getAsLong()) / 1_000_000); long timer = vertx.setTimer(millis,
-        late -> seeker.learned.tryFail(new PeerException(
-            Failure.NOT_SENT, "looking up the server of peer " + peer.brief() + " timed out after " + millis + " ms")));
-    seeker.learned.future().onComplete(end -> vertx.cancelTimer(timer));
-    learn();
-    return seeker.learned.future().compose(learned -> {
-      Home home = homes.get(peer);
-      return home == null && oneIsSilent
+    Lookup lookup = new Lookup(peer, Promise.promise());
+    lookups.add(lookup);
+    long millis = Math.max(1, (until - nanoTime.getAsLong()) / 1_000_000);
+    long timer = vertx.setTimer(
+        millis,
+        late -> lookup.learned.tryFail(new PeerException(
+            Failure.NOT_SENT,
+            "looking up the server of peer " + peer.brief() + " timed out after " + millis
+                + " ms")));
+    lookup.learned.future().onComplete(end -> vertx.cancelTimer(timer));
+    refresh();
+    return lookup.learned.future().compose(learned -> {
+      Location location = locations.get(peer);
+      return location == null && oneIsSilent
           ? Future.failedFuture(new PeerException(
               Failure.NOT_SENT,
               "a server of node '" + bus.addresses().node() + "' does not answer, and may be the"
                   + " one that is connected to " + peer.brief()))
-          : Future.succeededFuture(home);
+          : Future.succeededFuture(location);
     });
   }
 
-  /** Asks all servers for their peers. A question that comes meanwhile waits for the next time. */
-  private void learn() {
-    if (learning || seekers.isEmpty()) {
+  /**
+   * Queries all servers for their peers. A lookup that arrives meanwhile waits for the next round.
+   */
+  private void refresh() {
+    if (isRefreshing || lookups.isEmpty()) {
       return;
     }
-    learning = true;
-    List<Seeker> waiting = seekers;
-    seekers = new ArrayList<>();
-    long timer = vertx.setTimer(ServerDirectory.SILENT_MILLIS, silent -> learnAgain());
+    isRefreshing = true;
+    List<Lookup> waiting = lookups;
+    lookups = new ArrayList<>();
+    long timer = vertx.setTimer(ServerDirectory.SILENT_MILLIS, silent -> refreshAgain());
     askAll(waiting).onComplete(end -> {
-      for (Seeker seeker : waiting) {
+      for (Lookup lookup : waiting) {
         if (end.succeeded()) {
-          seeker.learned.tryComplete();
+          lookup.learned.tryComplete();
         } else {
-          seeker.learned.tryFail(end.cause());
+          lookup.learned.tryFail(end.cause());
         }
       }
       if (vertx.cancelTimer(timer)) {
-        learnAgain();
+        refreshAgain();
       }
     });
   }
 
-  private void learnAgain() {
-    learning = false;
-    learn();
+  private void refreshAgain() {
+    isRefreshing = false;
+    refresh();
   }
 
-  /** Once a peer is found, its question does not wait for the other servers: one may hang. */
-  private Future<Void> askAll(List<Seeker> waiting) {
+  /** A lookup completes as soon as its peer is found, because another server may hang. */
+  private Future<Void> askAll(List<Lookup> waiting) {
     return servers
         .all()
         .compose(present -> {
-          homes.values().removeIf(home -> !present.contains(home.server));
+          locations.values().removeIf(location -> !present.contains(location.server));
           return Future.all(present.stream()
               .map(server -> servers.inspect(server).onSuccess(answer -> {
-                heard(server, answer.snapshot());
+                update(server, answer.snapshot());
                 waiting.stream()
-                    .filter(seeker -> {
-                      Home home = homes.get(seeker.peer);
-                      return home != null && home.usedUntil.isEmpty();
+                    .filter(lookup -> {
+                      Location location = locations.get(lookup.peer);
+                      return location != null && location.usedUntil.isEmpty();
                     })
-                    .forEach(seeker -> seeker.learned.tryComplete());
+                    .forEach(lookup -> lookup.learned.tryComplete());
               }))
               .toList());
         })
@@ -256,18 +267,19 @@ final class PeerDirectory {
         });
   }
 
-  private void heard(ServerId server, @Nullable Snapshot shown) {
-    homes.values().removeIf(home -> home.server.equals(server));
+  private void update(ServerId server, @Nullable Snapshot shown) {
+    locations.values().removeIf(location -> location.server.equals(server));
     if (shown != null) {
       boolean isHere = shown.jvm().equals(bus.jvm());
-      Home home = new Home(server, isHere, OptionalLong.empty());
-      Home through =
-          new Home(server, isHere, OptionalLong.of(nanoTime.getAsLong() + THROUGH_NANOS));
+      Location location = new Location(server, isHere, OptionalLong.empty());
+      Location relayed =
+          new Location(server, isHere, OptionalLong.of(nanoTime.getAsLong() + RELAYED_TTL_NANOS));
       for (Holding holding : shown.holdings()) {
         if (holding.isLive() && holding.connection().address().isThrough()) {
-          homes.putIfAbsent(holding.connection().peer(), through); // a usual connection is better
+          locations.putIfAbsent(
+              holding.connection().peer(), relayed); // a direct connection is preferred
         } else if (holding.isLive()) {
-          homes.put(holding.connection().peer(), home);
+          locations.put(holding.connection().peer(), location);
         }
       }
     }

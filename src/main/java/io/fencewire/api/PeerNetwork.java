@@ -114,9 +114,7 @@ public final class PeerNetwork {
    */
   public Future<MessageId> publish(String topic, Buffer body, PublishOptions options) {
     return bus.call(() -> publisher.publish(
-        given(topic, "topic"),
-        given(body, "body"),
-        given(options, "options").toCommand(null)));
+        given(topic, "topic"), given(body, "body"), given(options, "options").toCommand(null)));
   }
 
   /** Waits up to 20 s until all that this node has published has one copy. */

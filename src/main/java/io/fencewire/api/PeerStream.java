@@ -60,11 +60,11 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private final long number;
   private final MessageConsumer<DirectMessage> consumer;
   private final Promise<PeerStream> opening = Promise.promise();
-  private final List<WireMessage> saying = new ArrayList<>();
+  private final List<WireMessage> outbox = new ArrayList<>();
   private @Nullable ConnectionToken token;
   private long stream;
   private @Nullable PeerException over;
-  private long patience = NO_TIMER;
+  private long openTimer = NO_TIMER;
   private boolean answered;
   private boolean forgotten;
   private @Nullable Handler<Throwable> exceptionHandler;
@@ -113,8 +113,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     this.consumer = bus.listen(
         bus.addresses().stream(number),
         DirectMessage.class,
-        message -> context.runOnContext(turn -> heard(message.body())));
-    consumer.endHandler(gone -> end(Failure.REFUSED, label() + " was reset: its verticle was undeployed", 0));
+        message -> context.runOnContext(turn -> receive(message.body())));
+    consumer.endHandler(
+        gone -> end(Failure.REFUSED, label() + " was reset: its verticle was undeployed", 0));
   }
 
   /** A write that waits for credit. */
@@ -156,7 +157,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       return Future.failedFuture(new PeerException(
           failure,
           failure == Failure.BUSY
-              ? "can't open " + label() + ": too many are being opened, or this node is stopping; retry later" : "can't open " + label()));
+              ? "can't open " + label()
+                  + ": too many are being opened, or this node is stopping; retry later"
+              : "can't open " + label()));
     }
     ConnectionToken connection = answer.token();
     inTurn(() -> {
@@ -180,11 +183,14 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   /** Starts the open timeout. The peer grants credit as soon as it knows that this end exists. */
   private void endUnlessAnswered(String operation) {
     if (!answered && !forgotten) {
-      patience = vertx.setTimer(
+      openTimer = vertx.setTimer(
           OPEN_MILLIS,
           late -> inTurn(() -> {
             if (!answered) {
-              end(Failure.TIMEOUT, operation + " " + label() + " timed out after " + OPEN_MILLIS + " ms", 0);
+              end(
+                  Failure.TIMEOUT,
+                  operation + " " + label() + " timed out after " + OPEN_MILLIS + " ms",
+                  0);
             }
           }));
     }
@@ -193,7 +199,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private void answered() {
     if (!answered) {
       answered = true;
-      vertx.cancelTimer(patience); // it would keep us until it fires
+      vertx.cancelTimer(openTimer); // it would keep us until it fires
     }
   }
 
@@ -221,19 +227,19 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
 
   // Messages from the peer.
 
-  private void heard(DirectMessage message) {
+  private void receive(DirectMessage message) {
     if (forgotten) {
-      return; // it was on its way when this end had gone
+      return; // it was in flight when this end closed
     }
     if (message instanceof Ended ended) {
       fail(new PeerException(Failure.PEER_GONE, label() + " lost its connection: " + ended.why()));
     } else if (message instanceof Said said) {
-      heard(said.message());
+      receive(said.message());
     }
     drain();
   }
 
-  private void heard(WireMessage message) {
+  private void receive(WireMessage message) {
     if (message instanceof StreamData data) {
       if (data.body().size() > 0) {
         arrived(data.body());
@@ -245,7 +251,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       allowed = window.allowed(credit, this::takeMemory);
       stream = credit.id(); // the peer may be quicker than the server's answer that names it
       if (opening.tryComplete(this)) {
-        say(new StreamCredit(stream, 0, StreamWindow.SIZE)); // now somebody is there who can send
+        send(new StreamCredit(stream, 0, StreamWindow.SIZE)); // this end can receive now
       }
       if (lastSent && credit.taken() > sent) {
         received.tryComplete(); // the end counts as one byte
@@ -268,7 +274,11 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     small.setBytes(small.length(), piece.toRead());
   }
 
-  private String label() { return "stream '" + topic + "' with peer " + peer.brief(); } private String why(Failure failure) {
+  private String label() {
+    return "stream '" + topic + "' with peer " + peer.brief();
+  }
+
+  private String why(Failure failure) {
     return switch (failure) {
       case NO_HANDLER -> peer.brief() + " has no stream handler for '" + topic + "'";
       case BUSY ->
@@ -318,9 +328,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private void drain() {
     if (!draining && over == null) {
       draining = true;
-      handOn();
+      deliver();
       draining = false;
-      tellTaken();
+      grantCredit();
     }
     push();
     if (isDone()) {
@@ -329,7 +339,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   }
 
   /** Delivers received data, up to the demand. */
-  private void handOn() {
+  private void deliver() {
     while (!arrived.isEmpty() && handler != null && demand > 0 && over == null) {
       Buffer next = arrived.remove();
       demand -= demand == Long.MAX_VALUE ? 0 : 1;
@@ -340,18 +350,18 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     if (lastArrived && arrived.isEmpty() && demand > 0 && over == null && isOpen) {
       lastTaken = true;
       Handler<Void> told = endHandler;
-      endHandler = null; // who listens later is told then, as one who opens a file before he reads
+      endHandler = null; // a handler that is set later is called then
       call(told, null);
     }
   }
 
-  private void tellTaken() {
+  private void grantCredit() {
     StreamCredit credit = over != null
         ? null
         : window.taken(
             stream, taken + (lastTaken ? 1 : 0), lastTaken, nanoTime.getAsLong(), this::takeMemory);
     if (credit != null) {
-      say(credit);
+      send(credit);
     }
   }
 
@@ -372,7 +382,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       if (over == null) {
         exceptionHandler = taker;
       } else {
-        call(taker, over); // he may have opened a file before he reads
+        call(taker, over); // the handler may be set late, such as after opening a file
       }
     });
   }
@@ -406,7 +416,10 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       inTurn(() -> {
         if (over != null || ending) {
           waiting.addAndGet(-data.length());
-          one.written.fail(over != null ? over : new IllegalStateException("can't write to " + label() + " after end()"));
+          one.written.fail(
+              over != null
+                  ? over
+                  : new IllegalStateException("can't write to " + label() + " after end()"));
         } else {
           writing.add(one);
         }
@@ -443,7 +456,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
 
   private void end(Failure failure, String why, long code) {
     if (over == null && token != null && !isDone()) {
-      say(new StreamReset(stream, Failure.REFUSED, code));
+      send(new StreamReset(stream, Failure.REFUSED, code));
       push();
       fail(new PeerException(failure, why, code));
     }
@@ -463,7 +476,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   public PeerStream drainHandler(@Nullable Handler<Void> taker) {
     return inTurn(() -> {
       drainHandler = taker;
-      drainAwaited = true; // there may be room already
+      drainAwaited = true; // the queue may have capacity already
     });
   }
 
@@ -476,7 +489,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
           Math.min(next.bytes.length(), next.from + Math.min(allowed - sent, StreamData.BODY_MAX));
       if (to > next.from) {
         Bytes piece = Bytes.wrap(next.bytes.getBytes(next.from, to));
-        say(new StreamData(stream, false, piece));
+        send(new StreamData(stream, false, piece));
         sent += piece.size();
         waiting.addAndGet(-piece.size());
         next.from = to;
@@ -488,11 +501,11 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
     if (ending && writing.isEmpty() && !lastSent && over == null) {
       lastSent = true;
-      say(new StreamData(stream, true, Bytes.EMPTY));
+      send(new StreamData(stream, true, Bytes.EMPTY));
     }
-    if (!saying.isEmpty() && token != null) {
-      bus.tellHere(bus.addresses().server(token.serverId()), new Say(token, List.copyOf(saying)));
-      saying.clear();
+    if (!outbox.isEmpty() && token != null) {
+      bus.tellHere(bus.addresses().server(token.serverId()), new Say(token, List.copyOf(outbox)));
+      outbox.clear();
     }
     if (drainAwaited && waiting.get() <= queueMax / 2) {
       drainAwaited = false;
@@ -500,8 +513,8 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     }
   }
 
-  private void say(WireMessage message) {
-    saying.add(message);
+  private void send(WireMessage message) {
+    outbox.add(message);
   }
 
   /**

@@ -36,22 +36,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One application's way of messages to gossip. What is published on a topic while others are being
- * written goes there together, and shares a signature: every node has to check each. May be called
- * from any thread.
+ * Sends one application's messages to gossip. Messages that are published on a topic during a write
+ * are batched, and share one signature, because every node has to verify each signature. May be
+ * called from any thread.
  */
 final class PublishClient {
-  /** Bytes that may be under way; a further message fails at once. */
+  /** The limit of bytes in flight. A further message fails immediately. */
   static final long IN_FLIGHT_MAX = 32L * 1024 * 1024;
 
-  /** What is published waits for no others longer than this. */
-  private static final long GATHERED_MILLIS = 20;
+  /** The longest time that a message waits to be batched. */
+  private static final long BATCH_MILLIS = 20;
 
   private static final int OVERHEAD = 64;
 
-  private static final long PATIENCE_NANOS = ServerDirectory.ANSWER_MILLIS * 1_000_000;
+  private static final long TIMEOUT_NANOS = ServerDirectory.ANSWER_MILLIS * 1_000_000;
 
-  /** What gossip writes in the last moment it answers a moment later. */
+  /** Covers the reply to a write that gossip made just before the deadline. */
   private static final long GRACE_MILLIS = 500;
 
   private final Context context;
@@ -62,8 +62,8 @@ final class PublishClient {
   private final Set<Future<Published>> writing = ConcurrentHashMap.newKeySet();
   private final AtomicLong inFlight = new AtomicLong();
 
-  // By topic, as long as something of it is being written: what is to follow.
-  private final Map<String, List<Letter>> waiting = new HashMap<>();
+  // The next batch of each topic that has a write in flight.
+  private final Map<String, List<PendingMessage>> waiting = new HashMap<>();
 
   PublishClient(Vertx vertx, NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
     this.context = vertx.getOrCreateContext();
@@ -73,85 +73,86 @@ final class PublishClient {
     this.nanoTime = nanoTime;
   }
 
-  /** One message, the copies that it needs, and who waits for its name. */
-  private record Letter(Bytes body, @Nullable AwaitCopies wanted, Promise<MessageId> name) {}
+  /** A queued message, the copies that it needs, and the promise of its id. */
+  private record PendingMessage(
+      Bytes body, @Nullable AwaitCopies wanted, Promise<MessageId> result) {}
 
-  /** Hands a message over; answers with its name. One that comes too late is not published. */
+  /** Publishes a message, and completes with its id. After its deadline it is not published. */
   Future<MessageId> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
       inFlight.addAndGet(-size);
-      return Future.failedFuture(
-          new IllegalStateException(
-              "can't publish on '" + topic + "': the limit of " + IN_FLIGHT_MAX + " bytes in flight is reached; retry when earlier publishes have completed"));
+      return Future.failedFuture(new IllegalStateException(
+          "can't publish on '" + topic + "': the limit of " + IN_FLIGHT_MAX
+              + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
-    Promise<MessageId> name = Promise.promise();
-    Letter letter = new Letter(Bytes.wrap(body.getBytes()), wanted, name);
-    context.runOnContext(now -> add(topic, letter));
-    name.future().onComplete(done -> inFlight.addAndGet(-size));
-    return name.future();
+    Promise<MessageId> result = Promise.promise();
+    PendingMessage message = new PendingMessage(Bytes.wrap(body.getBytes()), wanted, result);
+    context.runOnContext(now -> add(topic, message));
+    result.future().onComplete(done -> inFlight.addAndGet(-size));
+    return result.future();
   }
 
   /** Waits for the copies of all that was published, also if its future is still open. */
   Future<Void> flush(AwaitCopies command) {
     return Future.<Void>future(written -> context.runOnContext(turn -> {
-          waiting.forEach((topic, letters) -> {
-            if (!letters.isEmpty()) {
-              post(topic, letters);
+          waiting.forEach((topic, messages) -> {
+            if (!messages.isEmpty()) {
+              sendBatch(topic, messages);
             }
           });
-          // A publish that fails tells its own caller.
+          // A failed publish is reported to its own caller.
           Future.join(List.copyOf(writing)).onComplete(all -> written.complete());
         }))
         .compose(written -> copies.flush(command));
   }
 
-  private void add(String topic, Letter letter) {
+  private void add(String topic, PendingMessage message) {
     boolean first = !waiting.containsKey(topic);
-    List<Letter> letters = waiting.computeIfAbsent(topic, none -> new ArrayList<>());
+    List<PendingMessage> messages = waiting.computeIfAbsent(topic, none -> new ArrayList<>());
     boolean alone =
-        letter.body.size() > WireLimits.PRIVATE_BODY_MAX; // else what goes with it is refused too
-    if (alone && !letters.isEmpty()) {
-      post(topic, letters);
+        message.body.size() > WireLimits.PRIVATE_BODY_MAX; // else its whole batch is refused
+    if (alone && !messages.isEmpty()) {
+      sendBatch(topic, messages);
     }
-    letters.add(letter);
+    messages.add(message);
     if (alone) {
-      post(topic, letters);
+      sendBatch(topic, messages);
     }
     if (first) {
-      context.runOnContext(over -> next(topic, letters));
+      context.runOnContext(over -> next(topic, messages));
     }
   }
 
-  /** Posts what waits. What comes while that is being written goes next, all together. */
-  private void next(String topic, List<Letter> letters) {
-    if (letters.isEmpty()) {
+  /** Sends the queued messages. Those that arrive during the write form the next batch. */
+  private void next(String topic, List<PendingMessage> messages) {
+    if (messages.isEmpty()) {
       waiting.remove(topic);
     } else {
-      post(topic, letters)
-          .timeout(GATHERED_MILLIS, TimeUnit.MILLISECONDS)
-          .onComplete(written -> context.runOnContext(turn -> next(topic, letters)));
+      sendBatch(topic, messages)
+          .timeout(BATCH_MILLIS, TimeUnit.MILLISECONDS)
+          .onComplete(written -> context.runOnContext(turn -> next(topic, messages)));
     }
   }
 
-  private Future<Published> post(String topic, List<Letter> waiting) {
-    List<Letter> letters = List.copyOf(waiting);
+  private Future<Published> sendBatch(String topic, List<PendingMessage> waiting) {
+    List<PendingMessage> messages = List.copyOf(waiting);
     waiting.clear();
-    List<Bytes> bodies = letters.stream().map(Letter::body).toList();
-    Future<Published> written = tellGossip(topic, bodies);
+    List<Bytes> bodies = messages.stream().map(PendingMessage::body).toList();
+    Future<Published> written = sendToGossip(topic, bodies);
     writing.add(written);
     written
         .onComplete(end -> writing.remove(written))
-        .onSuccess(published -> complete(letters, published))
-        .onFailure(problem -> letters.forEach(letter -> letter.name.fail(problem)));
-    return written; // what is to follow need not wait for the disk
+        .onSuccess(published -> complete(messages, published))
+        .onFailure(problem -> messages.forEach(message -> message.result.fail(problem)));
+    return written; // the next batch need not wait for the fsync
   }
 
-  /** The local fsync and the copies are waited for side by side. */
-  private void complete(List<Letter> letters, Published published) {
+  /** Waits for the local fsync and the copies concurrently. */
+  private void complete(List<PendingMessage> messages, Published published) {
     Map<AwaitCopies, LogRange> spans = new LinkedHashMap<>();
-    for (int i = 0; i < letters.size(); i++) {
-      AwaitCopies wanted = letters.get(i).wanted;
+    for (int i = 0; i < messages.size(); i++) {
+      AwaitCopies wanted = messages.get(i).wanted;
       long number = published.numbers().get(i);
       if (wanted != null && number != 0) {
         spans.merge(
@@ -162,28 +163,28 @@ final class PublishClient {
     }
     Map<AwaitCopies, Future<CopyResult>> results = new HashMap<>();
     spans.forEach((wanted, span) -> results.put(wanted, copies.await(published, span, wanted)));
-    kept(published).onComplete(stored -> {
-      for (int i = 0; i < letters.size(); i++) {
+    awaitFsync(published).onComplete(stored -> {
+      for (int i = 0; i < messages.size(); i++) {
         MessageId id = new MessageId(published.log(), published.numbers().get(i));
-        Promise<MessageId> name = letters.get(i).name;
-        AwaitCopies wanted = letters.get(i).wanted;
+        Promise<MessageId> result = messages.get(i).result;
+        AwaitCopies wanted = messages.get(i).wanted;
         if (id.number() == 0) {
-          name.fail(new IllegalArgumentException(published.problem()));
+          result.fail(new IllegalArgumentException(published.problem()));
         } else if (stored.failed()) {
-          name.fail(new NotStoredException(id, stored.cause()));
+          result.fail(new NotStoredException(id, stored.cause()));
         } else if (wanted == null) {
-          name.complete(id);
+          result.complete(id);
         } else {
           Objects.requireNonNull(results.get(wanted))
-              .compose(result -> CopyClient.resultFor(id, wanted, result))
-              .onComplete(name);
+              .compose(copied -> CopyClient.resultFor(id, wanted, copied))
+              .onComplete(result);
         }
       }
     });
   }
 
-  /** Where the node has a journal on disk, a message is there before the application hears of it. */
-  private Future<Taken> kept(Published published) {
+  /** Waits for the fsync, if the node has a journal on disk. */
+  private Future<Taken> awaitFsync(Published published) {
     long first =
         published.numbers().stream().filter(number -> number != 0).findFirst().orElse(0L);
     if (published.keeper() == null || first == 0) {
@@ -197,15 +198,15 @@ final class PublishClient {
                 : new IOException(problem.getMessage(), problem)));
   }
 
-  /** Gossip in this JVM takes the messages; where there is none, one in another JVM does. */
-  private Future<Published> tellGossip(String topic, List<Bytes> bodies) {
+  /** Sends to gossip in this JVM, or else in another one. */
+  private Future<Published> sendToGossip(String topic, List<Bytes> bodies) {
     long asked = nanoTime.getAsLong();
     String gossip = bus.addresses().role(Role.GOSSIP);
-    Publish command = new Publish(topic, bodies, asked + PATIENCE_NANOS);
+    Publish command = new Publish(topic, bodies, asked + TIMEOUT_NANOS);
     Future<Published> answer = bus.askHere(
             gossip, command, ServerDirectory.ANSWER_MILLIS + GRACE_MILLIS, Published.class)
         .recover(problem -> bus.isClustered() && NodeBus.isAbsence(problem)
-            ? tellGossipElsewhere(gossip, topic, bodies, asked)
+            ? sendToRemoteGossip(gossip, topic, bodies, asked)
             : Future.failedFuture(problem));
     return servers
         .answered(Role.GOSSIP, answer)
@@ -213,17 +214,19 @@ final class PublishClient {
             problem.getCause() instanceof ReplyException reply
                     && reply.failureType() == ReplyFailure.TIMEOUT
                 ? new IllegalStateException(
-                    "publish on '" + topic + "' timed out after 5 s: the peers can't keep up, the topic's" + " validator does not answer, or a JVM of the node hangs",
+                    "publish on '" + topic
+                        + "' timed out after 5 s: the peers can't keep up, the topic's"
+                        + " validator does not answer, or a JVM of the node hangs",
                     problem)
                 : problem));
   }
 
-  /** The deadline is in the clock of the other JVM, so that is asked for first. */
-  private Future<Published> tellGossipElsewhere(
+  /** The deadline is on the other JVM's clock, so that is read first. */
+  private Future<Published> sendToRemoteGossip(
       String gossip, String topic, List<Bytes> bodies, long asked) {
     return bus.ask(gossip, new AskInstance(), ServerDirectory.ANSWER_MILLIS, Here.class)
         .compose(here -> {
-          long left = PATIENCE_NANOS - (nanoTime.getAsLong() - asked);
+          long left = TIMEOUT_NANOS - (nanoTime.getAsLong() - asked);
           return bus.ask(
               here.instance(),
               new Publish(topic, bodies, here.reading() + left),

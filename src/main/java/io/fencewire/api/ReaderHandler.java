@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the application of a named reader: its codec, its handler with the timeout, and its gap handler.
+ * Calls the application of a durable consumer: its codec, its handler with the timeout, and its gap
+ * handler.
  *
- * @param unreadable is told of what the codec can't read, if there is no gap handler
+ * @param unreadable gets decoding failures, if there is no gap handler
  */
 record ReaderHandler<T>(
     String topic,
@@ -33,7 +34,7 @@ record ReaderHandler<T>(
     RetryPolicy policy) {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderHandler.class);
 
-  /** A message that finds no space among the dead letters tries again so often. */
+  /** The retry interval of a message that finds no space among the dead letters. */
   static final long FULL_RETRY_MILLIS = 1_000;
 
   /** The codec has thrown its cause. */
@@ -60,7 +61,8 @@ record ReaderHandler<T>(
     }
     try {
       Future<Void> done = PeerNetwork.given(
-          handler.apply(new Message<>(message.id(), topic, message.time(), body)), "the handler's future");
+          handler.apply(new Message<>(message.id(), topic, message.time(), body)),
+          "the handler's future");
       return policy.timeoutMillis() == 0 || done.isComplete()
           ? done
           : withTimeout(context, done, message.id());
@@ -98,7 +100,7 @@ record ReaderHandler<T>(
             Letter.Reason.FAILED, problem.toString(), attempts, policy.allowsRetryAfter(attempts));
   }
 
-  /** Tells the gap handler, or else the log. */
+  /** Reports a gap to the gap handler, or else to the log. */
   Future<Void> report(Gap gap, Bookmark bookmark) {
     try {
       if (gaps != null) {

@@ -45,8 +45,7 @@ public final class Reading {
    */
   public Reading setMaxAttempts(int attempts) {
     if (attempts < 1) {
-      throw new IllegalArgumentException(
-          "maxAttempts must be at least 1, not " + attempts);
+      throw new IllegalArgumentException("maxAttempts must be at least 1, not " + attempts);
     }
     maxAttempts = attempts;
     return this;
@@ -86,7 +85,8 @@ public final class Reading {
   static long millis(Duration duration, String what) {
     if (PeerNetwork.given(duration, what).compareTo(Duration.ofMillis(1)) < 0
         || duration.compareTo(DURATION_MAX) > 0) {
-      throw new IllegalArgumentException("the " + what + " must be 1 ms to 365 days, not " + duration);
+      throw new IllegalArgumentException(
+          "the " + what + " must be 1 ms to 365 days, not " + duration);
     }
     return duration.toMillis();
   }

@@ -27,25 +27,30 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks peers, and answers them. */
+/** Sends requests to peers, and runs the handlers of incoming ones. */
 record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nanoTime) {
   private static final int TRIES_MAX = 3;
-  private static final long PAUSE_MILLIS = 100;
-  private static final Duration PATIENCE_MAX = Duration.ofHours(1);
+  private static final long RETRY_MILLIS = 100;
+  private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
-  /** One request, however often it is tried. */
+  /** One request, across all its attempts. */
   private record Call(
-      PeerId peer, String topic, Bytes body, long id, Duration timeout, long until, long reachUntil) {}
+      PeerId peer,
+      String topic,
+      Bytes body,
+      long id,
+      Duration timeout,
+      long until,
+      long reachUntil) {}
 
-  static void check(String topic, Duration patience) {
+  static void check(String topic, Duration timeout) {
     TopicMessage.check(topic);
-    if (patience.toMillis() < 1 || patience.compareTo(PATIENCE_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "request timeout must be 1ms to 1h, not " + patience);
+    if (timeout.toMillis() < 1 || timeout.compareTo(TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException("request timeout must be 1ms to 1h, not " + timeout);
     }
   }
 
-  /** What is wrong with the size of a request; or null. */
+  /** The error for an oversized request; null if it fits. */
   static @Nullable PeerException tooLarge(Buffer body) {
     return body.length() <= WireLimits.PRIVATE_BODY_MAX
         ? null
@@ -55,28 +60,35 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
                 + "; use a stream for more");
   }
 
-  Future<Buffer> ask(PeerId peer, String topic, Buffer body, Duration patience) {
-    check(topic, patience);
+  Future<Buffer> ask(PeerId peer, String topic, Buffer body, Duration timeout) {
+    check(topic, timeout);
     PeerException tooLarge = tooLarge(body);
-    long until = nanoTime.getAsLong() + patience.toNanos();
+    long until = nanoTime.getAsLong() + timeout.toNanos();
     long id = RuntimeEnvironment.of(vertx).random().nextLong();
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
-        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, patience, until, until);
+        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, timeout, until, until);
   }
 
   /**
-   * Asks a peer.
+   * Sends a request to a peer.
    *
-   * @param call what the handler knows the request by
-   * @param reachUntil until when it waits for a connection, if there is none
+   * @param call the request id that the handler sees
+   * @param timeout the caller's whole timeout, for the error text
+   * @param reachUntil the deadline for establishing a connection, if there is none
    */
   Future<Buffer> ask(
-      PeerId peer, String topic, Bytes body, long call, Duration timeout, long until, long reachUntil) {
+      PeerId peer,
+      String topic,
+      Bytes body,
+      long call,
+      Duration timeout,
+      long until,
+      long reachUntil) {
     return attempt(new Call(peer, topic, body, call, timeout, until, reachUntil), 1);
   }
 
-  /** Asks the handler of this node. */
+  /** Sends a request to this node's own handler. */
   Future<Buffer> askHere(Asked asked, long millis, Duration timeout) {
     return bus.handle(asked.topic(), () -> asked, Math.max(1, millis))
         .map(body -> Buffer.buffer(body.toArray()))
@@ -86,7 +98,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
                 : new PeerException(NodeBus.failure(problem), why(problem))));
   }
 
-  /** What has surely not been processed is tried again: another connection may be there by then. */
+  /** Retries a request that was never sent: another connection may exist by then. */
   private Future<Buffer> attempt(Call call, int tries) {
     return peers
         .ask(call.peer, call.topic, call.id, call.body, call.until, call.reachUntil)
@@ -97,7 +109,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
           }
           boolean again = failure == Failure.NOT_SENT
               && tries < TRIES_MAX
-              && call.until - nanoTime.getAsLong() > PAUSE_MILLIS * 1_000_000;
+              && call.until - nanoTime.getAsLong() > RETRY_MILLIS * 1_000_000;
           return again
               ? later(() -> attempt(call, tries + 1))
               : Future.failedFuture(failure(call, failure, replied.body()));
@@ -106,19 +118,26 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
 
   private Future<Buffer> later(Supplier<Future<Buffer>> attempt) {
     Promise<Buffer> promise = Promise.promise();
-    vertx.setTimer(PAUSE_MILLIS, fired -> attempt.get().onComplete(promise));
+    vertx.setTimer(RETRY_MILLIS, fired -> attempt.get().onComplete(promise));
     return promise.future();
   }
 
-  private static String timedOut(String topic, String target, Duration timeout) { return "request on topic '" + topic + "' to " + target + " timed out after " + timeout.toMillis() + " ms"; } private static PeerException failure(Call call, Failure failure, Bytes body) {
-    String why = failure == Failure.TIMEOUT ? "" : new String(body.toArray(), StandardCharsets.UTF_8);
+  private static String timedOut(String topic, String target, Duration timeout) {
+    return "request on topic '" + topic + "' to " + target + " timed out after "
+        + timeout.toMillis() + " ms";
+  }
+
+  private static PeerException failure(Call call, Failure failure, Bytes body) {
+    String why =
+        failure == Failure.TIMEOUT ? "" : new String(body.toArray(), StandardCharsets.UTF_8);
     return new PeerException(
         failure,
         why.isEmpty()
             ? switch (failure) {
               case NOT_CONNECTED -> "there is no connection to " + call.peer.brief();
               case NO_HANDLER -> call.peer.brief() + " has no handler for '" + call.topic + "'";
-              case BUSY -> "too many requests to " + call.peer.brief() + " are in flight; retry later";
+              case BUSY ->
+                "too many requests to " + call.peer.brief() + " are in flight; retry later";
               case UNSUPPORTED -> call.peer.brief() + " does not support requests";
               case TIMEOUT -> timedOut(call.topic, "peer " + call.peer.brief(), call.timeout);
               default -> "";
@@ -127,27 +146,28 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   }
 
   /**
-   * Has a handler answer.
+   * Registers a handler.
    *
-   * @param atOnce how many requests it works on at a time; as many wait, and the others are refused
+   * @param atOnce its concurrency limit; as many requests may queue, and further ones are refused
    */
   Future<Subscription> handle(
       String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
     TopicMessage.check(topic);
     if (atOnce < 1) {
-      throw new IllegalArgumentException("a handler's concurrency must be 1 or more, not " + atOnce);
+      throw new IllegalArgumentException(
+          "a handler's concurrency must be 1 or more, not " + atOnce);
     }
-    HandlerLimiter places = new HandlerLimiter(atOnce, nanoTime);
+    HandlerLimiter limiter = new HandlerLimiter(atOnce, nanoTime);
     if (!TopicMessage.isInternal(topic)) {
       return new HandlerRegistration(
-              vertx, bus, topic, places, message -> answer(message, places, handler))
+              vertx, bus, topic, limiter, message -> answer(message, limiter, handler))
           .start();
     }
     // The node's own handlers never drain: it needs them until its servers stop.
     return listen(bus, topic, message -> {
-          Runnable refusal = () -> message.fail(NodeBus.BUSY, places.whyFull());
-          places.take(
-              () -> bus.afterTurn(() -> answer(message, places, handler)), refusal, refusal);
+          Runnable refusal = () -> message.fail(NodeBus.BUSY, limiter.whyFull());
+          limiter.take(
+              () -> bus.afterTurn(() -> answer(message, limiter, handler)), refusal, refusal);
         })
         .map(consumer -> () -> bus.stop(consumer));
   }
@@ -161,10 +181,10 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   /** Completes when it has replied. */
   private Future<?> answer(
       Message<Asked> message,
-      HandlerLimiter places,
+      HandlerLimiter limiter,
       Function<PeerRequest, Future<Buffer>> handler) {
     return answer(message.body(), handler).andThen(end -> {
-      places.free();
+      limiter.free();
       if (end.succeeded()) {
         NodeBus.answer(message, end.result());
       } else {
@@ -200,7 +220,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   private Future<Handled> answer(Asked asked, Function<PeerRequest, Future<Buffer>> handler) {
     Buffer body = Buffer.buffer(asked.body().toArray());
     PeerRequest request = new PeerRequest(asked.peer(), asked.topic(), asked.call(), body);
-    Handler<Throwable> reporter = bus.reporter(); // the peer is told, but it is for us to mend
+    Handler<Throwable> reporter = bus.reporter(); // the peer gets the error, but the bug is local
     Future<Buffer> answer;
     try {
       answer = PeerNetwork.given(handler.apply(request), "the handler's future");
@@ -209,8 +229,9 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       return Future.failedFuture(problem);
     }
     return answer.compose(bytes -> Future.succeededFuture(bytes)
-        .map(given -> Handled.of(
-            PeerNetwork.given(given, "the reply (use Buffer.buffer() for an empty one)").getBytes()))
+        .map(given ->
+            Handled.of(PeerNetwork.given(given, "the reply (use Buffer.buffer() for an empty one)")
+                .getBytes()))
         .onFailure(reporter));
   }
 }

@@ -10,26 +10,26 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How long bytes are under way to each peer and back, as it was measured lately. */
+/** Caches the smoothed round-trip time of each peer. */
 final class RttCache {
   private static final Logger LOG = LoggerFactory.getLogger(RttCache.class);
-  private static final long GOOD_NANOS = 5_000_000_000L;
+  private static final long TTL_NANOS = 5_000_000_000L;
 
   private final Supplier<Future<List<PeerStatus>>> peers;
   private final LongSupplier nanoTime;
   private volatile Map<PeerId, Long> known = Map.of();
-  private volatile long askedAt;
+  private volatile long refreshedAt;
 
   RttCache(Supplier<Future<List<PeerStatus>>> peers, LongSupplier nanoTime) {
     this.peers = peers;
     this.nanoTime = nanoTime;
-    this.askedAt = nanoTime.getAsLong() - GOOD_NANOS;
+    this.refreshedAt = nanoTime.getAsLong() - TTL_NANOS;
   }
 
-  /** In nanoseconds; 0 if that is not known. */
+  /** The RTT in nanoseconds; 0 if it is unknown. */
   long to(PeerId peer) {
-    if (nanoTime.getAsLong() - askedAt >= GOOD_NANOS) {
-      askedAt = nanoTime.getAsLong();
+    if (nanoTime.getAsLong() - refreshedAt >= TTL_NANOS) {
+      refreshedAt = nanoTime.getAsLong();
       peers
           .get()
           .onFailure(

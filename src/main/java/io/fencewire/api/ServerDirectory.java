@@ -29,25 +29,25 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The servers of a node, as the API reaches them. Gossip names them, since it hears of each before
- * the node has started. All of it happens on one context, wherever the callers are.
+ * The API's access to a node's servers. Gossip lists them, because it learns of each before the
+ * node has started. All state is confined to one context, whichever thread calls.
  */
 final class ServerDirectory {
-  /** Questions for all servers that may be under way; a further one fails at once. */
+  /** The limit of queries to all servers in flight. A further one fails immediately. */
   static final int QUESTIONS_MAX = 256;
 
-  /** How long an answer is waited for; a command that comes later is not carried out. */
+  /** The reply timeout. A command that arrives later is not executed. */
   static final long ANSWER_MILLIS = 5_000;
 
-  /** A server that has not answered by then may hang, and holds up no other question. */
+  /** A server that has not replied by then may hang, and must not block other queries. */
   static final long SILENT_MILLIS = 500;
 
   private final Context context;
   private final NodeBus bus;
   private final ServerClient client;
-  private int questions;
+  private int queriesInFlight;
 
-  // What each server has shown last, and the JVMs of which an answer is overdue.
+  // Each server's last snapshot, and the JVMs whose reply is overdue.
   private final Map<ServerId, Snapshot> latest = new HashMap<>();
   private final Set<String> silent = new HashSet<>();
 
@@ -57,7 +57,7 @@ final class ServerDirectory {
     this.client = new ServerClient(bus, nanoTime);
   }
 
-  /** Calls on the one context; the answer comes on the caller's, if it has one. */
+  /** Runs a call on the directory's context. It completes on the caller's, if there is one. */
   <T> Future<T> with(Function<ServerClient, Future<T>> call) {
     Context caller = Vertx.currentContext();
     Promise<T> promise = Promise.promise();
@@ -71,42 +71,42 @@ final class ServerDirectory {
     return promise.future();
   }
 
-  /** A command about one server; its clock is found out first if it is not known yet. */
+  /** Runs a command for one server, and first reads its clock if that is unknown. */
   <T> Future<T> with(ServerId server, Function<ServerClient, Future<T>> call) {
     return with(known ->
         known.knows(server) ? call.apply(known) : inspect().compose(shown -> call.apply(known)));
   }
 
-  /** What all servers have; to be called on the one context. */
+  /** The snapshots of all servers. Must be called on the directory's context. */
   Future<List<Snapshot>> inspect() {
     return inspectAll(this::inspectOrFail);
   }
 
   /**
-   * The same, where one that is silent has what it had last: it may only be paused, and its
-   * connections with it.
+   * Like {@link #inspect()}, but uses the last snapshot of an unresponsive server. It may only be
+   * paused, with its connections intact.
    */
   Future<List<Snapshot>> inspectPromptly() {
     return inspectAll(this::inspectPromptly);
   }
 
-  private Future<List<Snapshot>> inspectAll(Function<ServerId, Future<Inspection>> question) {
-    if (questions >= QUESTIONS_MAX) {
-      return Future.failedFuture(new IllegalStateException(
-          "node '" + name() + "' is at its limit of " + QUESTIONS_MAX + " queries in flight; retry later"));
+  private Future<List<Snapshot>> inspectAll(Function<ServerId, Future<Inspection>> query) {
+    if (queriesInFlight >= QUESTIONS_MAX) {
+      return Future.failedFuture(new IllegalStateException("node '" + name()
+          + "' is at its limit of " + QUESTIONS_MAX + " queries in flight; retry later"));
     }
-    questions++;
+    queriesInFlight++;
     return all()
         .compose(servers -> {
           latest.keySet().retainAll(servers);
-          return Future.all(servers.stream().map(question).toList());
+          return Future.all(servers.stream().map(query).toList());
         })
         .map(answers -> answers.<Inspection>list().stream()
             .map(Inspection::snapshot)
             .filter(Objects::nonNull)
             .toList())
         .compose(shown -> shown.isEmpty() ? absent() : Future.succeededFuture(shown))
-        .onComplete(done -> questions--);
+        .onComplete(done -> queriesInFlight--);
   }
 
   /** The servers that the node has; one of them may have died just now. */
@@ -118,11 +118,12 @@ final class ServerDirectory {
     Snapshot last = latest.get(server);
     return last == null || last.jvm().equals(bus.jvm())
         ? inspectOrFail(server)
-        : promptly(last.jvm(), () -> inspectOrFail(server), new Inspection(Outcome.WRITTEN, last));
+        : withFallback(
+            last.jvm(), () -> inspectOrFail(server), new Inspection(Outcome.WRITTEN, last));
   }
 
-  /** What a JVM answers, or this if it is silent. */
-  private <T> Future<T> promptly(String jvm, Supplier<Future<T>> question, T otherwise) {
+  /** A JVM's reply, or the fallback if it is unresponsive. */
+  private <T> Future<T> withFallback(String jvm, Supplier<Future<T>> query, T otherwise) {
     if (silent.contains(jvm)) {
       return Future.succeededFuture(otherwise);
     }
@@ -131,7 +132,7 @@ final class ServerDirectory {
       silent.add(jvm);
       answer.tryComplete(otherwise);
     });
-    question.get().onComplete(given -> {
+    query.get().onComplete(given -> {
       context.owner().cancelTimer(timer);
       silent.remove(jvm);
       if (given.succeeded()) {
@@ -143,13 +144,13 @@ final class ServerDirectory {
     return answer.future();
   }
 
-  /** What the heartbeats that these servers know have measured; one that is silent, nothing. */
+  /** The RTTs that these servers' heartbeats have measured. An unresponsive one gives none. */
   Future<Map<ConnectionToken, Rtt>> rtts(List<Snapshot> shown) {
     List<Future<RttsAnswer>> asked = shown.stream()
         .flatMap(one -> one.instances().stream())
         .filter(instance -> instance.role() == Role.HEARTBEAT)
         .distinct()
-        .map(instance -> promptly(
+        .map(instance -> withFallback(
             instance.jvm(),
             () -> bus.ask(instance, new AskRtts(), ANSWER_MILLIS, RttsAnswer.class)
                 .otherwise(new RttsAnswer(Map.of())),
@@ -162,12 +163,12 @@ final class ServerDirectory {
     });
   }
 
-  /** Asks a role; fails with words that say what is missing if nobody plays it. */
-  <T extends BusRecord> Future<T> ask(Role role, BusRecord question, Class<T> answer) {
-    return answered(role, bus.askNear(bus.addresses().role(role), question, ANSWER_MILLIS, answer));
+  /** Queries a role. If no instance runs, the failure says so. */
+  <T extends BusRecord> Future<T> ask(Role role, BusRecord query, Class<T> answer) {
+    return answered(role, bus.askNear(bus.addresses().role(role), query, ANSWER_MILLIS, answer));
   }
 
-  /** The answer of a role; a failure says which part of the node is missing or silent. */
+  /** Wraps a role's reply. A failure names the part of the node that is missing or unresponsive. */
   <T> Future<T> answered(Role role, Future<T> answer) {
     return answer.recover(problem -> NodeBus.isAbsence(problem)
         ? absent()
@@ -175,10 +176,10 @@ final class ServerDirectory {
             "the " + role.word() + " of node '" + name() + "' did not answer", problem)));
   }
 
-  /** What one server has: nothing if it is gone; one that is silent may have anything. */
+  /** One server's snapshot: none if it has stopped, unknown if it is unresponsive. */
   Future<Inspection> inspect(ServerId server) {
     if (hasLeft(server)) {
-      // The cluster may take seconds to forget who listened there.
+      // The cluster may take seconds to drop its event-bus registrations.
       return Future.succeededFuture(new Inspection(Outcome.STALE, null));
     }
     return client.inspect(server).onSuccess(shown -> {
@@ -203,7 +204,7 @@ final class ServerDirectory {
     return last != null && !bus.members().contains(last.jvm());
   }
 
-  /** The failure of a question to a node that is not there. */
+  /** The failure for a node that is not running. */
   <T> Future<T> absent() {
     return Future.failedFuture(new IllegalStateException("node '" + name()
         + "' does not run in this " + (bus.isClustered() ? "cluster" : "Vert.x")
@@ -214,7 +215,7 @@ final class ServerDirectory {
     return bus.addresses().node();
   }
 
-  /** An exception in a call is its failure. */
+  /** Turns an exception into a failed future. */
   private static <T> Future<T> run(Supplier<Future<T>> call) {
     try {
       return call.get();

@@ -14,7 +14,7 @@ import io.vertx.core.eventbus.Message;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Opens streams to peers, and takes those that they open. What their windows grow by is shared. */
+/** Opens and accepts streams. All of them share one budget for window growth. */
 record StreamClient(
     Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nanoTime, AtomicLong spare) {
   Future<PeerStream> open(PeerId peer, String topic) {
@@ -27,18 +27,18 @@ record StreamClient(
         .onFailure(problem -> stream.giveUp());
   }
 
-  Future<Subscription> take(String topic, Handler<PeerStream> taker) {
+  Future<Subscription> take(String topic, Handler<PeerStream> handler) {
     TopicMessage.check(topic);
     return bus.listenAlone(
             bus.addresses().streams(topic),
             "a stream handler for '" + topic + "'",
             Offered.class,
             message -> bus.afterTurn(
-                () -> offered(message, taker))) // the application may wait for its end
+                () -> offered(message, handler))) // the application may wait for its end
         .map(consumer -> () -> bus.stop(consumer));
   }
 
-  void offered(Message<Offered> message, Handler<PeerStream> taker) {
+  void offered(Message<Offered> message, Handler<PeerStream> handler) {
     Offered offered = message.body();
     PeerStream stream =
         new PeerStream(vertx, bus, offered.peer(), offered.topic(), nanoTime, spare);
@@ -52,7 +52,7 @@ record StreamClient(
           NodeBus.answer(message, new Accepted(stream.number(), StreamWindow.SIZE));
           stream.accept(offered.token(), offered.stream());
           try {
-            taker.handle(stream);
+            handler.handle(stream);
           } catch (Throwable problem) {
             stream.reset(0); // else the peer would wait for a reader
             throw problem;

@@ -26,8 +26,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a stream gets its messages: from one gossip instance at a time, which is told how much was
- * taken. When that one goes, or a delivery is lost, the next attempt begins where the stream is.
+ * A subscription at one gossip instance at a time, with credit-based flow control. If the instance
+ * stops or a delivery is lost, it resubscribes from the stream's offsets.
  */
 final class SubscriptionClient {
   /** The part that says that a cursor has caught up. */
@@ -38,57 +38,60 @@ final class SubscriptionClient {
 
   private static final long ANSWER_MILLIS = 2_000;
 
-  /** An instance that is there answers at once. */
-  private static final long GOODBYE_MILLIS = 500;
+  /** A running instance confirms an unsubscribe immediately. */
+  private static final long UNSUBSCRIBE_MILLIS = 500;
 
-  /** Gossip is told at least this often how much was taken, and says if it knows us no more. */
-  private static final long KNOWN_NANOS = 4_000_000_000L;
+  /**
+   * Consumption is reported at least this often. Gossip replies if it has lost the subscription.
+   */
+  private static final long REPORT_NANOS = 4_000_000_000L;
 
-  /** It is told earlier when this much more was taken. */
-  private static final int TOLD_BYTES = 256 * 1024;
+  /** Consumption is reported earlier after this many bytes. */
+  private static final int REPORT_BYTES = 256 * 1024;
 
   private final NodeBus bus;
   private final Context context;
   private final long id;
-  private final LongFunction<Subscribe> wish;
-  private final Consumer<List<Delivery.Part>> taker;
+  private final LongFunction<Subscribe> request;
+  private final Consumer<List<Delivery.Part>> handler;
   private final LongSupplier nanoTime;
   private final MessageConsumer<Delivery> deliveries;
   private final MessageConsumer<BusRecord> instances;
   private volatile @Nullable RoleInstance source;
   private Runnable detachListener = () -> {};
-  private long heardAt;
-  private long toldAt;
+  private long announcedAt;
+  private long reportedAt;
   private long attempt;
   private long sequence;
-  private long taken;
-  private long told;
+  private long consumed;
+  private long reported;
   private boolean begun;
   private boolean asking;
   private boolean isToAttach;
   private volatile boolean over;
 
   /**
-   * Hears nothing before {@link #begin}.
+   * Receives nothing before {@link #begin}.
    *
-   * @param wish what the stream has not got yet, for the attempt of this number
+   * @param request builds the command for the attempt of this number, from the current offsets
    */
   SubscriptionClient(
       NodeBus bus,
       Context context,
       long id,
-      LongFunction<Subscribe> wish,
-      Consumer<List<Delivery.Part>> taker,
+      LongFunction<Subscribe> request,
+      Consumer<List<Delivery.Part>> handler,
       LongSupplier nanoTime) {
     this.bus = bus;
     this.context = context;
     this.id = id;
-    this.wish = wish;
-    this.taker = taker;
+    this.request = request;
+    this.handler = handler;
     this.nanoTime = nanoTime;
     this.deliveries =
         bus.listen(bus.addresses().subscriber(id), Delivery.class, message -> take(message.body()));
-    this.instances = bus.listen(bus.addresses().servers(), message -> heard(message.body()));
+    this.instances =
+        bus.listen(bus.addresses().servers(), message -> onAnnouncement(message.body()));
   }
 
   /** The status of a cursor whose node has stopped. */
@@ -101,7 +104,7 @@ final class SubscriptionClient {
     detachListener = listener;
   }
 
-  /** Begins as soon as it can be heard. Whoever made it must know it by then. */
+  /** Subscribes once its consumers are registered. The owner must have stored it by then. */
   void begin() {
     bus.run(context, () -> begun = true); // an instance that says hello may be the first to hear us
     Future.all(deliveries.completion(), instances.completion())
@@ -116,16 +119,16 @@ final class SubscriptionClient {
     }
   }
 
-  /** A gossip instance is there, or has gone: a stream without one takes the next. */
-  private void heard(BusRecord record) {
+  /** Tracks gossip instances. A subscription without one attaches to the next. */
+  private void onAnnouncement(BusRecord record) {
     long now = nanoTime.getAsLong();
     if (record instanceof Hello hello && hello.instance().role() == Role.GOSSIP) {
       if (hello.instance().equals(source)) {
-        heardAt = now;
-        if (now - toldAt > KNOWN_NANOS) {
-          tell(); // and hear whether we are still known there
+        announcedAt = now;
+        if (now - reportedAt > REPORT_NANOS) {
+          report(); // also checks that it still has the subscription
         }
-      } else if (source == null || now - heardAt > source.silenceNanos()) {
+      } else if (source == null || now - announcedAt > source.silenceNanos()) {
         attach();
       }
     } else if (record instanceof Bye bye && bye.instance().equals(source)) {
@@ -135,7 +138,7 @@ final class SubscriptionClient {
     }
   }
 
-  /** Asks an instance, one in this JVM if there is one, for all that we have not got yet. */
+  /** Subscribes at an instance, preferably in this JVM, from the current offsets. */
   private void attach() {
     if (!begun || over || asking) {
       return;
@@ -144,20 +147,20 @@ final class SubscriptionClient {
     asking = true;
     attempt++;
     sequence = 0;
-    taken = 0;
-    told = 0;
-    toldAt = nanoTime.getAsLong();
+    consumed = 0;
+    reported = 0;
+    reportedAt = nanoTime.getAsLong();
     RoleInstance before = source;
-    subscribe(wish.apply(attempt))
+    subscribe(request.apply(attempt))
         .onComplete(answer -> context.runOnContext(turn -> {
           asking = false;
           source = answer.succeeded() ? answer.result().instance() : null;
-          heardAt = nanoTime.getAsLong();
+          announcedAt = nanoTime.getAsLong();
           if (!Objects.equals(before, source)) {
-            leave(before); // it may be there all the same
+            unsubscribe(before); // it may still be running
           }
           if (over) {
-            leave(source); // we have gone meanwhile
+            unsubscribe(source); // cancelled meanwhile
           } else if (isToAttach) {
             attach();
           }
@@ -183,7 +186,7 @@ final class SubscriptionClient {
     });
   }
 
-  private void leave(@Nullable RoleInstance instance) {
+  private void unsubscribe(@Nullable RoleInstance instance) {
     if (instance != null) {
       bus.tell(instance, new Unsubscribe(id));
     }
@@ -194,35 +197,35 @@ final class SubscriptionClient {
       return;
     }
     if (delivery.sequence() != sequence + 1) {
-      attach(); // one was lost on its way
+      attach(); // a delivery was lost
       return;
     }
     sequence++;
-    taker.accept(delivery.parts());
+    handler.accept(delivery.parts());
   }
 
-  /** The application has so many bytes more, or will never want them. */
+  /** Counts bytes that the application has consumed or discarded. */
   void took(long bytes) {
-    taken += bytes;
+    consumed += bytes;
   }
 
-  /** Makes room for more at the instance. */
-  void tellWhatWasTaken() {
-    if (taken - told >= TOLD_BYTES) {
-      tell();
+  /** Reports consumption to the instance, which may then send more. */
+  void grantCredit() {
+    if (consumed - reported >= REPORT_BYTES) {
+      report();
     }
   }
 
-  private void tell() {
+  private void report() {
     if (source != null) {
-      toldAt = nanoTime.getAsLong();
-      told = taken;
-      bus.tell(source, new Took(id, attempt, taken));
+      reportedAt = nanoTime.getAsLong();
+      reported = consumed;
+      bus.tell(source, new Took(id, attempt, consumed));
     }
   }
 
-  /** The stream wants something else than it has said. */
-  void beginAgain() {
+  /** Resubscribes, because the offsets have changed. */
+  void resubscribe() {
     isToAttach = true;
     attach();
   }
@@ -232,7 +235,7 @@ final class SubscriptionClient {
     return isToAttach;
   }
 
-  /** The stream wants no more. */
+  /** Stops resubscribing. */
   void end() {
     over = true;
   }
@@ -240,15 +243,15 @@ final class SubscriptionClient {
   /** Its verticle is undeployed; Vert.x unregisters the consumers. */
   void abandon() {
     end();
-    leave(source);
+    unsubscribe(source);
   }
 
-  /** Done when nothing more can come: what is under way still has to find us. */
+  /** Unsubscribes. Deliveries in flight need the consumer, so it is unregistered last. */
   Future<Void> stop() {
     RoleInstance last = source;
     Future<Taken> known = last == null
         ? Future.succeededFuture()
-        : bus.ask(last, new Unsubscribe(id), GOODBYE_MILLIS, Taken.class);
+        : bus.ask(last, new Unsubscribe(id), UNSUBSCRIBE_MILLIS, Taken.class);
     return known.transform(end -> bus.stop(deliveries, instances));
   }
 }

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One table cursor. It hands on the parts one at a time, also if the taker waits on a virtual thread. */
+/**
+ * One table cursor. It delivers parts one at a time, even if the handler blocks on a virtual
+ * thread.
+ */
 final class TableSubscription {
   private final SubscriptionClient feed;
   private final Context context;
-  private final Consumer<Delivery.Part> taker;
+  private final Consumer<Delivery.Part> handler;
   private final ArrayDeque<Delivery.Part> waiting = new ArrayDeque<>();
   private boolean isDraining;
   private volatile boolean over;
@@ -28,12 +31,12 @@ final class TableSubscription {
       Context context,
       String topic,
       Supplier<TableState> state,
-      Consumer<Delivery.Part> taker,
+      Consumer<Delivery.Part> handler,
       Runnable onDetach) {
     RuntimeEnvironment environment = RuntimeEnvironment.of(context.owner());
     long id = environment.random().nextLong();
     this.context = context;
-    this.taker = taker;
+    this.handler = handler;
     this.feed = new SubscriptionClient(
         bus,
         context,
@@ -66,18 +69,18 @@ final class TableSubscription {
       while (!over && !waiting.isEmpty()) {
         Delivery.Part part = waiting.remove();
         feed.took(part.batch() == null ? 0 : part.batch().size());
-        taker.accept(part);
+        handler.accept(part);
       }
     } finally {
       isDraining = false;
     }
-    feed.tellWhatWasTaken();
+    feed.grantCredit();
   }
 
   /** Subscribes again, with the present state. */
   void refresh() {
     waiting.clear();
-    feed.beginAgain();
+    feed.resubscribe();
   }
 
   /** Unsubscribes. May be called on any thread. */

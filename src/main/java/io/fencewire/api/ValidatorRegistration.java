@@ -17,56 +17,55 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** One application's judgement of a topic. There is one for each topic: two would see half each. */
+/** An application's validator of a topic. A topic has only one: two would each see half. */
 final class ValidatorRegistration<T> {
   private final NodeBus bus;
   private final String topic;
   private final Codec<T> codec;
   private final BiConsumer<PeerId, Throwable> unreadable;
-  private final Function<Message<T>, Future<Judgement>> judge;
+  private final Function<Message<T>, Future<Judgement>> validate;
 
-  /** One that tells {@code unreadable} whose messages the codec can't read, and why. */
+  /** Creates a registration. {@code unreadable} gets the author and cause of decoding failures. */
   ValidatorRegistration(
       NodeBus bus,
       String topic,
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
-      Function<Message<T>, Future<Judgement>> judge) {
+      Function<Message<T>, Future<Judgement>> validate) {
     TopicMessage.check(topic);
     this.bus = bus;
     this.topic = topic;
     this.codec = codec;
     this.unreadable = unreadable;
-    this.judge = judge;
+    this.validate = validate;
   }
 
-  /** Listens, unless somebody does. */
+  /** Registers the validator, unless the topic has one. */
   Future<Subscription> begin() {
     return bus.listenAlone(
             bus.addresses().validator(topic),
             "a validator for '" + topic + "'",
             Judge.class,
-            message -> judge(message.body())
+            message -> validate(message.body())
                 .onSuccess(judgement -> NodeBus.answer(message, new Judged(judgement)))
                 .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage()))))
         .compose(bus::makeKnown)
         .map(consumer -> () -> bus.stop(consumer));
   }
 
-  private Future<Judgement> judge(Judge question) {
+  private Future<Judgement> validate(Judge request) {
     List<Future<Judgement>> all = new ArrayList<>();
-    for (int i = 0; i < question.messages().size(); i++) {
-      MessageId id =
-          new MessageId(question.log(), question.first() == 0 ? 0 : question.first() + i);
-      Instant time = Instant.ofEpochMilli(question.time());
-      all.add(judge(id, time, Buffer.buffer(question.messages().get(i).toArray())));
+    for (int i = 0; i < request.messages().size(); i++) {
+      MessageId id = new MessageId(request.log(), request.first() == 0 ? 0 : request.first() + i);
+      Instant time = Instant.ofEpochMilli(request.time());
+      all.add(validate(id, time, Buffer.buffer(request.messages().get(i).toArray())));
     }
     return Future.all(all)
         .map(done -> done.<Judgement>list().stream()
             .reduce(Judgement.ACCEPT, (one, other) -> one.compareTo(other) > 0 ? one : other));
   }
 
-  private Future<Judgement> judge(MessageId id, Instant time, Buffer bytes) {
+  private Future<Judgement> validate(MessageId id, Instant time, Buffer bytes) {
     T body;
     try {
       body = codec.decode(bytes);
@@ -76,8 +75,8 @@ final class ValidatorRegistration<T> {
     }
     Handler<Throwable> reporter = bus.reporter();
     return Future.succeededFuture(new Message<>(id, topic, time, body))
-        .compose(message -> PeerNetwork.given(judge.apply(message), "the validator's future"))
+        .compose(message -> PeerNetwork.given(validate.apply(message), "the validator's future"))
         .map(judgement -> PeerNetwork.given(judgement, "the validator's result"))
-        .onFailure(reporter); // else nobody would learn why the message is missing
+        .onFailure(reporter); // else the message would vanish silently
   }
 }

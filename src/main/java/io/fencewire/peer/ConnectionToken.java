@@ -24,7 +24,8 @@ public record ConnectionToken(ServerId serverId, long sequence) {
     if (!parts.matches()) {
       throw new IllegalArgumentException("'"
           + text
-          + "' is not a connection token; expected a number, @ and the 32 hexadecimal digits of a" + " server, as in the list of peers");
+          + "' is not a connection token; expected a number, @ and the 32 hexadecimal digits of a"
+          + " server, as in the list of peers");
     }
     ServerId server = new ServerId(
         HexFormat.fromHexDigitsToLong(parts.group(2)),

@@ -29,7 +29,8 @@ public record HostAddress(String name, int port) implements DialTarget {
     if (name.length() > NAME_MAX || !NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("'"
           + name
-          + "' is neither an IP address nor a host name; expected letters, digits, hyphens and dots," + " as in peer.example.org");
+          + "' is neither an IP address nor a host name; expected letters, digits, hyphens and dots,"
+          + " as in peer.example.org");
     }
     if (port < 1 || port > 65535) {
       throw new IllegalArgumentException("a port is 1 to 65535, not " + port);

@@ -44,7 +44,8 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
     InetAddress literal = literal(address);
     if (!zone.isEmpty() && !mayFollow(zone, literal)) {
-      throw new IllegalArgumentException("'" + ip + "' is not an IP address; only a link-local IPv6" + " address may have a zone, as in fe80::1%eth0");
+      throw new IllegalArgumentException("'" + ip + "' is not an IP address; only a link-local IPv6"
+          + " address may have a zone, as in fe80::1%eth0");
     }
     ip = literal.getHostAddress() + zone;
   }

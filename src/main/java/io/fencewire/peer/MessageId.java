@@ -24,8 +24,8 @@ public record MessageId(LogId log, long number) {
     } catch (IllegalArgumentException wrong) {
       // reported below
     }
-    throw new IllegalArgumentException("'" + text
-        + "' is not a message id; expected author.run.number");
+    throw new IllegalArgumentException(
+        "'" + text + "' is not a message id; expected author.run.number");
   }
 
   /** The author, the run and the number, as in {@code 5a…5a.00000000000000ff.12}. */

@@ -42,8 +42,7 @@ public final class PeerId implements Comparable<PeerId> {
       return of(HexFormat.of().parseHex(String.valueOf(hex)));
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(
-          "'" + hex + "' is not an identity; expected " + 2 * SIZE + " hexadecimal digits",
-          wrong);
+          "'" + hex + "' is not an identity; expected " + 2 * SIZE + " hexadecimal digits", wrong);
     }
   }
 

@@ -320,7 +320,9 @@ class RequestTest {
     PeerException late = failsWith(
         Failure.TIMEOUT, alpha.request(nodes.betaId(), "slow", QUESTION, Duration.ofMillis(200)));
     assertThat(late.mayHaveBeenProcessed()).isTrue();
-    assertThat(late).hasMessage("TIMEOUT: request on topic 'slow' to peer " + nodes.betaId().brief() + " timed out after 200 ms");
+    assertThat(late)
+        .hasMessage("TIMEOUT: request on topic 'slow' to peer " + nodes.betaId().brief()
+            + " timed out after 200 ms");
   }
 
   @Test

@@ -71,9 +71,8 @@ class TopicTest {
 
       assertThat(log.lines())
           .singleElement(InstanceOfAssertFactories.STRING)
-          .startsWith(
-              "Skipping undecodable messages of " + node.identity() + " on topic 'prices':"
-                  + " io.vertx.core.json.DecodeException: ")
+          .startsWith("Skipping undecodable messages of " + node.identity() + " on topic 'prices':"
+              + " io.vertx.core.json.DecodeException: ")
           .doesNotContain("\n");
     }
   }

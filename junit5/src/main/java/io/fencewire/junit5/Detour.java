@@ -11,14 +11,14 @@ import java.net.ConnectException;
 import java.net.SocketAddress;
 
 /**
- * The sockets of one Vert.x, which are led elsewhere than they were told to. So a node dials the
- * address that it knows, and reaches the {@link Link} to whoever listens there.
+ * A transport that redirects the outbound sockets of one Vert.x. A node dials the address that it
+ * knows, and reaches the {@link Link} to the node that listens there.
  */
 final class Detour implements Transport {
-  /** Where to go instead. */
+  /** Chooses the real destination of a dial. */
   interface Signpost {
-    /** The same address, another one, or the reason why nobody is there. */
-    SocketAddress lead(SocketAddress told) throws ConnectException;
+    /** Returns the same or another address, or throws if the dial must fail. */
+    SocketAddress lead(SocketAddress target) throws ConnectException;
   }
 
   private final io.vertx.core.spi.transport.Transport plain = Transport.NIO.implementation();
@@ -28,10 +28,10 @@ final class Detour implements Transport {
     this.signpost = signpost;
   }
 
-  private final class Led extends NioSocketChannel {
+  private final class RedirectedChannel extends NioSocketChannel {
     @Override
-    protected boolean doConnect(SocketAddress told, SocketAddress local) throws Exception {
-      return super.doConnect(signpost.lead(told), local);
+    protected boolean doConnect(SocketAddress target, SocketAddress local) throws Exception {
+      return super.doConnect(signpost.lead(target), local);
     }
   }
 
@@ -50,18 +50,20 @@ final class Detour implements Transport {
     return null;
   }
 
-  /** Made at run time, for Vert.x 5.0 has other methods there than 5.1. */
+  /** A proxy, because the interface differs between Vert.x 5.0 and 5.1. */
   @Override
   public io.vertx.core.spi.transport.Transport implementation() {
     Class<?> type = io.vertx.core.spi.transport.Transport.class;
     return (io.vertx.core.spi.transport.Transport) Proxy.newProxyInstance(
         type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
           boolean dials = method.getName().equals("channelFactory") && arguments[0].equals(false);
-          return dials ? (ChannelFactory<Channel>) Led::new : plainly(method, arguments);
+          return dials
+              ? (ChannelFactory<Channel>) RedirectedChannel::new
+              : delegate(method, arguments);
         });
   }
 
-  private Object plainly(Method method, Object[] arguments) throws Throwable {
+  private Object delegate(Method method, Object[] arguments) throws Throwable {
     try {
       return method.invoke(plain, arguments);
     } catch (InvocationTargetException problem) {

@@ -21,12 +21,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The network between two nodes. All their connections pass through here, whoever has dialled. It
- * runs on the one event loop of a Vert.x that belongs to no node, so that it goes on when they are
- * paused.
+ * A TCP proxy for all connections between two nodes, in both directions. It runs on the single
+ * event loop of a separate Vert.x, so it keeps running while nodes are paused.
  */
 final class Link {
-  /** What may be on its way in one direction of a connection, in reads of a socket. */
+  /** The limit of socket reads in flight, per direction of a connection. */
   private static final int READS_MAX = 64;
 
   private final Vertx vertx;
@@ -41,7 +40,7 @@ final class Link {
     this.client = vertx.createNetClient();
   }
 
-  /** Opens the way to one of the two. */
+  /** Opens the proxy port for one of the two nodes. */
   Future<Void> open(Member listener) {
     NetServer relay = vertx.createNetServer().connectHandler(dialler -> join(dialler, listener));
     return relay.listen(0, "127.0.0.1").map(open -> {
@@ -50,7 +49,7 @@ final class Link {
     });
   }
 
-  /** Where the other one finds this listener. */
+  /** The proxy address at which the other node reaches this one. */
   SocketAddress towards(Member listener) throws ConnectException {
     if (cut) {
       throw new ConnectException("the test has cut the link to " + listener);
@@ -64,7 +63,7 @@ final class Link {
     return new InetSocketAddress("127.0.0.1", ports.get(listener));
   }
 
-  /** Nobody gets through any more, and what is connected breaks. */
+  /** Refuses new connections, and breaks the open ones. */
   Future<Void> cut() {
     cut = true;
     return sever();
@@ -79,9 +78,7 @@ final class Link {
     return cut;
   }
 
-  /**
-   * Breaks what is connected: the sockets of both ends are closed, and what was on its way is lost.
-   */
+  /** Closes the sockets of both ends. Data in flight is lost. */
   Future<Void> sever() {
     return run(() -> {
       List<Lane> severed = List.copyOf(lanes);
@@ -90,7 +87,7 @@ final class Link {
     });
   }
 
-  /** From now on everything takes so much longer, in each direction; also what is on its way. */
+  /** Sets the latency in each direction, also for data in flight. */
   Future<Void> delay(Duration time) {
     return run(() -> {
       delayNanos = time.toNanos();
@@ -127,7 +124,7 @@ final class Link {
   private final class Lane {
     private final NetSocket from;
     private final NetSocket to;
-    private final Queue<Step> underWay = new ArrayDeque<>();
+    private final Queue<Step> inFlight = new ArrayDeque<>();
 
     private record Step(long since, Runnable arrival) {}
 
@@ -154,22 +151,22 @@ final class Link {
     }
 
     private void add(Runnable arrival) {
-      underWay.add(new Step(System.nanoTime(), arrival));
-      if (underWay.size() == 1) {
+      inFlight.add(new Step(System.nanoTime(), arrival));
+      if (inFlight.size() == 1) {
         move();
       }
     }
 
-    /** What has been under way for long enough arrives, in its order. */
+    /** Delivers, in order, what has been delayed long enough. */
     private void move() {
       long now = System.nanoTime();
-      while (!underWay.isEmpty() && lanes.contains(this)) {
-        long left = delayNanos - (now - underWay.peek().since);
+      while (!inFlight.isEmpty() && lanes.contains(this)) {
+        long left = delayNanos - (now - inFlight.peek().since);
         if (left > 0) {
           vertx.setTimer(TimeUnit.NANOSECONDS.toMillis(left) + 1, fired -> move());
           return;
         }
-        underWay.remove().arrival.run();
+        inFlight.remove().arrival.run();
       }
     }
   }

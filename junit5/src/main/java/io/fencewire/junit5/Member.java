@@ -38,11 +38,11 @@ final class Member {
   private volatile CountDownLatch pause;
 
   /**
-   * Not started yet.
+   * Creates a stopped node.
    *
-   * @param key the file that keeps its identity from one start to the next
-   * @param keepsMessages whether it has its messages again after a restart
-   * @param news runs whenever it knows more
+   * @param key the key file, which keeps its identity across restarts
+   * @param keepsMessages whether it persists its messages
+   * @param news runs after each connection event
    */
   Member(String name, Path key, boolean keepsMessages, Runnable news) {
     this.name = name;
@@ -56,7 +56,7 @@ final class Member {
         .with(new VertxOptions().setEventLoopPoolSize(1)) // one to stop in a pause
         .withTransport(new Detour(signpost))
         .build();
-    // A peer that stands still is given up while a test waits for that.
+    // Short timeouts, so that a paused peer is disconnected within a test's wait.
     FencewireOptions options = new FencewireOptions()
         .setName(name)
         .setKeyFile(key.toString())
@@ -66,7 +66,7 @@ final class Member {
       options.set("gossip.folder", key + ".messages");
     }
     return Fencewire.start(vertx, options).map(started -> {
-      started.network().onEvent(this::happened);
+      started.network().onEvent(this::onEvent);
       identity = started.identity();
       port = Integer.parseInt(started.address().replaceFirst(".*:", ""));
       node = started;
@@ -75,7 +75,7 @@ final class Member {
     });
   }
 
-  private void happened(PeerEvent event) {
+  private void onEvent(PeerEvent event) {
     if (event instanceof Connected connected
         && !connected.connection().address().isThrough()) {
       sessions.put(connected.connection().session(), connected.connection().peer());
@@ -92,7 +92,7 @@ final class Member {
     endings.put(peer, "the last connection ended with " + reason + ": " + reason.meaning());
   }
 
-  /** Dials another one, unless it does so already. */
+  /** Dials another node, unless a dial is in flight. */
   void dial(Member other) {
     if (dialled.add(other)) {
       node.network().connect(other.node.address()).onComplete(dial -> {
@@ -109,7 +109,7 @@ final class Member {
     return !Collections.disjoint(sessions.keySet(), other.sessions.keySet());
   }
 
-  /** Whether it believes to be connected to the other. Who is paused believes nothing. */
+  /** Whether it lists a connection to the other node. False while it is paused. */
   boolean holds(Member other) {
     return pause == null && sessions.containsValue(other.identity);
   }
@@ -121,7 +121,7 @@ final class Member {
         : endings.getOrDefault(other.identity, "no reason is known");
   }
 
-  /** All of its threads stand still when this is done. */
+  /** Completes when all its threads are blocked. */
   Future<Void> pause() {
     if (pause != null) {
       return Future.succeededFuture();
@@ -129,17 +129,17 @@ final class Member {
     CountDownLatch end = new CountDownLatch(1);
     pause = end;
     for (int worker = 0; worker < VertxOptions.DEFAULT_WORKER_POOL_SIZE; worker++) {
-      vertx.executeBlocking(() -> stand(end), false);
+      vertx.executeBlocking(() -> block(end), false);
     }
     Promise<Void> begun = Promise.promise();
     vertx.runOnContext(turn -> {
       begun.complete();
-      stand(end);
+      block(end);
     });
     return begun.future();
   }
 
-  private static Void stand(CountDownLatch end) {
+  private static Void block(CountDownLatch end) {
     try {
       end.await();
     } catch (InterruptedException closed) {
@@ -155,7 +155,7 @@ final class Member {
     }
   }
 
-  /** From now on it does not run, and nobody gets through to it or away from it. */
+  /** Marks it as killed, so that links refuse its connections. */
   void die() {
     runs = false;
   }
@@ -167,14 +167,14 @@ final class Member {
     return node == null ? Future.succeededFuture() : node.close();
   }
 
-  /** Ends its Vert.x, once the node is closed: else Vert.x warns of what its parts still say. */
+  /** Closes its Vert.x. The node must be closed first, or Vert.x warns of its last messages. */
   Future<Void> closeVertx() {
     Vertx ended = vertx;
     vertx = null;
     node = null;
     port = 0;
     sessions.clear();
-    dialled.clear(); // who dialled from here is never told how it ended
+    dialled.clear(); // dials in flight never complete
     return ended == null ? Future.succeededFuture() : ended.close(); // null if it was killed before
   }
 

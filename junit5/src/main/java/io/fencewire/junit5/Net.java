@@ -309,7 +309,8 @@ public final class Net implements AutoCloseable {
 
   private Link link(int a, int b) {
     if (a == b) {
-      throw new IllegalArgumentException("a link needs two different nodes, not " + a + " and " + b);
+      throw new IllegalArgumentException(
+          "a link needs two different nodes, not " + a + " and " + b);
     }
     return links.get(Set.of(member(a), member(b)));
   }
