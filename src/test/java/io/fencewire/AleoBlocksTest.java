@@ -119,7 +119,7 @@ class AleoBlocksTest {
       peer.initiate();
       assertThatThrownBy(() ->
               await(node.network().blocks().tell(0, SampleChain.hashes(TESTNET.firstBlock()))))
-          .hasMessageContaining("Pings of this node name no blocks");
+          .hasMessageContaining("cannot advertise blocks");
       assertThat(peer.await(Ping.class).locators()).isNull();
     }
   }
@@ -130,7 +130,7 @@ class AleoBlocksTest {
     Bytes other = Bytes.parse("ab".repeat(32));
     assertThatThrownBy(() -> await(node.network().blocks().tell(7, SampleChain.hashes(other))))
         .hasMessageContaining("the block of height 0 is abab")
-        .hasMessageContaining(TESTNET.firstBlock() + ", the first one of this network");
+        .hasMessageContaining(TESTNET.firstBlock() + ", the genesis block of this network");
   }
 
   /** Pings that were on their way may still name other blocks; not more than a few are. */

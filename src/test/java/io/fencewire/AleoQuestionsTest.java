@@ -82,7 +82,7 @@ class AleoQuestionsTest {
       peer.send(new BlockRequest(7, 12));
       PeerQuestion.ForBlocks old = next(PeerQuestion.ForBlocks.class);
       assertThatThrownBy(() -> await(blocks.answerPruned(old, 7)))
-          .hasMessageContaining("the oldest block is 7; 8 to");
+          .hasMessageContaining("the oldest block is 7; expected 8 to");
       assertThat(await(blocks.answerPruned(old, 10))).isEqualTo(Outcome.WRITTEN);
       assertThat(peer.await(NoBlocks.class)).isEqualTo(new NoBlocks(7, 12, Why.PRUNED, 10));
       assertThat(await(blocks.answerPruned(old, 10)))
@@ -92,7 +92,7 @@ class AleoQuestionsTest {
       peer.send(new BlockRequest(100, 105));
       PeerQuestion.ForBlocks early = next(PeerQuestion.ForBlocks.class);
       assertThatThrownBy(() -> await(blocks.answerNotYet(early, 104)))
-          .hasMessageContaining("the newest block is 104; 0 to 103");
+          .hasMessageContaining("the newest block is 104; expected 0 to 103");
       assertThat(await(blocks.answerNotYet(early, 102))).isEqualTo(Outcome.WRITTEN);
       assertThat(peer.await(NoBlocks.class)).isEqualTo(new NoBlocks(100, 105, Why.NOT_YET, 102));
     }
@@ -126,7 +126,7 @@ class AleoQuestionsTest {
       peer.send(new PuzzleRequest());
       PeerQuestion.ForPuzzle question = next(PeerQuestion.ForPuzzle.class);
       assertThatThrownBy(() -> await(blocks.answer(question, hash, hash)))
-          .hasMessageContaining("the length of header is 32; 280 would be right");
+          .hasMessageContaining("the length of header is 32; expected 280");
       assertThat(await(blocks.answer(question, hash, header))).isEqualTo(Outcome.WRITTEN);
       assertThat(peer.await(PuzzleResponse.class))
           .isEqualTo(new PuzzleResponse(Bytes.of(hash), Bytes.of(header)));

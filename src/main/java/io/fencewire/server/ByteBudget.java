@@ -26,7 +26,7 @@ final class ByteBudget {
   /** Gives bytes back. */
   void give(long bytes) {
     used -= bytes;
-    assert used >= 0 : "more bytes were given back than taken";
+    assert used >= 0 : "more bytes were released than reserved";
   }
 
   /** Bytes taken. */

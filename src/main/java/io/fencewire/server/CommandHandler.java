@@ -107,7 +107,7 @@ record CommandHandler(
     } else if (command instanceof ServerCommand.AskStats) {
       NodeBus.answer(message, stats(now));
     } else {
-      message.fail(400, "a server has no command " + command.getClass().getSimpleName());
+      message.fail(400, "unknown server command " + command.getClass().getSimpleName());
     }
   }
 

@@ -91,7 +91,7 @@ final class ConnectionCloser {
     }
     port.note(connection, permit.told(FlightEvent.Order.CLOSE, reason.name(), outcome, now));
     if (outcome == Outcome.WRITTEN && connection != null) {
-      close(connection, new ServerPort.Ending(reason, CloseOrigin.COMMAND, "asked for"), now);
+      close(connection, new ServerPort.Ending(reason, CloseOrigin.COMMAND, "requested"), now);
     }
     return outcome;
   }

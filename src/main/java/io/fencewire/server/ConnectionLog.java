@@ -98,8 +98,8 @@ final class ConnectionLog {
           .addKeyValue("peer", peer)
           .addKeyValue("addresses", one + " " + other)
           .log(
-              "two machines use the same key: {} is at {} and at {}, and each ends the other's"
-                  + " connections; each needs a key of its own",
+              "two machines use the same key: {} is at {} and at {}, and each closes the other's"
+                  + " connections; give each its own key",
               peer,
               one,
               other);
@@ -136,7 +136,7 @@ final class ConnectionLog {
             ending.reason(),
             ending.origin(),
             ending.why(),
-            omitted == 0 ? "" : " (" + omitted + " like it were not logged)");
+            omitted == 0 ? "" : " (" + omitted + " similar lines suppressed)");
   }
 
   private static LoggingEventBuilder told(

@@ -78,7 +78,7 @@ final class ConnectionPromoter {
         proven.traits(),
         proven.session());
     counters.handshakes().add(connection.named(facts, protocol.with(proven.traits()), now));
-    connection.become(ConnectionState.PREPARING, "identity proven");
+    connection.become(ConnectionState.PREPARING, "peer authenticated");
     table.hold(connection);
     connection.awaited().addAll(prepared);
     connection.deadlines().set(TimeoutKind.PREPARE, now + times.prepare().toNanos());

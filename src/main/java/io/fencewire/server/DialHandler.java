@@ -62,7 +62,8 @@ record DialHandler(
   private void lookUp(HostAddress host, Attempt attempt) {
     if (names.isFull()) {
       server.counters().count(ServerCounters.Event.NAMES_REFUSED);
-      attempt.fail("too many host names are being looked up");
+      attempt.fail(
+          "too many host names are being looked up; the limit is " + HostResolver.PENDING_MAX);
       return;
     }
     names
@@ -98,7 +99,7 @@ record DialHandler(
       } else if (found.cause() instanceof UnknownHostException) {
         fail("no address is known for this host name");
       } else {
-        fail("its address was not found in time: " + found.cause().getMessage());
+        fail("DNS lookup timed out or failed: " + found.cause().getMessage());
       }
     }
 
@@ -110,7 +111,7 @@ record DialHandler(
       dialable.stream().limit(ADDRESSES_MAX).forEach(left::add);
       dialable.stream().skip(ADDRESSES_MAX).forEach(others::add);
       if (left.isEmpty()) {
-        fail("there can be no listener at " + addresses);
+        fail("no dialable address in " + addresses);
       } else {
         next();
       }
@@ -139,7 +140,7 @@ record DialHandler(
       if (expected == null || expected.equals(peer)) {
         answer(ConnectAnswer.live(present, nanoTime.getAsLong()));
       } else {
-        String why = "connected, to somebody else: " + peer;
+        String why = "connected to a different peer: " + peer;
         fruitless(address, peer, CloseReason.NOT_ADMITTED, why);
       }
     }

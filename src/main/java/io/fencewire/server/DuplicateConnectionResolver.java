@@ -142,11 +142,11 @@ record DuplicateConnectionResolver(
   private boolean queue(ServerConnection newer, ServerConnection older, long now) {
     ServerConnection waiting = older.contender();
     if (waiting != null && isStronger(waiting, newer)) {
-      closing.close(newer, CloseReason.ALREADY_CONNECTING, "another waits", now);
+      closing.close(newer, CloseReason.ALREADY_CONNECTING, "another connection is waiting", now);
       return false;
     }
     if (waiting != null) {
-      closing.close(waiting, CloseReason.TIE_BREAK, "another waits in its place", now);
+      closing.close(waiting, CloseReason.TIE_BREAK, "replaced by another waiting connection", now);
     }
     older.contender(newer);
     newer.adjustReading(now);
@@ -197,7 +197,7 @@ record DuplicateConnectionResolver(
     if (newer != null) {
       alive.contender(null);
       met(newer, alive, now);
-      closing.close(newer, CloseReason.ALREADY_CONNECTED, "the other is alive", now);
+      closing.close(newer, CloseReason.ALREADY_CONNECTED, "the existing connection is alive", now);
     }
     List<ConnectionToken> rivals = List.copyOf(alive.rivals());
     alive.rivals().clear();
@@ -207,7 +207,7 @@ record DuplicateConnectionResolver(
   /** The connection has shown none in time: it gives way, if there still is another. */
   void unanswered(ServerConnection silent, long now) {
     if (isProbed(silent)) {
-      closing.close(silent, CloseReason.SUPERSEDED, "silent while redialled", now);
+      closing.close(silent, CloseReason.SUPERSEDED, "probe timed out after a redial", now);
     }
   }
 

@@ -94,7 +94,7 @@ final class ExchangeRouter {
       writeRequests(connection, now);
       arm(connection);
     } else {
-      asker.accept(Answer.failed(Failure.BUSY, "too many requests to this peer are open"));
+      asker.accept(Answer.failed(Failure.BUSY, "too many requests to this peer are in flight"));
     }
   }
 
@@ -255,7 +255,7 @@ final class ExchangeRouter {
     if (taken == null) {
       connection.streams().refuse(stream, Failure.NO_HANDLER);
     } else if (!connection.streams().accept(stream, taken.end(), taken.room())) {
-      port.ended(taken.end(), "it was over before it was taken");
+      port.ended(taken.end(), "the stream was closed before it was accepted");
     }
     sending.touch(connection);
   }

@@ -86,7 +86,7 @@ final class FlightLog {
   /** Answers with all there is. */
   void answer(Message<BusRecord> message) {
     long now = nanoTime.getAsLong();
-    FlightRecord record = record("asked for");
+    FlightRecord record = record("requested");
     context
         .executeBlocking(() -> new FlightAnswer(FlightFormatter.of(record), now), false)
         .onSuccess(lines -> NodeBus.answer(message, lines))
@@ -121,7 +121,9 @@ final class FlightLog {
     long omitted = limit.take(end.reason(), now);
     if (omitted >= 0) {
       LOG.warn(
-          "a connection has ended as none may: {} ({} like it were not logged)", what, omitted);
+          "Connection close violated an invariant: {} ({} similar lines suppressed)",
+          what,
+          omitted);
     }
   }
 
@@ -142,12 +144,12 @@ final class FlightLog {
         .executeBlocking(() -> FlightDumpDirectory.write(into, record), false)
         .onSuccess(file -> {
           files++;
-          LOG.warn("what led to it is in {}; 'fencewire replay' tells it", file);
+          LOG.warn("Wrote the flight record to {}; 'fencewire replay' prints it", file);
         })
         .onFailure(problem -> {
           unwritten++;
           LOG.warn(
-              "no flight record could be written into {} (flight.folder): {}",
+              "Failed to write a flight record to {} (flight.folder): {}",
               into,
               problem.toString());
         });

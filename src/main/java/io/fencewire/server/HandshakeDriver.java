@@ -60,7 +60,7 @@ final class HandshakeDriver {
     boolean dialled = connection.direction() == Direction.OUTBOUND;
     ServerConnection displaced = dialled ? null : admission.displaced();
     if (displaced != null) {
-      closing.close(displaced, CloseReason.PENDING_FULL, "others have come since", now);
+      closing.close(displaced, CloseReason.PENDING_FULL, "displaced by newer handshakes", now);
     }
     connection.deadlines().clear(TimeoutKind.DIAL);
     connection.become(ConnectionState.HANDSHAKING, "socket open");
@@ -136,7 +136,7 @@ final class HandshakeDriver {
     PeerId peer = connection.handshake().proven().peer();
     CloseReason refusal = admission.atName(peer, now);
     if (admission.isAnother(peer, connection)) {
-      String why = "we dialled somebody else than " + peer;
+      String why = "dialled a different peer than " + peer;
       closing.close(connection, CloseReason.NOT_ADMITTED, why, now);
     } else if (refusal != null) {
       closing.close(connection, refusal, "not admitted", now);
@@ -176,7 +176,7 @@ final class HandshakeDriver {
     PeerId peer = connection.handshake().proven().peer();
     if (!channel.equals(peer)) {
       throw HandshakeException.judged(
-          CloseReason.CHANNEL_MISMATCH, "TLS was spoken by " + channel + ", not by " + peer);
+          CloseReason.CHANNEL_MISMATCH, "the TLS identity is " + channel + ", not " + peer);
     }
   }
 
@@ -187,7 +187,7 @@ final class HandshakeDriver {
     }
     ServerConnection evicted = admission.evicted(proven.peer(), connection, now);
     if (evicted != null) {
-      String why = "its place went to " + proven.peer();
+      String why = "its slot went to " + proven.peer();
       closing.close(evicted, CloseReason.EVICTED, why, now);
       admission.madeRoom(connection, now);
     }

@@ -109,8 +109,7 @@ public final class ListedPeers {
           fired -> vertx
               .executeBlocking(() -> look(seen))
               .compose(this::take)
-              .onFailure(problem ->
-                  LOG.warn("{}; the list read before stays in force", problem.getMessage()))
+              .onFailure(problem -> LOG.warn("{}; keeping the previous list", problem.getMessage()))
               .onComplete(looked -> watch()));
     }
   }

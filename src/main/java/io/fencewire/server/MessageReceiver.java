@@ -92,7 +92,7 @@ record MessageReceiver(
         }
       }
       case DIALING, HANDSHAKING, CLOSED ->
-        throw new AssertionError("nothing is taken while " + connection);
+        throw new AssertionError("unexpected message in the state of " + connection);
     }
   }
 
@@ -150,7 +150,7 @@ record MessageReceiver(
         exchanges.received(connection, message, arrived.size(), now);
       case PUZZLE_REQUEST, BLOCK_REQUEST -> request(connection, message, now);
       case BLOCK_RESPONSE, PUZZLE_RESPONSE, CHALLENGE_REQUEST, CHALLENGE_RESPONSE ->
-        violation(connection, message.type() + " was not asked for", now);
+        violation(connection, message.type() + " was not requested", now);
     }
   }
 
@@ -169,7 +169,7 @@ record MessageReceiver(
   private void answer(ServerConnection connection, Ping ping, long now) {
     if (!connection.handshake().accepts(ping.version())
         || ping.nodeType() != connection.facts().traits().nodeType()) {
-      violation(connection, "a Ping of another version or node type than the handshake's", now);
+      violation(connection, "the version or node type of a Ping differs from the handshake", now);
       return;
     }
     connection.protocol().pinged(ping);
@@ -201,7 +201,7 @@ record MessageReceiver(
    */
   private void givenUp(ServerConnection connection, HandshakeVerdict verdict, long now) {
     if (verdict.accepted()) {
-      violation(connection, "a second welcome", now);
+      violation(connection, "a second handshake acceptance", now);
       return;
     }
     port.received(Role.REFRESH, connection, new AddressResponse(verdict.others()));
@@ -241,7 +241,7 @@ record MessageReceiver(
     if (connection.questions().expectedPeers()) {
       port.received(Role.REFRESH, connection, arrived.message());
     } else {
-      violation(connection, "a PeerResponse that was not asked for", now);
+      violation(connection, "a PeerResponse that was not requested", now);
     }
   }
 

@@ -123,7 +123,10 @@ final class NodeMembership {
         .onSuccess(here -> server.present(here.instance(), nanoTime.getAsLong()))
         .onFailure(problem -> {
           if (!NodeBus.isAbsence(problem)) {
-            LOG.warn("{} does not answer; it is used once it does: {}", role, problem.toString());
+            LOG.warn(
+                "Role {} does not reply; it will be used once it does: {}",
+                role,
+                problem.toString());
           }
         })
         .otherwiseEmpty();
@@ -176,8 +179,8 @@ final class NodeMembership {
     long omitted = limit.take(ServerCounters.Event.STRANGERS, now);
     if (omitted >= 0) {
       LOG.error(
-          "a server in JVM {} says it is of this node, and proves itself as {} instead of {}: it is"
-              + " not listened to; all JVMs of a node need the same key ({} like it were not logged)",
+          "A server in JVM {} claims to belong to this node, but has identity {} instead of {}: it is"
+              + " ignored; all JVMs of a node need the same key ({} similar lines suppressed)",
           holds.home().jvm(),
           holds.home().identity(),
           home.identity(),

@@ -332,7 +332,10 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
               options.times().flush().toNanos() + DRAIN_SLACK_NANOS)
           .map(gone -> {
             if (!gone) {
-              LOG.warn("{}: {} sockets did not end in time", node, network.sockets());
+              LOG.warn(
+                  "{}: {} sockets did not close before the shutdown timeout",
+                  node,
+                  network.sockets());
             }
             return null;
           });

@@ -50,7 +50,7 @@ final class RelayedSocketProvider implements SocketProvider {
     return TlsLayer.prepare(
             options.listen(), Transport.TLS, options.times().flush(), identity, loop)
         .map(made -> {
-          ground = Objects.requireNonNull(made, "there is always TLS between the ends");
+          ground = Objects.requireNonNull(made, "relayed connections always use TLS");
           return ListenAddress.NOWHERE;
         });
   }
@@ -78,7 +78,7 @@ final class RelayedSocketProvider implements SocketProvider {
 
   @Override
   public SocketPort dial(ListenAddress address) {
-    Way way = Objects.requireNonNull(ready.remove(address), "no way leads there");
+    Way way = Objects.requireNonNull(ready.remove(address), "no relay circuit for this address");
     RelayedSocket socket = socket(way.passage, way.engine);
     context.runOnContext(owned -> {
       socket.begin();

@@ -161,7 +161,7 @@ final class ServerBus implements ServerPort {
   public void prepare(Role role, ServerConnection connection) {
     Lease lease = connection.leases().lease(role);
     RoleInstance holder =
-        Objects.requireNonNull(connection.leases().holder(role), "nobody to prepare");
+        Objects.requireNonNull(connection.leases().holder(role), "no role instance to prepare");
     bus.ask(
             holder,
             new RoleMessage.Prepare(connection.facts(), lease, reading()),
@@ -424,7 +424,9 @@ final class ServerBus implements ServerPort {
             : whenHeard().mapEmpty())
         .onFailure(problem -> {
           if (!NodeBus.isAbsence(problem)) {
-            LOG.warn("closing, though peers may lack the last messages: {}", problem.toString());
+            LOG.warn(
+                "Closing, although peers may not have received the last messages: {}",
+                problem.toString());
           }
         })
         .otherwiseEmpty();

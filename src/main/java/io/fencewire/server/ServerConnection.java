@@ -393,7 +393,7 @@ final class ServerConnection {
 
   /** Why it ends, once that is known. */
   ServerPort.Ending ending() {
-    return Objects.requireNonNull(ending, "not over yet");
+    return Objects.requireNonNull(ending, "not closed yet");
   }
 
   void ending(ServerPort.Ending why) {

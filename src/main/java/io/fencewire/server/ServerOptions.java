@@ -225,8 +225,8 @@ public record ServerOptions(
   private static void mustSuffice(String key, int whole, int loops) {
     if (whole < loops) {
       throw new IllegalArgumentException("server.loops = " + loops + " is wrong: each loop gets its"
-          + " part of " + key + " = " + whole + ", which must be at least 1; at most " + whole
-          + " loops or a larger " + key + " would be right");
+          + " share of " + key + " = " + whole + ", which must be at least 1; use at most " + whole
+          + " loops or a larger " + key);
     }
   }
 
@@ -270,27 +270,35 @@ public record ServerOptions(
 
   /** Something that takes a limited time; each has a key, such as {@code server.dial}. */
   public enum Time {
-    DIAL(Times::dial, Duration.ofSeconds(3), "from a dial to an open socket"),
+    DIAL(Times::dial, Duration.ofSeconds(3), "connect timeout, from a dial to an open socket"),
     HANDSHAKE(
         Times::handshake,
         Duration.ofSeconds(3),
-        "from an open socket to a proven identity, whatever arrives meanwhile"),
+        "handshake timeout, from an open socket to an authenticated peer"),
     PREPARE(
         Times::prepare,
         Duration.ofSeconds(2),
-        "how long a silent role can hold a connection back from LIVE"),
+        "how long an unresponsive role can delay a connection from becoming LIVE"),
     PROBE(
         Times::probe,
         Duration.ofSeconds(2),
-        "how long an old connection has to answer when its peer dials again"),
+        "probe timeout of an existing connection when its peer dials again"),
     SILENCE(
-        Times::silence, Duration.ofSeconds(60), "a peer that says nothing for so long is closed"),
-    STALL(Times::stall, Duration.ofSeconds(10), "a write without progress for so long closes"),
+        Times::silence,
+        Duration.ofSeconds(60),
+        "a connection that receives nothing for this long is closed"),
+    STALL(
+        Times::stall,
+        Duration.ofSeconds(10),
+        "a connection whose write stalls for this long is closed"),
     FLUSH(
         Times::flush,
         Duration.ofMillis(500),
-        "how long a closing connection waits for its reason to get out"),
-    SNAPSHOT(Times::snapshot, Duration.ofSeconds(5), "how often the roles are told all there is");
+        "how long a closing connection waits to flush its close reason"),
+    SNAPSHOT(
+        Times::snapshot,
+        Duration.ofSeconds(5),
+        "how often the roles get a snapshot of all connections");
 
     @SuppressWarnings("ImmutableEnumChecker") // a method reference has no state
     private final Function<Times, Duration> in;

@@ -131,7 +131,7 @@ final class TcpSocketProvider implements SocketProvider {
       if (done.succeeded()) {
         found(done.result());
       } else if (!lookFailed) {
-        LOG.warn("the addresses of this machine can't be read: {}", done.cause().toString());
+        LOG.warn("Failed to read the local IP addresses: {}", done.cause().toString());
       }
       lookFailed = done.failed();
     });
@@ -158,7 +158,7 @@ final class TcpSocketProvider implements SocketProvider {
   void found(Set<String> present) {
     missing.removeAll(present);
     if (!missing.isEmpty()) {
-      LOG.info("this machine has lost {}: connections from there end", missing);
+      LOG.info("Local addresses {} are gone; closing their connections", missing);
       List.copyOf(open).forEach(socket -> socket.lost(missing));
     }
     missing.clear();

@@ -64,7 +64,7 @@ record TimeoutHandler(
     if (until - now > 0) {
       connection.deadlines().set(TimeoutKind.IDLE, until);
     } else {
-      closing.close(connection, CloseReason.ROTATION, "nothing was open on it", now);
+      closing.close(connection, CloseReason.ROTATION, "on-demand connection was idle", now);
     }
   }
 

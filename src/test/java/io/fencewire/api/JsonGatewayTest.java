@@ -315,7 +315,7 @@ class JsonGatewayTest {
         "{'do':'request','peer':'%s','topic':'t','text':'','for':1}     | for     | text, topic]",
         "{'do':'subscribe'}                            | topic  | topic is missing",
         "{'do':'subscribe','topic':'a','all':true}     | all    | there is no key 'all'",
-        "{'do':'publish','topic':'','text':'x'}        | topic  | a topic has 1 to 255 bytes",
+        "{'do':'publish','topic':'','text':'x'}        | topic  | a topic must have 1 to 255 bytes",
         "{'do':'connect','address':'nowhere'}          | address | has no port",
         "{'do':'disconnect','token':'7'}               | token  | is not a connection token",
         "{'do':'ban','peer':'xy','seconds':1}          | peer   | peer:",

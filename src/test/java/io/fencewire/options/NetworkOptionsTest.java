@@ -127,7 +127,7 @@ class NetworkOptionsTest {
         "{'profile':'aleo-mainnet','nodeType':'validator'} | network.nodeType = validator is wrong: one of [client, prover]",
         "{'profile':'aleo-devnet'}                | network.genesis = \"\" is wrong: a file with the first block of the devnet, or its first 345 bytes in hexadecimal, would be right: none was given",
         "{'profile':'aleo-devnet','genesis':'/no/such'} | network.genesis = /no/such is wrong: a file with the first block",
-        "{'profile':'aleo-devnet','genesis':'00ff'}     | would be right: a first block has at least 345 bytes, and its header alone has 280, not 2",
+        "{'profile':'aleo-devnet','genesis':'00ff'}     | would be right: a genesis block has at least 345 bytes, and its header alone has 280, not 2",
       })
   void whatIsWrongIsNamed(String network, String message) {
     assertRefused(network, message);

@@ -108,7 +108,7 @@ class ChainRequestsTest {
   void whatNobodyKnowsOrAskedForEndsTheConnectionAndTheReasonNamesIt() {
     byte[] marked = Frame.encode(new Ping(34, NodeType.CLIENT, null));
     marked[marked.length - 1] = 3;
-    refuses(marked, "block locators at byte 5 of the body is 3; 0 to 2 would be right");
+    refuses(marked, "block locators at byte 5 of the body is 3; expected 0 to 2");
     refuses(Frame.encode(response(7, 1)), "BLOCK_RESPONSE");
     refuses(Frame.encode(new NoBlocks(7, 8, NoBlocks.Why.PRUNED, 9)), "BLOCK_RESPONSE");
   }

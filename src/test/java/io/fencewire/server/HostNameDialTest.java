@@ -95,7 +95,7 @@ class HostNameDialTest {
   void anAddressWithNobodyBehindItIsNotTried() {
     zone.put("peer.example.org", new String[] {"0.0.0.0", "224.0.0.1", "ff02::1"});
 
-    assertThat(dial("peer.example.org").detail()).contains("there can be no listener at");
+    assertThat(dial("peer.example.org").detail()).contains("no dialable address in");
   }
 
   @Test

@@ -145,7 +145,7 @@ class ListedPeersTest {
 
   private static boolean isOfTheFirstLine(String warning) {
     return warning.contains("line 1 must be an identity")
-        && warning.endsWith("; the list read before stays in force");
+        && warning.endsWith("; keeping the previous list");
   }
 
   private PeerServerVerticle server() {

@@ -69,7 +69,7 @@ class LoopSharesTest {
     assertThatThrownBy(() -> USUAL.withInbound(3).withLoops(4))
         .hasMessageContaining("server.loops = 4 is wrong")
         .hasMessageContaining("peers.inbound = 3")
-        .hasMessageContaining("at most 3 loops or a larger peers.inbound would be right");
+        .hasMessageContaining("use at most 3 loops or a larger peers.inbound");
     assertThatThrownBy(() -> USUAL
             .withAdmission(new AdmissionLimits(32, 1, Duration.ofSeconds(1)))
             .withLoops(2))

@@ -68,10 +68,10 @@ final class AdvertisedBlocks {
     }
     BlockLocators first = bare.locators();
     if (first == null) {
-      return "Pings of this node name no blocks; those of a client of an Aleo network do";
+      return "cannot advertise blocks: only a client of an Aleo network does";
     }
     if (!blocks.firstBlock().equals(first.firstBlock())) {
-      return "the block of height 0 is %s; %s, the first one of this network, would be right"
+      return "the block of height 0 is %s; expected %s, the genesis block of this network"
           .formatted(blocks.firstBlock(), first.firstBlock());
     }
     Ping ping = new Ping(bare.version(), bare.nodeType(), blocks);
@@ -79,7 +79,7 @@ final class AdvertisedBlocks {
     if (size > sizeMax) {
       return String.format(
           Locale.ROOT,
-          "a Ping with these blocks has %d bytes; at most %d, which server.queue allows, would be right",
+          "a Ping with these blocks has %d bytes; the limit is %d (server.queue)",
           size,
           sizeMax);
     }

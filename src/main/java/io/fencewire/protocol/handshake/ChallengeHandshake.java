@@ -117,7 +117,7 @@ final class ChallengeHandshake implements Handshake {
         case EXPECT_VERDICT -> onVerdict(expect(message, HandshakeVerdict.class));
         case PROVING, COMPLETE, FAILED ->
           throw new IllegalStateException(
-              "the handshake is " + phase + " and takes no " + message.type());
+              "the handshake is " + phase + " and does not accept " + message.type());
       };
     } catch (HandshakeException e) {
       become(Phase.FAILED, e.reason().name());
@@ -128,7 +128,8 @@ final class ChallengeHandshake implements Handshake {
   @Override
   public List<byte[]> goOn(HandshakeComputation.Result result) throws HandshakeException {
     if (phase != Phase.PROVING) {
-      throw new IllegalStateException("the handshake is " + phase + " and has nothing to prove");
+      throw new IllegalStateException(
+          "the handshake is " + phase + " and has no pending computation");
     }
     HandshakeException failure = result.failure();
     if (failure != null) {
@@ -183,7 +184,7 @@ final class ChallengeHandshake implements Handshake {
   @Override
   public AuthenticatedPeer proven() {
     if (proven == null) {
-      throw new IllegalStateException("the peer's identity is not proven: " + phase);
+      throw new IllegalStateException("the peer is not authenticated: " + phase);
     }
     return proven;
   }
@@ -271,7 +272,7 @@ final class ChallengeHandshake implements Handshake {
   }
 
   private void become(Phase next, String why) {
-    assert !phase.isOver() : phase + " is final; asked for " + next + ": " + why;
+    assert !phase.isOver() : phase + " is final; cannot become " + next + ": " + why;
     phase = next;
   }
 }

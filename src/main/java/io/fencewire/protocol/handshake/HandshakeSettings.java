@@ -129,7 +129,7 @@ public record HandshakeSettings(
     }
     if (!identity.canBe(peer)) {
       throw HandshakeException.judged(
-          CloseReason.PROTOCOL_VIOLATION, peer + " can be nobody's address");
+          CloseReason.PROTOCOL_VIOLATION, peer + " is not a valid address");
     }
   }
 

@@ -44,7 +44,7 @@ final class NoiseComputation {
 
   /** What the peer has said of itself. */
   PeerInfo.Hint said() {
-    return Objects.requireNonNull(theirs, "the peer has not said who it is").hint();
+    return Objects.requireNonNull(theirs, "no peer info received yet").hint();
   }
 
   /** The responder's last word to one that it takes on. */
@@ -84,7 +84,8 @@ final class NoiseComputation {
     theirs = PeerInfo.decode(payload);
     if (!theirs.hint().equals(hint)) {
       throw HandshakeException.judged(
-          CloseReason.PROTOCOL_VIOLATION, "it says " + theirs.hint() + ", and said " + hint);
+          CloseReason.PROTOCOL_VIOLATION,
+          "peer info " + theirs.hint() + " differs from the earlier hint " + hint);
     }
     terms.check(theirs);
     verify(theirs, signed, payload.data("signature"));
@@ -98,7 +99,7 @@ final class NoiseComputation {
     if (kind == REJECTED) {
       throw HandshakeException.refused(verdict.u8("reason"));
     } else if (kind != ACCEPTED) {
-      throw new WireException("a verdict of " + kind + " was found; 0 or 1 would be right");
+      throw new WireException("invalid handshake verdict " + kind + "; expected 0 or 1");
     }
     theirSignature = verdict.data("signature");
   }
@@ -117,7 +118,7 @@ final class NoiseComputation {
     if (!terms.identity().verify(signer.hint().address(), signed, signature)) {
       throw HandshakeException.judged(
           CloseReason.INVALID_CHALLENGE_RESPONSE,
-          "the signature over this handshake is not one of " + signer.hint().address());
+          "invalid handshake signature from " + signer.hint().address());
     }
   }
 

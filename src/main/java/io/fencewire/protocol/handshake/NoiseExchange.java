@@ -82,7 +82,7 @@ final class NoiseExchange implements Handshake {
   @Override
   public @Nullable Taken take(FrameDecoder stream) throws HandshakeException, WireException {
     if (proving || phase == Phase.COMPLETE || phase == Phase.FAILED) {
-      throw new IllegalStateException("the handshake is " + phase + " and takes nothing");
+      throw new IllegalStateException("the handshake is " + phase + " and accepts no message");
     }
     byte[] message = stream.nextBlock(NoiseHandshake.MESSAGE_MAX);
     if (message == null) {
@@ -101,7 +101,8 @@ final class NoiseExchange implements Handshake {
   @Override
   public List<byte[]> goOn(HandshakeComputation.Result result) throws HandshakeException {
     if (!proving) {
-      throw new IllegalStateException("the handshake is " + phase + " and has nothing to prove");
+      throw new IllegalStateException(
+          "the handshake is " + phase + " and has no pending computation");
     }
     proving = false;
     HandshakeException failure = result.failure();
@@ -164,7 +165,7 @@ final class NoiseExchange implements Handshake {
   @Override
   public AuthenticatedPeer proven() {
     if (proven == null) {
-      throw new IllegalStateException("the peer's identity is not proven: " + phase);
+      throw new IllegalStateException("the peer is not authenticated: " + phase);
     }
     return proven;
   }

@@ -37,8 +37,6 @@ public record PrivateProtocol(Ping ping) implements NetworkProtocol {
 
   @Override
   public String tellBlocks(@Nullable BlockLocators blocks, long now) {
-    return blocks == null
-        ? ""
-        : "Pings of this node name no blocks; those of a client of an Aleo network do";
+    return blocks == null ? "" : "cannot advertise blocks: only a client of an Aleo network does";
   }
 }

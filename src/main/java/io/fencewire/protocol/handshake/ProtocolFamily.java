@@ -54,7 +54,7 @@ public enum ProtocolFamily {
   /** What the log calls a network: those bytes, or a digest of them if they are many. */
   String nameOf(Bytes network) {
     return this == ALEO
-        ? "that of a header with SHA-256 " + Bytes.wrap(Sha256.of(network.toArray()))
+        ? "the one with genesis header SHA-256 " + Bytes.wrap(Sha256.of(network.toArray()))
         : network.toString();
   }
 

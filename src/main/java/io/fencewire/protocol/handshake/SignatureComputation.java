@@ -25,7 +25,7 @@ record SignatureComputation(
     if (claim != null && !identity.verify(claim.signer, claim.message.toArray(), claim.signature)) {
       return Result.failed(HandshakeException.judged(
           CloseReason.INVALID_CHALLENGE_RESPONSE,
-          "the signature over our nonce is not one of " + claim.signer));
+          "invalid signature over our nonce from " + claim.signer));
     }
     return Result.of(ours == null ? null : identity.sign(ours.toArray()));
   }

@@ -42,7 +42,7 @@ public final class Ed25519Identity implements SigningIdentity {
   public static Ed25519Identity fromSeed(byte[] seed) {
     if (seed.length != SEED_SIZE) {
       throw new IllegalArgumentException(
-          "an Ed25519 seed has " + SEED_SIZE + " bytes, not " + seed.length);
+          "an Ed25519 seed must have " + SEED_SIZE + " bytes, not " + seed.length);
     }
     return new Ed25519Identity(seed.clone());
   }

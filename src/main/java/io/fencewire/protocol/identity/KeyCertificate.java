@@ -66,8 +66,8 @@ final class KeyCertificate {
   static PeerId check(X509Certificate[] chain, Instant now, SigningIdentity verifier)
       throws CertificateException {
     if (chain.length != 1) {
-      throw new CertificateException("the peer presented " + chain.length
-          + " certificates; one, signed with its own key, would be right");
+      throw new CertificateException(
+          "the peer presented " + chain.length + " certificates; expected one, self-signed");
     }
     X509Certificate certificate = chain[0];
     PeerId peer = keyOf(certificate.getPublicKey());
@@ -75,8 +75,7 @@ final class KeyCertificate {
     if (!certificate.getSigAlgOID().equals(ED25519)
         || !verifier.verify(
             peer, certificate.getTBSCertificate(), Bytes.wrap(certificate.getSignature()))) {
-      throw new CertificateException(
-          "the certificate of " + peer + " is not signed with its own key");
+      throw new CertificateException("the certificate of " + peer + " is not self-signed");
     }
     return peer;
   }
@@ -92,8 +91,8 @@ final class KeyCertificate {
     if (encoded == null
         || encoded.length != prefix + PeerId.SIZE
         || !Arrays.equals(encoded, 0, prefix, KEY_PREFIX, 0, prefix)) {
-      throw new CertificateException("the certificate's key is of the kind " + key.getAlgorithm()
-          + "; Ed25519 would be right");
+      throw new CertificateException(
+          "the certificate's key algorithm is " + key.getAlgorithm() + "; expected Ed25519");
     }
     return PeerId.of(Arrays.copyOfRange(encoded, prefix, encoded.length));
   }
@@ -109,7 +108,7 @@ final class KeyCertificate {
       return (X509Certificate) CertificateFactory.getInstance("X.509")
           .generateCertificate(new ByteArrayInputStream(encoded));
     } catch (IOException e) {
-      throw new CertificateException("a certificate over our own key can't be encoded", e);
+      throw new CertificateException("failed to encode the node's certificate", e);
     }
   }
 }

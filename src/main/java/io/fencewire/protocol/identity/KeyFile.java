@@ -91,12 +91,12 @@ public final class KeyFile {
       return file.load();
     } catch (AccessDeniedException e) {
       IOException refused = file.refused("can't be read, and belongs to '" + Files.getOwner(path)
-          + "': give it to the user as whom the node runs, with chown, or name another with 'key'");
+          + "': chown it to the user that runs the node, or set 'key' to another file");
       refused.initCause(e);
       throw refused;
     } catch (FileSystemException | UnsupportedOperationException e) {
       // Its own message is often no more than the path; the name of its class is what went wrong.
-      throw new IOException("key file " + path + " can't be read or made: " + e, e);
+      throw new IOException("key file " + path + " can't be read or created: " + e, e);
     }
   }
 
@@ -109,7 +109,7 @@ public final class KeyFile {
       throws IOException {
     if (Files.exists(path, NOFOLLOW_LINKS)) {
       throw new KeyFile(path, form, random)
-          .refused("exists and is left as it is: name another file");
+          .refused("already exists and was not overwritten: name another file");
     }
     return loadOrCreate(path, form, random);
   }
@@ -135,7 +135,7 @@ public final class KeyFile {
       System.clearProperty(IN_USE + key);
       throw usedBy(String.valueOf(elsewhere.getMessage()), path);
     } catch (IOException | UnsupportedOperationException noLocksHere) {
-      LOG.debug("no lock can be made beside {}", path, noLocksHere);
+      LOG.debug("Failed to create a lock file next to {}", path, noLocksHere);
     }
     FileChannel held = lock;
     return () -> {
@@ -166,7 +166,7 @@ public final class KeyFile {
 
   private static IOException usedBy(String user, Path path) {
     return new IOException("key file " + path + " is used by " + user + ": two nodes with one key"
-        + " can't connect to each other; give each a file of its own with 'key'");
+        + " can't connect to each other; set 'key' to a separate file for each");
   }
 
   private static final class UsedElsewhere extends IOException {
@@ -183,7 +183,7 @@ public final class KeyFile {
       throw refused("is a directory: name a file, such as " + path.resolve("fencewire.key"));
     }
     if (!attributes.isRegularFile()) {
-      throw refused("is neither a file nor a directory: name a plain file");
+      throw refused("is neither a file nor a directory: name a regular file");
     }
     if (attributes.size() > SIZE_MAX) {
       throw refused(
@@ -199,9 +199,9 @@ public final class KeyFile {
           ? "make it private with 'chmod 600 " + path + "'"
           : "chmod can't change that here, so copy it with 'install -m 600 " + path + " "
               + elsewhere() + "' and name the copy with 'key'";
-      throw refused("can be used by others than its owner ("
+      throw refused("is accessible to other users ("
           + PosixFilePermissions.toString(Files.getPosixFilePermissions(path))
-          + "): " + remedy + ", and think about who may have read it");
+          + "): " + remedy + ", and consider who may have read it");
     }
   }
 
@@ -261,7 +261,7 @@ public final class KeyFile {
     try {
       return TextFileDecoder.loosely(content);
     } catch (IllegalArgumentException noText) {
-      throw refused("is broken in " + noText.getMessage());
+      throw refused("is invalid in " + noText.getMessage());
     }
   }
 
@@ -270,7 +270,7 @@ public final class KeyFile {
     SigningIdentity key = form.read(line, random);
     if (key == null) {
       checkOtherKind(line);
-      throw refused("is broken in line " + number + ": it should be '" + form.line()
+      throw refused("is invalid in line " + number + ": it should be '" + form.line()
           + "' or a # comment" + InvisibleCharacters.hint(line));
     }
     if (before != null) {
@@ -297,14 +297,15 @@ public final class KeyFile {
    */
   private void create() throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw refused("can't be made: there is no directory " + directory + "; make that first");
+      throw refused("can't be created: there is no directory " + directory + "; create it first");
     }
     Path draft = directory.resolve("." + path.getFileName() + "." + random.nextLong() + ".draft");
     makePrivate(draft);
     try {
       if (isPosix() && !isPrivate(draft)) {
-        throw refused("can't be made: others can use every file in " + directory + ", and chmod"
-            + " can't change that; name a file elsewhere with 'key', such as " + elsewhere());
+        throw refused(
+            "can't be created: other users can access every file in " + directory + ", and chmod"
+                + " can't change that; name a file elsewhere with 'key', such as " + elsewhere());
       }
       write(draft, text(form.draw(random)).getBytes(StandardCharsets.UTF_8));
       name(draft);
@@ -320,7 +321,7 @@ public final class KeyFile {
     } catch (FileSystemException | ReadOnlyFileSystemException e) {
       String reason = e instanceof FileSystemException named ? named.getReason() : null;
       String why = reason == null ? e.getClass().getSimpleName() : reason;
-      IOException refused = refused("can't be made in " + directory + " (" + why
+      IOException refused = refused("can't be created in " + directory + " (" + why
           + "): name a file elsewhere with 'key', such as " + elsewhere());
       refused.initCause(e);
       throw refused;
@@ -345,7 +346,7 @@ public final class KeyFile {
     try {
       Files.createLink(path, draft);
     } catch (FileAlreadyExistsException made) {
-      LOG.debug("{} was made by another process", path, made);
+      LOG.debug("Key file {} was created by another process", path, made);
     } catch (FileSystemException | UnsupportedOperationException noLinksHere) {
       rename(draft);
     }
@@ -374,12 +375,13 @@ public final class KeyFile {
     try {
       channel.lock();
     } catch (IOException | UnsupportedOperationException noLocksHere) {
-      LOG.debug("{} is made without a lock", path, noLocksHere);
+      LOG.debug("Creating key file {} without a lock", path, noLocksHere);
     }
   }
 
   private String text(String key) {
-    SigningIdentity identity = Objects.requireNonNull(form.read(key, random), "a new key is one");
+    SigningIdentity identity =
+        Objects.requireNonNull(form.read(key, random), "a generated key must be valid");
     return """
         # The private key of a Fencewire node. Whoever has it can pose as the node: keep it secret.
         # The identity it gives, which is no secret: %s

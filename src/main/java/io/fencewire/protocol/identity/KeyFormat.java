@@ -22,7 +22,7 @@ public interface KeyFormat {
 
   /** A new identity, which is kept nowhere. */
   default SigningIdentity create(SecureRandom random) {
-    return Objects.requireNonNull(read(draw(random), random), "a new key is one");
+    return Objects.requireNonNull(read(draw(random), random), "a generated key must be valid");
   }
 
   /** The identity that a line gives; null if it is no line of this kind. */

@@ -80,8 +80,8 @@ public final class StartCounter {
       }
     }
     LOG.warn(
-        "the start number can't be saved, so the clock orders this node's messages across restarts;"
-            + " make the folder of the key or of peers.book writable: {}",
+        "Failed to save the start number, so the clock orders this node's messages across restarts;"
+            + " make the directory of the key or of peers.book writable: {}",
         problems);
   }
 
@@ -100,7 +100,7 @@ public final class StartCounter {
       return -1;
     } catch (IOException | IllegalArgumentException unreadable) {
       LOG.warn(
-          "{} can't be read ({}), so this start is numbered by the clock",
+          "Failed to read the start counter {} ({}), so this start is numbered by the clock",
           file,
           unreadable.getMessage());
     }

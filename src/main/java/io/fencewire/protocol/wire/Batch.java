@@ -64,12 +64,12 @@ public final class Batch implements WireMessage {
     if (!isNumber(number) || !isNumber(first) || count < 1 || count > MESSAGES_MAX) {
       throw new WireException(String.format(
               Locale.ROOT,
-              "batch %d has %d messages from number %d on; 1 to %d, all numbers",
+              "batch %d has %d messages from number %d on; expected 1 to %d, all numbers",
               number,
               count,
               first,
               MESSAGES_MAX)
-          + " from 1 to " + LogRange.NUMBER_MAX + ", would be right");
+          + " from 1 to " + LogRange.NUMBER_MAX);
     }
     this.begin = bytes.length - in.remaining();
     this.ends = new int[count];

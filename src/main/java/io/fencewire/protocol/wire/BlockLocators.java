@@ -143,8 +143,8 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
     Set<Bytes> hashes = new HashSet<>();
     for (Locator locator : locators) {
       if (!hashes.add(locator.hash())) {
-        throw new IllegalArgumentException("block hash %s is twice in the %s; once would be right"
-            .formatted(locator.hash(), field));
+        throw new IllegalArgumentException(
+            "block hash %s occurs twice in the %s; expected once".formatted(locator.hash(), field));
       }
     }
   }
@@ -160,7 +160,7 @@ public record BlockLocators(List<Locator> recents, List<Locator> checkpoints) {
       if (index >= 0 && index < recents.size() && !recents.get((int) index).equals(checkpoint)) {
         throw new IllegalArgumentException(String.format(
             Locale.ROOT,
-            "the recents and the checkpoints have different hashes at height %d; one would be right",
+            "the recents and the checkpoints have different hashes at height %d; expected the same",
             checkpoint.height()));
       }
     }

@@ -26,10 +26,7 @@ public record BlockRequest(long start, long end) implements WireMessage {
     FieldRangeCheck.u32(end, "end");
     if (start >= end) {
       throw new IllegalArgumentException(String.format(
-          Locale.ROOT,
-          "start is %d and end is %d; a start before the end would be right",
-          start,
-          end));
+          Locale.ROOT, "start is %d and end is %d; expected start < end", start, end));
     }
   }
 }

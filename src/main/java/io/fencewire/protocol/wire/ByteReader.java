@@ -126,7 +126,7 @@ public final class ByteReader {
     if (remaining() > 0) {
       throw new WireException(String.format(
           Locale.ROOT,
-          "%d bytes are left over behind its end at byte %d of the body; none would be right",
+          "%d unexpected trailing bytes at byte %d of the body",
           remaining(),
           at - from));
     }
@@ -135,7 +135,7 @@ public final class ByteReader {
   private WireException wrong(int back, String field, String found, String right) {
     return new WireException(String.format(
         Locale.ROOT,
-        "%s at byte %d of the body %s; %s would be right",
+        "%s at byte %d of the body %s; expected %s",
         field,
         at - from - back,
         found,

@@ -32,7 +32,7 @@ public record Disconnect(int code, int port) implements WireMessage {
   static Disconnect decodeLonger(ByteReader in) throws WireException {
     Disconnect disconnect = decode(in);
     if (disconnect.code > LAST_REASON) {
-      in.bytes(in.remaining(), "what follows the code");
+      in.bytes(in.remaining(), "trailing bytes");
     }
     return disconnect;
   }

@@ -36,7 +36,7 @@ final class FieldRangeCheck {
     if (value < min || value > max) {
       throw new IllegalArgumentException(String.format(
           Locale.ROOT,
-          "%s is %d; %s would be right",
+          "%s is %d; expected %s",
           field,
           value,
           min == max ? min : min + " to " + max));

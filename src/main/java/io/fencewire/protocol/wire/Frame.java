@@ -39,8 +39,7 @@ public final class Frame {
     int id = frame.u16("message id");
     MessageType type = MessageType.ofId(id);
     if (type == null) {
-      throw new WireException(
-          "the message id " + id + " was found; " + MessageType.IDS + " would be right");
+      throw new WireException("the message id " + id + " was found; expected " + MessageType.IDS);
     }
     return decode(type, frame);
   }

@@ -126,7 +126,7 @@ public final class FrameDecoder {
     }
     long length = little(start, Integer.BYTES);
     if (length < Short.BYTES) {
-      throw refused("a length of " + length + " was found", "at least 2, for the message id,");
+      throw refused("a length of " + length + " was found", "at least 2, for the message id");
     }
     if (buffered() < Frame.HEADER) {
       return null;
@@ -182,7 +182,7 @@ public final class FrameDecoder {
 
   private String sentence(String found, String right) {
     return String.format(
-        Locale.ROOT, "%s at byte %d of the stream; %s would be right", found, position, right);
+        Locale.ROOT, "%s at byte %d of the stream; expected %s", found, position, right);
   }
 
   private long little(int index, int count) {

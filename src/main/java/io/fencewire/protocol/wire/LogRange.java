@@ -25,8 +25,8 @@ public record LogRange(LogId log, long from, long to) {
   /** Checks that there is at least one. */
   public LogRange {
     if (from < 1 || to < from || to > NUMBER_MAX) {
-      throw new IllegalArgumentException("a range of batches goes from 1 or more upwards, to "
-          + NUMBER_MAX + " at most, not from " + from + " to " + to);
+      throw new IllegalArgumentException("a range of batches must ascend within 1 to " + NUMBER_MAX
+          + ", not from " + from + " to " + to);
     }
   }
 

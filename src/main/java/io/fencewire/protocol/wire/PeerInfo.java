@@ -49,8 +49,8 @@ public record PeerInfo(Hint hint, Bytes genesis, Bytes restrictionsId) {
       ByteReader in = new ByteReader(payload, 0, payload.length);
       int mode = in.u8("mode");
       if (mode != MODE) {
-        throw new WireException("mode " + mode
-            + " of the handshake was found; 1, for connections of peers, would be right");
+        throw new WireException(
+            "mode " + mode + " of the handshake was found; expected 1, for peer connections");
       }
       return decode(in);
     }

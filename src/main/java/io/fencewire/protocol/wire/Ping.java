@@ -28,7 +28,7 @@ public record Ping(
       FieldRangeCheck.u32(oldest, "oldest block");
       if (locators == null) {
         throw new IllegalArgumentException(
-            "the oldest block is " + oldest + " without block locators; none would be right");
+            "the oldest block is " + oldest + " without block locators; expected none");
       }
     }
   }

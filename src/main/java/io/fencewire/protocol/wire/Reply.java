@@ -14,7 +14,7 @@ public record Reply(long id, @Nullable Failure failure, Bytes body) implements W
   /** Checks that it can travel. */
   public Reply {
     FieldRangeCheck.u32(id, "the id of a request");
-    FieldRangeCheck.check(body.size(), 0, WireLimits.PRIVATE_BODY_MAX, "the length of an answer");
+    FieldRangeCheck.check(body.size(), 0, WireLimits.PRIVATE_BODY_MAX, "the length of a reply");
     StreamReset.checkTold(failure);
   }
 

@@ -12,7 +12,7 @@ public record Request(long id, long call, long patience, String topic, Bytes bod
   /** Checks that it can travel. */
   public Request {
     FieldRangeCheck.u32(id, "the id of a request");
-    FieldRangeCheck.check(patience, 1, FieldRangeCheck.U32_MAX, "the patience for a request");
+    FieldRangeCheck.check(patience, 1, FieldRangeCheck.U32_MAX, "the timeout of a request");
     TopicMessage.check(topic);
     FieldRangeCheck.check(body.size(), 0, WireLimits.PRIVATE_BODY_MAX, "the length of a request");
   }

@@ -10,8 +10,8 @@ public record StreamCredit(long id, long taken, long room) implements WireMessag
   /** Checks that it can travel. */
   public StreamCredit {
     FieldRangeCheck.u32(id, "the id of a stream");
-    FieldRangeCheck.check(taken, 0, Long.MAX_VALUE / 2, "the number of bytes taken");
-    FieldRangeCheck.u32(room, "the room of a stream");
+    FieldRangeCheck.check(taken, 0, Long.MAX_VALUE / 2, "the number of bytes consumed");
+    FieldRangeCheck.u32(room, "the window of a stream");
   }
 
   @Override

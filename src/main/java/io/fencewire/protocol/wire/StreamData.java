@@ -18,7 +18,7 @@ public record StreamData(long id, boolean last, Bytes body) implements WireMessa
   /** Checks that it can travel. */
   public StreamData {
     FieldRangeCheck.u32(id, "the id of a stream");
-    FieldRangeCheck.check(body.size(), 0, BODY_MAX, "the length of a piece");
+    FieldRangeCheck.check(body.size(), 0, BODY_MAX, "the length of a chunk");
   }
 
   @Override

@@ -30,14 +30,14 @@ public record StreamReset(long id, Failure failure, long code) implements WireMe
   static void checkTold(@Nullable Failure failure) {
     if (failure != null && failure.code() == 0) {
       throw new IllegalArgumentException(
-          "a peer is told REFUSED, NO_HANDLER or BUSY, not " + failure);
+          "the failure sent to a peer must be REFUSED, NO_HANDLER or BUSY, not " + failure);
     }
   }
 
   static Failure failure(int code) throws WireException {
     Failure failure = Failure.ofCode(code);
     if (failure == null) {
-      throw new WireException("the failure is " + code + "; 1 to 3 would be right");
+      throw new WireException("the failure is " + code + "; expected 1 to 3");
     }
     return failure;
   }

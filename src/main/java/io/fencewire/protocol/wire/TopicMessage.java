@@ -43,8 +43,8 @@ public final class TopicMessage {
   public static WireMessage of(String topic, Bytes body) {
     check(topic);
     if (body.size() > WireLimits.PRIVATE_BODY_MAX) {
-      throw new IllegalArgumentException(
-          "an item has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not " + body.size());
+      throw new IllegalArgumentException("an item must have at most " + WireLimits.PRIVATE_BODY_MAX
+          + " bytes, not " + body.size());
     }
     return switch (topic) {
       case TRANSACTIONS -> new UnconfirmedTransaction(transactionId(body), body);
@@ -62,16 +62,16 @@ public final class TopicMessage {
    */
   public static void check(String topic) {
     if (topic == null) {
-      throw new IllegalArgumentException("null is no topic; 1 to 255 bytes of UTF-8 are one");
+      throw new IllegalArgumentException("topic must not be null");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(topic)) {
       throw new IllegalArgumentException(
-          "a topic is well-formed Unicode; this one holds half of a surrogate pair");
+          "a topic must be well-formed Unicode; this one contains half of a surrogate pair");
     }
     int length = topic.getBytes(StandardCharsets.UTF_8).length;
     if (length < 1 || length > TOPIC_MAX) {
       throw new IllegalArgumentException(
-          "a topic has 1 to " + TOPIC_MAX + " bytes of UTF-8, not " + length);
+          "a topic must have 1 to " + TOPIC_MAX + " bytes of UTF-8, not " + length);
     }
   }
 
@@ -87,7 +87,7 @@ public final class TopicMessage {
     String topic = new String(utf8, StandardCharsets.UTF_8);
     // a malformed byte was replaced while reading, and comes back as another
     if (utf8.length == 0 || !Arrays.equals(topic.getBytes(StandardCharsets.UTF_8), utf8)) {
-      throw new WireException("a topic is 1 to 255 bytes of well-formed UTF-8");
+      throw new WireException("a topic must be 1 to 255 bytes of well-formed UTF-8");
     }
     return topic;
   }

@@ -188,11 +188,12 @@ public final class ConnectionRequests {
     line.removeIf(one -> one.isLate(now));
     for (Asked one : unanswered) {
       askedBytes -= one.what.size();
-      one.what.asker.accept(Answer.failed(Failure.TIMEOUT, "the peer did not answer in time"));
+      one.what.asker.accept(
+          Answer.failed(Failure.TIMEOUT, "the request timed out waiting for the peer's reply"));
     }
     for (Waiting one : unsent) {
       one.asker.accept(Answer.failed(
-          Failure.BUSY, "it waited behind other requests to this peer until its time was over"));
+          Failure.BUSY, "the request timed out in the queue behind other requests to this peer"));
     }
   }
 

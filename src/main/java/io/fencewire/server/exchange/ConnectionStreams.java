@@ -92,11 +92,11 @@ public final class ConnectionStreams {
       bytes += data.body().size();
       ended |= data.last();
       return late
-          ? "stream data behind the last was found; none would be right"
+          ? "received stream data after the end of the stream"
           : bytes > room
               ? String.format(
                   Locale.ROOT,
-                  "%d bytes of a stream were found; at most %d would be right",
+                  "received %d bytes of a stream; the window allows at most %d",
                   bytes,
                   room)
               : "";
@@ -124,12 +124,12 @@ public final class ConnectionStreams {
     private void check(WireMessage message) throws WireException {
       if (end == null) {
         throw new WireException(message.type()
-            + " was found before the stream was taken; a reset alone would be right");
+            + " was received before the stream was accepted; only a reset is allowed");
       }
       if (message instanceof StreamCredit credit && credit.taken() > left) {
         throw new WireException(String.format(
             Locale.ROOT,
-            "%d bytes of a stream were taken; at most %d have left",
+            "the peer acknowledged %d bytes of a stream; only %d were sent",
             credit.taken(),
             left));
       }
@@ -221,8 +221,8 @@ public final class ConnectionStreams {
   public boolean opened(StreamOpen open) throws WireException {
     boolean isTheirs = (open.id() % 2 == 0) == dialled;
     if (!isTheirs || open.id() <= lastOfPeer) {
-      throw new WireException("a stream with the number " + open.id()
-          + " was opened; the next one of the peer's own would be right");
+      throw new WireException(
+          "stream " + open.id() + " was opened out of order; expected the peer's next stream id");
     }
     lastOfPeer = open.id();
     Stream next = new Stream(false, open.topic(), null);
@@ -239,8 +239,8 @@ public final class ConnectionStreams {
 
   private void refused(long id) throws WireException {
     if (words.size() >= WORDS_MAX) {
-      throw new WireException(WORDS_MAX + " streams were refused and none of it was read;"
-          + " to wait for the answers would be right");
+      throw new WireException(
+          WORDS_MAX + " streams were refused," + " and the peer has not read the refusals");
     }
     words.add(new StreamReset(id, Failure.BUSY, 0));
   }

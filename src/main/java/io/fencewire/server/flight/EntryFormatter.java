@@ -32,14 +32,14 @@ public final class EntryFormatter {
     if (note instanceof Leased leased) {
       String role = leased.role().word();
       return leased.holder().isEmpty()
-          ? "nobody looks after it as " + role
-          : leased.holder() + " looks after it, under lease " + leased.lease().number();
+          ? "no instance holds it for role " + role
+          : leased.holder() + " holds it, under lease " + leased.lease().number();
     }
     if (note instanceof Prepared prepared) {
       return prepared.role().word() + " is prepared";
     }
     if (note instanceof Ended end) {
-      return (end.announced() ? "announced as disconnected: " : "over without having been live: ")
+      return (end.announced() ? "announced as disconnected: " : "closed before it was live: ")
           + EnumNames.of(end.reason()) + " by " + EnumNames.of(end.origin()) + because(end.why());
     }
     if (note instanceof Commanded command) {
@@ -58,7 +58,7 @@ public final class EntryFormatter {
 
   private static String timer(FlightEntry entry, Timed timed) {
     return switch (timed.timing()) {
-      case ARMED -> "timer armed for in " + millis(timed.due() - entry.at());
+      case ARMED -> "timer armed, due in " + millis(timed.due() - entry.at());
       case FIRED -> "timer fired, " + millis(entry.at() - timed.due()) + " late";
       case CANCELLED -> "timer cancelled";
     };

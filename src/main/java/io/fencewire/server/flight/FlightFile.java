@@ -44,7 +44,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
       String text = TextFileDecoder.of(Files.readAllBytes(file));
       return text.indexOf('\n') < 0 ? text.replace('\r', '\n') : text;
     } catch (IllegalArgumentException wrong) {
-      throw new IOException(file + " is no text in UTF-8: " + wrong.getMessage(), wrong);
+      throw new IOException(file + " is not valid UTF-8: " + wrong.getMessage(), wrong);
     }
   }
 
@@ -90,7 +90,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
         endRecord();
         header = next;
       } else if (header == null) {
-        throw new IllegalArgumentException("this is no flight record: a first line names \""
+        throw new IllegalArgumentException("not a flight record: the first line must contain \""
             + FlightFormatter.VERSION_KEY + "\": " + FlightFormatter.VERSION);
       } else {
         entries.add(FlightParser.entry(line));

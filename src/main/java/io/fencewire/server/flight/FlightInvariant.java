@@ -93,12 +93,12 @@ public enum FlightInvariant {
     ConnectionTrace course = past.course(entry);
     boolean over = course.isEnded() || course.isAtLeast(ConnectionState.CLOSING);
     if (executed(entry) != null && over) {
-      return "a command was executed after the end";
+      return "a command was executed after the close";
     }
     return entry.note() instanceof Timed timed
             && timed.timing() != Timing.CANCELLED
             && course.isAtLeast(ConnectionState.CLOSED)
-        ? "a timer was " + EnumNames.of(timed.timing()) + " after the end"
+        ? "a timer was " + EnumNames.of(timed.timing()) + " after the close"
         : null;
   }
 
@@ -112,8 +112,7 @@ public enum FlightInvariant {
   private static @Nullable String oldLease(FlightEntry entry, TraceState past) {
     Commanded command = executed(entry);
     return command != null && !past.course(entry).honours(command.lease())
-        ? "a command was executed under lease " + command.lease().number()
-            + ", which is not in force"
+        ? "a command was executed under lease " + command.lease().number() + ", which is stale"
         : null;
   }
 
@@ -154,7 +153,7 @@ public enum FlightInvariant {
 
   private static @Nullable String endedTwice(FlightEntry entry, TraceState past) {
     return entry.note() instanceof Ended && past.course(entry).isEnded()
-        ? "its end was told again"
+        ? "its close was announced again"
         : null;
   }
 

@@ -42,7 +42,7 @@ final class FlightParser {
     try {
       return new JsonObject(line);
     } catch (DecodeException | ClassCastException noObject) {
-      throw new IllegalArgumentException("this is no JSON object"
+      throw new IllegalArgumentException("not a JSON object"
           + InvisibleCharacters.hint(line.substring(0, Math.min(1, line.length()))));
     }
   }
@@ -59,7 +59,7 @@ final class FlightParser {
           + " reads version " + FlightFormatter.VERSION);
     }
     if (!(json.getValue("dropped") instanceof JsonObject dropped)) {
-      throw new IllegalArgumentException("dropped is missing, or no object");
+      throw new IllegalArgumentException("dropped is missing, or not an object");
     }
     Map<FlightCategory, Long> lanes = new EnumMap<>(FlightCategory.class);
     for (FlightCategory lane : FlightCategory.values()) {
@@ -107,8 +107,8 @@ final class FlightParser {
       case "armed", "fired", "cancelled" ->
         new Timed(word(json, "what", Timing.class), number(json, "due"));
       default ->
-        throw new IllegalArgumentException("nothing is known that is called '" + what
-            + "'; a newer version may have written this");
+        throw new IllegalArgumentException(
+            "unknown event '" + what + "'; a newer version may have written this");
     };
   }
 
@@ -150,15 +150,15 @@ final class FlightParser {
     return Arrays.stream(type.getEnumConstants())
         .filter(constant -> EnumNames.of(constant).equals(said))
         .findAny()
-        .orElseThrow(() ->
-            new IllegalArgumentException(key + " = '" + said + "' is no " + type.getSimpleName()));
+        .orElseThrow(() -> new IllegalArgumentException(
+            key + " = '" + said + "' is not a valid " + type.getSimpleName()));
   }
 
   private static String text(JsonObject json, String key) {
     if (json.getValue(key) instanceof String text) {
       return text;
     }
-    throw new IllegalArgumentException(key + " is missing, or no text");
+    throw new IllegalArgumentException(key + " is missing, or not a string");
   }
 
   private static long number(JsonObject json, String key) {
@@ -166,6 +166,6 @@ final class FlightParser {
     if (value instanceof Long || value instanceof Integer) {
       return ((Number) value).longValue();
     }
-    throw new IllegalArgumentException(key + " is missing, or no whole number");
+    throw new IllegalArgumentException(key + " is missing, or not an integer");
   }
 }

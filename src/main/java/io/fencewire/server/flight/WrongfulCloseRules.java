@@ -59,7 +59,7 @@ final class WrongfulCloseRules {
       case PEER, SOCKET -> Optional.empty();
       case COMMAND ->
         isByCommand(end) && !course.isCloseCommanded()
-            ? Optional.of("no command to close it, with its token, was carried out")
+            ? Optional.of("no close command with its token was executed")
             : Optional.empty();
       case SERVER -> objectionToJudgement(end, course);
     };
@@ -68,7 +68,7 @@ final class WrongfulCloseRules {
   private static Optional<String> objectionToJudgement(Ended end, ConnectionTrace course) {
     if (!JUDGED.contains(end.reason())) {
       return Optional.of(
-          end.reason() + " is no reason for a server to close a connection that is LIVE");
+          end.reason() + " is not a valid reason for a server to close a LIVE connection");
     }
     boolean blamed = LATENESS.contains(end.reason());
     return blamed && course.firedLateNanos() > LATE_NANOS

@@ -74,8 +74,8 @@ public final class SocketDialer {
     }
     Future<NetSocket> dialled = Future.failedFuture(
         address.zone().isEmpty()
-            ? "no network here has link-local addresses"
-            : "no network here with link-local addresses is called " + address.zone());
+            ? "no network interface has a link-local address"
+            : "no network interface with a link-local address is named " + address.zone());
     for (NetworkInterface link : links(address.zone())) {
       dialled = dialled.recover(failure -> dial(client, ip, link, address.port()));
     }

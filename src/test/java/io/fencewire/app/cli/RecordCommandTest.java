@@ -48,7 +48,7 @@ class RecordCommandTest {
         .contains("dialled " + nodes.betaAddress(), "close rotation for " + last + ": written");
     assertThat(told)
         .contains(
-            "announced as disconnected: rotation by command (asked for)",
+            "announced as disconnected: rotation by command (requested)",
             "send batch for " + last + ": written");
     assertThat(told.lines().filter(line -> line.matches(".* send batch for .*: (stale|closing)")))
         .hasSize(ROTATIONS);

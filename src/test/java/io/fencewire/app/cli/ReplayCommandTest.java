@@ -147,7 +147,7 @@ class ReplayCommandTest {
     lines.add(2, "nonsense");
     CommandRun wrong = run(file());
     assertThat(wrong.code()).isEqualTo(2);
-    assertThat(wrong.err()).contains("line 3: this is no JSON object").hasLineCount(1);
+    assertThat(wrong.err()).contains("line 3: not a JSON object").hasLineCount(1);
     CommandRun absent = run(folder.resolve("none"));
     assertThat(absent.code()).isEqualTo(2);
     assertThat(absent.err()).contains("there is no file");

@@ -61,7 +61,7 @@ class AdvertisedBlocksTest {
     blocks.tell(MANY, 0);
     Bytes other = Bytes.parse("cd".repeat(32));
     assertThat(blocks.tell(SampleChain.upTo(5, other), SECOND))
-        .isEqualTo("the block of height 0 is %s; %s, the first one of this network, would be right"
+        .isEqualTo("the block of height 0 is %s; expected %s, the genesis block of this network"
             .formatted(other, FIRST));
     assertThat(blocks.ping(SECOND).locators()).isEqualTo(MANY);
     assertThat(blocks.ping(60 * SECOND).locators()).as("told at 0").isEqualTo(ONE);
@@ -72,9 +72,8 @@ class AdvertisedBlocksTest {
     int size = Frame.encode(new Ping(33, NodeType.CLIENT, MANY)).length;
     assertThat(blocks(ALEO, NodeType.CLIENT, size).tell(MANY, 0)).isEmpty();
     assertThat(blocks(ALEO, NodeType.CLIENT, size - 1).tell(MANY, 0))
-        .isEqualTo("a Ping with these blocks has %d bytes; at most %d, which server.queue allows,"
-                .formatted(size - 4, size - 5)
-            + " would be right");
+        .isEqualTo("a Ping with these blocks has %d bytes; the limit is %d (server.queue)"
+            .formatted(size - 4, size - 5));
     BlockLocators endless = SampleChain.upTo(300_000_000, FIRST);
     assertThat(blocks(ALEO, NodeType.CLIENT, 1 << 30).tell(endless, 0)).contains("1048576");
   }
@@ -85,7 +84,8 @@ class AdvertisedBlocksTest {
       blocks(ALEO, NodeType.PROVER, QUEUE),
       blocks(NetworkParameters.ofPrivate("ours"), NodeType.CLIENT, QUEUE)
     }) {
-      assertThat(none.tell(MANY, 0)).contains("name no blocks", "a client of an Aleo network");
+      assertThat(none.tell(MANY, 0))
+          .contains("cannot advertise blocks", "a client of an Aleo network");
       assertThat(none.ping(0).locators()).isNull();
     }
   }

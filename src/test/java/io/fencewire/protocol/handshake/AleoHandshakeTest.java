@@ -73,7 +73,7 @@ class AleoHandshakeTest {
     NetworkParameters other = new NetworkParameters(
         "other", ProtocolFamily.ALEO, Bytes.of(header), TESTNET.restrictionsId(), null);
     HandshakePair pair = pair(TESTNET, NodeType.CLIENT, other, NodeType.CLIENT);
-    assertRefused(pair, CloseReason.OTHER_NETWORK, "header with SHA-256 ");
+    assertRefused(pair, CloseReason.OTHER_NETWORK, "genesis header SHA-256 ");
   }
 
   @ParameterizedTest

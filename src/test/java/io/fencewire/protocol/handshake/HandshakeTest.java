@@ -118,7 +118,7 @@ class HandshakeTest {
       assertThat(side.isProven()).isFalse();
       assertThatIllegalStateException()
           .isThrownBy(side::proven)
-          .withMessageContaining("not proven");
+          .withMessageContaining("not authenticated");
     }
     tell(initiator, toInitiator.get(1));
     tell(responder, toResponder.get(1));

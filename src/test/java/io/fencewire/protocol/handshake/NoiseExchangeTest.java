@@ -205,7 +205,8 @@ class NoiseExchangeTest {
     HandshakePair pair =
         pair(terms(Impostor.turningInto(BOB), NodeType.CLIENT), OURS).run();
     assertThat(reason(pair, pair.responder)).isEqualTo(CloseReason.PROTOCOL_VIOLATION);
-    assertThat(pair.failureOf(pair.responder)).hasMessageContaining("it says");
+    assertThat(pair.failureOf(pair.responder))
+        .hasMessageContaining("differs from the earlier hint");
     assertThat(pair.failureOf(pair.initiator)).as("and hears so").isNotNull();
   }
 

@@ -151,7 +151,7 @@ class Ed25519IdentityTest {
   void aSeedOfAnotherLengthIsRefused(int length) {
     assertThatThrownBy(() -> Ed25519Identity.fromSeed(new byte[length]))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("an Ed25519 seed has 32 bytes, not " + length);
+        .hasMessage("an Ed25519 seed must have 32 bytes, not " + length);
   }
 
   @Test

@@ -129,14 +129,14 @@ class KeyFileTest {
       value = {
         "''|holds no key: one line must be 'fencewire-ed25519 <64 hexadecimal digits>'",
         "'# only a comment'|holds no key",
-        "'# it is next\nfencewire-ed25519 9d61b19d'|is broken in line 2",
-        "'fencewire-ed25519'|is broken in line 1",
-        "'" + SEED + "'|is broken in line 1",
-        "'ed25519 " + SEED + "'|is broken in line 1",
-        "'" + LINE + "00'|is broken in line 1",
-        "'" + LINE + " # mine'|is broken in line 1",
+        "'# it is next\nfencewire-ed25519 9d61b19d'|is invalid in line 2",
+        "'fencewire-ed25519'|is invalid in line 1",
+        "'" + SEED + "'|is invalid in line 1",
+        "'ed25519 " + SEED + "'|is invalid in line 1",
+        "'" + LINE + "00'|is invalid in line 1",
+        "'" + LINE + " # mine'|is invalid in line 1",
         "'fencewire-ed25519 zz61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60'"
-            + "|is broken in line 1",
+            + "|is invalid in line 1",
         "'" + LINE + "\u200b'|or a # comment; it has U+200B (ZERO WIDTH SPACE)",
         "'\"" + LINE + "\"'|or a # comment; it has quotes around it",
         "'" + LINE + "\n\n" + LINE + "'|has a second key in line 3",
@@ -152,7 +152,7 @@ class KeyFileTest {
   void bytesThatAreNoTextAreRefused() throws IOException {
     write("");
     Files.write(path, new byte[] {(byte) 0xff, 0, (byte) 0xfe, 10});
-    refusedWith("is broken in line 1");
+    refusedWith("is invalid in line 1");
   }
 
   @Test
@@ -166,7 +166,7 @@ class KeyFileTest {
   void aFileThatOthersCanUseIsRefused(String permissions) throws IOException {
     write(LINE);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
-    refusedWith("can be used by others than its owner (" + permissions + "): make it private with"
+    refusedWith("is accessible to other users (" + permissions + "): make it private with"
         + " 'chmod 600 " + path + "'");
     assertThat(permissions()).isEqualTo(permissions);
   }
@@ -214,7 +214,7 @@ class KeyFileTest {
   @Test
   void whereEveryFileIsEverybodysNoKeyIsMadeAndAnotherPlaceIsNamed() throws IOException {
     path = OddDrive.at(directory, OddDrive.Oddity.ALL_MAY_ALL).resolve("node.key");
-    refusedWith("can't be made: others can use every file in " + directory
+    refusedWith("can't be created: other users can access every file in " + directory
         + ", and chmod can't change that; name a file elsewhere with 'key', such as "
         + System.getProperty("user.home") + "/fencewire.key");
     assertThat(listing()).isEmpty();
@@ -224,7 +224,7 @@ class KeyFileTest {
   void whereChmodHasNoEffectItIsNotAdvised() throws IOException {
     write(LINE);
     path = OddDrive.at(directory, OddDrive.Oddity.ALL_MAY_ALL).resolve("node.key");
-    refusedWith("can be used by others than its owner (rwxrwxrwx): chmod can't change that here, so"
+    refusedWith("is accessible to other users (rwxrwxrwx): chmod can't change that here, so"
         + " copy it with 'install -m 600 " + path + " " + System.getProperty("user.home")
         + "/fencewire.key' and name the copy with 'key'");
   }
@@ -234,7 +234,7 @@ class KeyFileTest {
     write(LINE);
     String owner = Files.getOwner(path).toString();
     path = OddDrive.at(directory, OddDrive.Oddity.FILES_OF_OTHERS).resolve("node.key");
-    refusedWith("can't be read, and belongs to '" + owner + "': give it to the user");
+    refusedWith("can't be read, and belongs to '" + owner + "': chown it to the user");
   }
 
   /** Root may write everywhere but here. */
@@ -242,7 +242,7 @@ class KeyFileTest {
   void aFolderWhereNothingCanBeMadeIsNamedAndAnotherPlace() {
     path = Path.of("/proc/self/node.key");
     assumeThat(path.getParent()).exists();
-    refusedWith("can't be made in /proc/self (NoSuchFileException): name a file elsewhere");
+    refusedWith("can't be created in /proc/self (NoSuchFileException): name a file elsewhere");
   }
 
   @Test

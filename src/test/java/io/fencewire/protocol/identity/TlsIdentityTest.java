@@ -77,21 +77,21 @@ class TlsIdentityTest {
   void aCertificateWithAWrongSignatureIsRefused() {
     assertThatThrownBy(() -> check(Certificates.forged(ALICE)))
         .isInstanceOf(CertificateException.class)
-        .hasMessageContaining("not signed with its own key");
+        .hasMessageContaining("not self-signed");
   }
 
   @Test
   void aCertificateThatAnotherKeyHasSignedIsRefused() {
     assertThatThrownBy(() -> check(Certificates.signedBy(BOB, ALICE)))
         .isInstanceOf(CertificateException.class)
-        .hasMessageContaining("not signed with its own key");
+        .hasMessageContaining("not self-signed");
   }
 
   @Test
   void aCertificateOverAnRsaKeyIsRefused() {
     assertThatThrownBy(() -> check(Certificates.rsa()))
         .isInstanceOf(CertificateException.class)
-        .hasMessageContaining("RSA; Ed25519 would be right");
+        .hasMessageContaining("RSA; expected Ed25519");
   }
 
   @Test

@@ -31,10 +31,10 @@ class BlockLocatorsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, 100, 0, number of recents is 101; 1 to 100",
-    "1, 50, 0, number of recents up to 50 is 50; 51",
-    "2, 100, 0, number of recents up to 100 is 99; 100",
-    "9800, 9899, 10000, last height of the recents is 9899; 9900 to 4294967295",
+    "0, 100, 0, number of recents is 101; expected 1 to 100",
+    "1, 50, 0, number of recents up to 50 is 50; expected 51",
+    "2, 100, 0, number of recents up to 100 is 99; expected 100",
+    "9800, 9899, 10000, last height of the recents is 9899; expected 9900 to 4294967295",
   })
   void theHeightsMustFit(long first, long last, long checkpoint, String problem) {
     refused(recents(first, last), checkpoints(checkpoint), problem);
@@ -44,7 +44,7 @@ class BlockLocatorsTest {
   void recentsFollowEachOther() {
     List<Locator> recents = new ArrayList<>(recents(0, 5));
     recents.set(2, at(3));
-    refused(recents, checkpoints(0), "the height of recent 2 is 3; 2 would be right");
+    refused(recents, checkpoints(0), "the height of recent 2 is 3; expected 2");
   }
 
   @Test
@@ -55,8 +55,8 @@ class BlockLocatorsTest {
 
   @Test
   void checkpointsBeginAtZeroAndSkipNone() {
-    refused(recents(20_000, 20_099), List.of(at(10_000)), "checkpoint 0 is 10000; 0 would");
-    refused(recents(20_000, 20_099), List.of(at(0), at(20_000)), "checkpoint 1 is 20000; 10000");
+    refused(recents(20_000, 20_099), List.of(at(10_000)), "checkpoint 0 is 10000; expected 0");
+    refused(recents(20_000, 20_099), List.of(at(0), at(20_000)), "checkpoint 1 is 20000; expected 10000");
   }
 
   @Test
@@ -77,7 +77,7 @@ class BlockLocatorsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new BlockLocators(recents, checkpoints))
         .withMessageContaining(problem)
-        .withMessageContaining("would be right");
+        .withMessageContaining("; expected ");
   }
 
   private static List<Locator> recents(long first, long last) {

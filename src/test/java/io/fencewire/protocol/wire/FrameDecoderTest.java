@@ -52,7 +52,7 @@ class FrameDecoderTest {
         refused(withLength(Arrays.copyOf(golden.frame(), golden.frame().length + 1)));
     assertThat(refusal)
         .hasMessageContaining(golden.message().type() + " at byte 0 of the stream")
-        .hasMessageContaining("1 bytes are left over");
+        .hasMessageContaining("1 unexpected trailing bytes");
   }
 
   @Test
@@ -97,7 +97,7 @@ class FrameDecoderTest {
     "02000000ffff, the message id 65535",
     "0a0000000000, BLOCK_REQUEST was found",
     "0c0000000100, BLOCK_RESPONSE was found",
-    "090000000700, at most 8 would be right",
+    "090000000700, expected at most 8",
     "ffffffff0c00, length of 4294967295",
     "ae1e00ff0004, a Noise handshake",
     "1603010200 01, a TLS ClientHello",
@@ -110,7 +110,7 @@ class FrameDecoderTest {
         .isThrownBy(decoder::next)
         .withMessageContaining(found)
         .withMessageContaining("at byte 0 of the stream")
-        .withMessageContaining("would be right");
+        .withMessageContaining("; expected ");
   }
 
   @Test
@@ -136,8 +136,8 @@ class FrameDecoderTest {
     assertThat(decoder.next()).isEqualTo(new AddressRequest());
     WireException first = thrownBy(decoder);
     assertThat(first)
-        .hasMessage("PONG at byte 6 of the stream: fork at byte 0 of the body is 7;"
-            + " 0 to 2 would be right");
+        .hasMessage(
+            "PONG at byte 6 of the stream: fork at byte 0 of the body is 7;" + " expected 0 to 2");
     decoder.feed(Golden.hex("02000000 0500"));
     assertThat(decoder.buffered()).isZero();
     assertThat(decoder.capacity()).isZero();

@@ -27,11 +27,11 @@ class MessageRulesTest {
     refused(() -> new ChallengeRequest(1L << 32, 1, NodeType.CLIENT, peer, 0), "4294967296");
     refused(() -> new ChallengeRequest(17, -1, NodeType.CLIENT, peer, 0), "port is -1");
     refused(() -> new ChallengeRequest(17, 65536, NodeType.CLIENT, peer, 0), "port is 65536");
-    refused(() -> new ChallengeResponse(zeros(279), ID, zeros(64), 0), "genesis is 279; 280");
-    refused(() -> new ChallengeResponse(zeros(280), zeros(33), zeros(64), 0), "is 33; 32");
+    refused(() -> new ChallengeResponse(zeros(279), ID, zeros(64), 0), "genesis is 279; expected 280");
+    refused(() -> new ChallengeResponse(zeros(280), zeros(33), zeros(64), 0), "is 33; expected 32");
     refused(() -> new ChallengeResponse(zeros(280), ID, Bytes.EMPTY, 0), "1 to 128");
     refused(() -> new ChallengeResponse(zeros(280), ID, zeros(129), 0), "1 to 128");
-    refused(() -> new HandshakeVerdict(true, 1), "code (accepted) is 1; 0 would be right");
+    refused(() -> new HandshakeVerdict(true, 1), "code (accepted) is 1; expected 0");
     refused(() -> new HandshakeVerdict(false, 256), "0 to 255");
   }
 
@@ -40,27 +40,27 @@ class MessageRulesTest {
     ListenAddress address = ListenAddress.parse("127.0.0.1:1");
     refused(() -> new Disconnect(256, 0), "code is 256");
     refused(() -> new Disconnect(-1, 0), "code is -1");
-    refused(() -> new Disconnect(13, 4130), "port (code is 13) is 4130; 0 would be right");
+    refused(() -> new Disconnect(13, 4130), "port (code is 13) is 4130; expected 0");
     refused(() -> new Disconnect(14, 65536), "0 to 65535");
-    refused(() -> new AddressResponse(Collections.nCopies(256, address)), "256; 0 to 255");
+    refused(() -> new AddressResponse(Collections.nCopies(256, address)), "256; expected 0 to 255");
     refused(() -> new Ping(-1, NodeType.CLIENT, null), "version is -1");
-    refused(() -> new BlockRequest(5, 5), "a start before the end");
+    refused(() -> new BlockRequest(5, 5), "expected start < end");
     refused(() -> new BlockRequest(0, 1L << 32), "end is 4294967296");
-    refused(() -> new BlockResponse(7, 5, Bytes.EMPTY), "a start before the end");
-    refused(() -> new BlockResponse(0, 5, Bytes.EMPTY), "start is 0; 1 to");
-    refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 11), "version is 11; 12 to 65535");
-    refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 65_536), "version is 65536; 12 to 65535");
-    refused(() -> new PuzzleResponse(zeros(31), zeros(280)), "epoch hash is 31; 32");
-    refused(() -> new PuzzleResponse(ID, zeros(0)), "header is 0; 280");
+    refused(() -> new BlockResponse(7, 5, Bytes.EMPTY), "expected start < end");
+    refused(() -> new BlockResponse(0, 5, Bytes.EMPTY), "start is 0; expected 1 to");
+    refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 11), "version is 11; expected 12 to 65535");
+    refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 65_536), "version is 65536; expected 12 to 65535");
+    refused(() -> new PuzzleResponse(zeros(31), zeros(280)), "epoch hash is 31; expected 32");
+    refused(() -> new PuzzleResponse(ID, zeros(0)), "header is 0; expected 280");
   }
 
   @Test
   void theItemsHaveTheirRanges() {
-    refused(() -> new UnconfirmedTransaction(zeros(31), Bytes.EMPTY), "transaction id is 31; 32");
-    refused(() -> new Have(List.of()), "number of ranges is 0; 1 to 1024");
-    refused(() -> new Want(Batches.ranges(1025), true), "1025; 1 to 1024");
-    refused(() -> new Gone(Batches.ranges(1025)), "1025; 1 to 1024");
-    refused(() -> new Stop(List.of()), "number of logs is 0; 1 to 1024");
+    refused(() -> new UnconfirmedTransaction(zeros(31), Bytes.EMPTY), "transaction id is 31; expected 32");
+    refused(() -> new Have(List.of()), "number of ranges is 0; expected 1 to 1024");
+    refused(() -> new Want(Batches.ranges(1025), true), "1025; expected 1 to 1024");
+    refused(() -> new Gone(Batches.ranges(1025)), "1025; expected 1 to 1024");
+    refused(() -> new Stop(List.of()), "number of logs is 0; expected 1 to 1024");
   }
 
   @Test
@@ -75,19 +75,19 @@ class MessageRulesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "08000000 0700 11000000 04 00 | node type at byte 4 of the body is 4; 0 to 3",
-        "08000000 0700 11000000 00 03 | block locators at byte 5 of the body is 3; 0 to 2",
-        "03000000 0800 03 | fork at byte 0 of the body is 3; 0 to 2",
-        "03000000 0001 02 | verdict at byte 0 of the body is 2; 0 or 1",
-        "0f000000 0b00 0000000000000000 00 00000000 | starts with the byte 0; 1, for data",
-        "0f000000 0b00 0000000000000000 02 00000000 | starts with the byte 2; 1, for data",
+        "08000000 0700 11000000 04 00 | node type at byte 4 of the body is 4; expected 0 to 3",
+        "08000000 0700 11000000 00 03 | block locators at byte 5 of the body is 3; expected 0 to 2",
+        "03000000 0800 03 | fork at byte 0 of the body is 3; expected 0 to 2",
+        "03000000 0001 02 | verdict at byte 0 of the body is 2; expected 0 or 1",
+        "0f000000 0b00 0000000000000000 00 00000000 | starts with the byte 0; expected 1, for data",
+        "0f000000 0b00 0000000000000000 02 00000000 | starts with the byte 2; expected 1, for data",
         "10000000 0b00 0000000000000000 01 02000000 aa | needs 2 bytes, but only 1 are left",
         "0a000000 0600 01 02 00000000 0000 | kind of IP address at byte 1 of the body is 2",
-        "0a000000 0000 05000000 05000000 | a start before the end would be right",
-        "15000000 0100 00000000 01000000 02000000 01 00000000 0000 | version is 0; 12 to 65535",
-        "05000000 0400 08 2210 | 2 bytes are left over behind its end at byte 1 of the body",
+        "0a000000 0000 05000000 05000000 | expected start < end",
+        "15000000 0100 00000000 01000000 02000000 01 00000000 0000 | version is 0; expected 12 to 65535",
+        "05000000 0400 08 2210 | 2 unexpected trailing bytes at byte 1 of the body",
         "03000000 0400 0e | port at byte 1 of the body needs 2 bytes, but only 0 are left",
-        "04000000 0401 0000 | number of ranges is 0; 1 to 1024 would be right",
+        "04000000 0401 0000 | number of ranges is 0; expected 1 to 1024",
       })
   void bytesThatMeanNoMessageAreRefused(String frame, String problem) {
     refusedBytes(frame, problem);
@@ -98,7 +98,7 @@ class MessageRulesTest {
   @ValueSource(strings = {"", "80", "c3", "c080", "eda080", "f4908080"})
   void aTopicThatIsNotUtf8IsRefused(String topic) {
     refusedBytes(
-        batch(1, 1, topic, "0100 00000000"), "a topic is 1 to 255 bytes of well-formed UTF-8");
+        batch(1, 1, topic, "0100 00000000"), "a topic must be 1 to 255 bytes of well-formed UTF-8");
   }
 
   @Test
@@ -140,7 +140,7 @@ class MessageRulesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(message::get)
         .withMessageContaining(problem)
-        .withMessageContaining("would be right");
+        .withMessageContaining("; expected ");
   }
 
   private static Bytes zeros(int count) {

@@ -23,7 +23,7 @@ class PeerInfoTest {
     assertThatThrownBy(() -> PeerInfo.Hint.of(Bytes.parse("00" + HINT_BYTES).toArray()))
         .isInstanceOf(WireException.class)
         .hasMessageContaining("mode 0")
-        .hasMessageContaining("1, for connections of peers");
+        .hasMessageContaining("1, for peer connections");
   }
 
   /** snarkOS says 391 bytes, of which the last 40 are the revision, or as many question marks. */

@@ -136,8 +136,8 @@ class WireLimitsTest {
     decoder.feed(Frame.encode(ping));
     assertThatExceptionOfType(WireException.class)
         .isThrownBy(decoder::next)
-        .withMessage("PING with a length of 124 was found at byte 0 of the stream;"
-            + " at most 8 would be right");
+        .withMessage(
+            "PING with a length of 124 was found at byte 0 of the stream;" + " expected at most 8");
   }
 
   private static FrameDecoder decoder(WireLimits limits, int length, MessageType type) {

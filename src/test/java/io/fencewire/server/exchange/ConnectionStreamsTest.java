@@ -95,7 +95,7 @@ class ConnectionStreamsTest {
     assertThat(streams.received(new StreamData(2, false, BODY))).isEqualTo(7);
     assertThatThrownBy(() -> streams.received(new StreamData(2, false, Bytes.wrap(new byte[1]))))
         .isInstanceOf(WireException.class)
-        .hasMessage("16370 bytes of a stream were found; at most 16369 would be right");
+        .hasMessage("received 16370 bytes of a stream; the window allows at most 16369");
   }
 
   /** Else a peer that never reads could have all of a file put into our memory. */
@@ -109,7 +109,7 @@ class ConnectionStreamsTest {
 
     assertThat(streams.received(new StreamCredit(id, PIECE, 2 * PIECE))).isZero();
     assertThatThrownBy(() -> streams.received(new StreamCredit(id, PIECE + 1, 2 * PIECE)))
-        .hasMessage("16370 bytes of a stream were taken; at most 16369 have left");
+        .hasMessage("the peer acknowledged 16370 bytes of a stream; only 16369 were sent");
   }
 
   @Test
@@ -119,7 +119,7 @@ class ConnectionStreamsTest {
     for (WireMessage early :
         List.of(new StreamData(2, true, Bytes.EMPTY), new StreamCredit(2, 0, PIECE))) {
       assertThatThrownBy(() -> streams.received(early))
-          .hasMessageEndingWith("before the stream was taken; a reset alone would be right");
+          .hasMessageEndingWith("before the stream was accepted; only a reset is allowed");
     }
     streams.received(new StreamReset(2, Failure.REFUSED, 0));
     assertThat(streams.open()).isZero();
@@ -142,14 +142,14 @@ class ConnectionStreamsTest {
     streams.received(new StreamData(2, true, Bytes.EMPTY));
 
     assertThatThrownBy(() -> streams.received(new StreamData(2, true, Bytes.EMPTY)))
-        .hasMessage("stream data behind the last was found; none would be right");
+        .hasMessage("received stream data after the end of the stream");
   }
 
   @Test
   void aPeerOpensStreamsOfItsOwnInOrderAndEightAtATime() throws WireException {
     for (long id : List.of(1L, 0L)) {
       assertThatThrownBy(() -> streams.opened(new StreamOpen(id, "files")))
-          .hasMessageContaining("the next one of the peer's own would be right");
+          .hasMessageContaining("expected the peer's next stream id");
     }
     for (long id = 2; id <= 16; id += 2) {
       assertThat(streams.opened(new StreamOpen(id, "files"))).isTrue();
@@ -166,7 +166,7 @@ class ConnectionStreamsTest {
       streams.opened(new StreamOpen(id, "files"));
     }
     assertThatThrownBy(() -> streams.opened(new StreamOpen(1_000_000, "files")))
-        .hasMessageContaining("to wait for the answers would be right");
+        .hasMessageContaining("the peer has not read the refusals");
   }
 
   @Test

@@ -72,18 +72,18 @@ class FlightFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "1 | ''                                    | this is no JSON object",
-        "1 | [1]                                   | this is no JSON object",
-        "1 | {'a': 1}                              | this is no flight record: a first line names",
+        "1 | ''                                    | not a JSON object",
+        "1 | [1]                                   | not a JSON object",
+        "1 | {'a': 1}                              | not a flight record: the first line must contain",
         "1 | {'flight': 2}                         | of version 2; this program reads version 1",
-        "1 | {'flight': 1}                         | dropped is missing, or no object",
-        "3 | nonsense                              | this is no JSON object",
-        "3 | {'number': 1}                         | at is missing, or no whole number",
-        "3 | {'number':1,'at':2,'connection':3}    | what is missing, or no text",
-        "3 | {'number':1,'at':2,'connection':3,'what':'eaten'} | nothing is known that is called",
+        "1 | {'flight': 1}                         | dropped is missing, or not an object",
+        "3 | nonsense                              | not a JSON object",
+        "3 | {'number': 1}                         | at is missing, or not an integer",
+        "3 | {'number':1,'at':2,'connection':3}    | what is missing, or not a string",
+        "3 | {'number':1,'at':2,'connection':3,'what':'eaten'} | unknown event",
         "3 | {'number':1,'at':2,'connection':3,'what':'connected','token':'x'} | 'x' is not a connection",
         "3 | {'number':1,'at':2,'connection':3,'what':'connected','peer':'x'} | 64 hexadecimal",
-        "3 | {'number':1,'at':2,'connection':3,'what':'leased','role':'cook'} | is no Role",
+        "3 | {'number':1,'at':2,'connection':3,'what':'leased','role':'cook'} | is not a valid Role",
       })
   void anythingElseIsRefusedWithItsLine(int line, String content, String words) {
     List<String> lines = new ArrayList<>(LINES);
@@ -102,7 +102,7 @@ class FlightFileTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("line 1: the file is empty");
     Path bytes = Files.write(folder.resolve("bytes"), new byte[] {(byte) 0xff, 0});
-    assertThatThrownBy(() -> FlightFile.read(bytes)).hasMessageContaining("no text in UTF-8");
+    assertThatThrownBy(() -> FlightFile.read(bytes)).hasMessageContaining("not valid UTF-8");
     assertThatThrownBy(() -> FlightFile.read(folder.resolve("none")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("there is no file");

@@ -28,7 +28,7 @@ public final class AleoAddress {
    */
   public static AleoAddress decode(byte[] bytes) throws EncodingException {
     if (bytes.length < SIZE) {
-      throw new EncodingException("an address has " + SIZE + " bytes, not " + bytes.length);
+      throw new EncodingException("an address must have " + SIZE + " bytes, not " + bytes.length);
     }
     AleoFieldElement x = AleoFieldElement.decode(bytes, 0);
     AleoPoint.decode(x); // only to see that there is one

@@ -98,7 +98,7 @@ public record AleoNetwork(
       return new AleoNetwork(block, NO_RESTRICTIONS, null, DEVNET_UPGRADE);
     }
     if (block.size() < BLOCK_SIZE) {
-      throw new EncodingException("a first block has at least " + BLOCK_SIZE
+      throw new EncodingException("a genesis block has at least " + BLOCK_SIZE
           + " bytes, and its header alone has " + ChallengeResponse.GENESIS_SIZE + ", not "
           + block.size());
     }
@@ -121,7 +121,8 @@ public record AleoNetwork(
             + version + " and " + metadataVersion + ", " + round + " and " + height);
       }
     } catch (WireException e) {
-      throw new IllegalStateException("a field is beyond the end, and the length was right", e);
+      throw new IllegalStateException(
+          "a field exceeds the input although its length was checked", e);
     }
   }
 

@@ -23,7 +23,7 @@ record AleoScalar(BigInteger value) {
   /** Checks the range. */
   AleoScalar {
     if (value.signum() < 0 || value.compareTo(MODULUS) >= 0) {
-      throw new IllegalArgumentException("a scalar is at least 0 and below " + MODULUS);
+      throw new IllegalArgumentException("a scalar must be at least 0 and below " + MODULUS);
     }
   }
 

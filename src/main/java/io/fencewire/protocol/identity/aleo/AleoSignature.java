@@ -27,7 +27,7 @@ public final class AleoSignature {
   static AleoSignature make(AleoAccount account, byte[] message, AleoScalar nonce) {
     if (!MessageFields.areFew(message)) {
       throw new IllegalArgumentException("a message of " + message.length
-          + " bytes is too long: it may have " + MessageFields.COUNT_MAX + " field elements");
+          + " bytes is too long: the limit is " + MessageFields.COUNT_MAX + " field elements");
     }
     AleoFieldElement commitment = GeneratorTable.times(nonce).affineX();
     ComputeKey key = account.computeKey();
@@ -43,7 +43,7 @@ public final class AleoSignature {
    */
   public static AleoSignature decode(byte[] bytes) throws EncodingException {
     if (bytes.length < SIZE) {
-      throw new EncodingException("a signature has " + SIZE + " bytes, not " + bytes.length);
+      throw new EncodingException("a signature must have " + SIZE + " bytes, not " + bytes.length);
     }
     return new AleoSignature(
         AleoScalar.decode(bytes, 0),

@@ -33,7 +33,7 @@ final class Base58 {
     for (int i = 0; i < text.length(); i++) {
       int digit = ALPHABET.indexOf(text.charAt(i));
       if (digit < 0 || digit + i == 0) {
-        throw new EncodingException("character " + (i + 1) + " can't be there in base 58");
+        throw new EncodingException("character " + (i + 1) + " is not valid in base 58");
       }
       value = value.multiply(BASE).add(BigInteger.valueOf(digit));
     }

@@ -61,7 +61,7 @@ final class Bech32m {
     for (int i = start; i < text.length(); i++) {
       int digit = ALPHABET.indexOf(text.charAt(i));
       if (digit < 0) {
-        throw new EncodingException("character " + (i + 1) + " can't be there in bech32m");
+        throw new EncodingException("character " + (i + 1) + " is not valid in bech32m");
       }
       checksum = extended(checksum, digit);
       if (i - start < digits.length) {
@@ -78,7 +78,7 @@ final class Bech32m {
     byte[] bytes = regroup(digits, DIGIT_BITS, Byte.SIZE);
     for (int i = size; i < bytes.length; i++) {
       if (bytes[i] != 0) {
-        throw new EncodingException("the bits that fill its last character up are not zero");
+        throw new EncodingException("its padding bits are not zero");
       }
     }
     return Arrays.copyOf(bytes, size);

@@ -39,7 +39,7 @@ public final class NoiseCipher {
     try {
       return run(true, associated, text);
     } catch (InvalidCipherTextException e) {
-      throw new IllegalStateException("sealing checks nothing that could be wrong", e);
+      throw new IllegalStateException("failed to encrypt a Noise message", e);
     }
   }
 
@@ -47,7 +47,7 @@ public final class NoiseCipher {
     try {
       return run(false, associated, sealed);
     } catch (InvalidCipherTextException e) {
-      throw new EncodingException("a Noise message is not what the other end has sealed");
+      throw new EncodingException("a Noise message failed authentication");
     }
   }
 

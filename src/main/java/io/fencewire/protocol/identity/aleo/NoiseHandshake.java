@@ -84,7 +84,7 @@ public final class NoiseHandshake {
         transcript.mixKey(agreed(staticSecret, theirEphemeral));
         yield sealed;
       }
-      case NONE, BROKEN -> throw new IllegalStateException("the handshake is over");
+      case NONE, BROKEN -> throw new IllegalStateException("the handshake has ended");
     };
     become(following());
     return joined(keys, transcript.seal(payload));
@@ -154,7 +154,7 @@ public final class NoiseHandshake {
   private void requireTurn(boolean initiators) {
     boolean isOver = next == Next.NONE || next == Next.BROKEN;
     if (isOver || (next == Next.SECOND) == initiators) {
-      throw new IllegalStateException("it is not the time for that; next: " + next);
+      throw new IllegalStateException("Noise handshake step out of order; next: " + next);
     }
   }
 
@@ -189,7 +189,7 @@ public final class NoiseHandshake {
         takeStatic(Arrays.copyOfRange(keys, KEY_SIZE, keys.length));
       }
       case THIRD -> takeStatic(keys);
-      case NONE, BROKEN -> throw new IllegalStateException("the handshake is over");
+      case NONE, BROKEN -> throw new IllegalStateException("the handshake has ended");
     }
   }
 

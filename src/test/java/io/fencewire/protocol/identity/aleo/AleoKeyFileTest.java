@@ -70,10 +70,10 @@ class AleoKeyFileTest {
     load();
     String broken = Files.readString(path).strip() + "1";
     Files.writeString(path, broken);
-    refusedWith("is broken in line 3: it should be 'APrivateKey1…' or a # comment");
+    refusedWith("is invalid in line 3: it should be 'APrivateKey1…' or a # comment");
     assertThat(Files.readString(path)).isEqualTo(broken);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r-----"));
-    refusedWith("can be used by others than its owner");
+    refusedWith("is accessible to other users");
   }
 
   private SigningIdentity load() throws IOException {

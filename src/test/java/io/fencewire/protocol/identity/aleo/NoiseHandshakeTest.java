@@ -90,7 +90,7 @@ class NoiseHandshakeTest {
     second[second.length - 1] ^= 1;
     assertThatThrownBy(() -> alice.read(second))
         .isInstanceOf(EncodingException.class)
-        .hasMessageContaining("not what the other end has sealed");
+        .hasMessageContaining("failed authentication");
     second[second.length - 1] ^= 1;
     assertThatThrownBy(() -> alice.read(second))
         .isInstanceOf(IllegalStateException.class)

@@ -60,13 +60,13 @@ class TextFormsTest {
     assertThatThrownBy(() -> AleoAddress.parse(mixed)).hasMessageContaining("upper case");
     String noDigit = ADDRESS.substring(0, 62) + "b";
     assertThatThrownBy(() -> AleoAddress.parse(noDigit))
-        .hasMessageContaining("character 63 can't be there");
+        .hasMessageContaining("character 63 is not valid");
     assertThatThrownBy(() -> AleoAddress.parse("aleo1"))
         .hasMessageContaining("should be 63 characters");
     assertThatThrownBy(() -> AleoAddress.decode(new byte[31]))
-        .hasMessageContaining("has 32 bytes, not 31");
+        .hasMessageContaining("must have 32 bytes, not 31");
     assertThatThrownBy(() -> AleoSignature.decode(new byte[127]))
-        .hasMessageContaining("has 128 bytes, not 127");
+        .hasMessageContaining("must have 128 bytes, not 127");
   }
 
   /** In lower case the sign for the unit of temperature is an ordinary k. */
