@@ -5,13 +5,12 @@ import io.fencewire.peer.PeerId;
 import java.util.Map;
 
 /**
- * Which identities may connect at all. Each rule stands for itself: who breaks one is refused.
+ * The rules for which identities may connect. A peer that breaks any one of them is refused.
  *
- * @param listedOnly whether only identities on a list may; the list itself is told while the server
- *     runs
- * @param trustedOnly whether only the trusted identities may
- * @param trusted the identities of trusted peers, by the address or host name they are dialled at:
- *     at such an address, and wherever such a name leads, nobody else is accepted
+ * @param listedOnly whether only listed identities may connect; the list is supplied at run time
+ * @param trustedOnly whether only trusted identities may connect
+ * @param trusted the identities of trusted peers, by the address or host name at which they are
+ *     dialled; no other identity is accepted there
  */
 public record AccessRules(
     boolean listedOnly, boolean trustedOnly, Map<DialTarget, PeerId> trusted) {

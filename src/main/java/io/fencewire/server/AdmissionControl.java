@@ -14,13 +14,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a connection may get. At accept, before a byte is read: attempts per IP address. After
- * the identity is proven: bans, the rules of access, and a slot, with inbound and outbound apart.
- * Where all are taken, {@link PeerEvictionPolicy} names the peer that makes room.
+ * Decides whether a connection is admitted. At accept, before a byte is read, it limits attempts
+ * per IP address. After authentication it checks bans, the access rules and free slots, inbound and
+ * outbound separately. If all slots are taken, {@link PeerEvictionPolicy} picks a peer to evict.
  *
- * <p>Many honest nodes may share an address, behind a router or on one machine, and call at once.
- * So an address may try ten times as often as soon as one of its peers has proven an identity, and
- * as long as a third of the attempts that are over did.
+ * <p>Many honest nodes may share an address, behind NAT or on one machine, and dial concurrently.
+ * So an address gets ten times as many attempts once one of its peers has authenticated, and as
+ * long as a third of its finished attempts did.
  */
 final class AdmissionControl {
   /** Bans that are remembered; the oldest is forgotten first. */

@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-/** Bytes that all outbound queues of a server may hold together. */
+/** The byte quota that all send queues of a server share. */
 final class ByteBudget {
   private final long max;
   private long used;

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/** Carries out what comes over the bus for one server, and answers it. */
+/** Executes the commands that one server receives over the event bus, and replies to them. */
 record CommandHandler(
     PeerServer server,
     ServerBus bus,

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How connections end. Nothing else closes one. Closing is idempotent: the first reason stands, the
- * roles are told once, and the clean-up happens once, with the socket's end or half a second later.
+ * Closes connections; nothing else does. Closing is idempotent: the first reason stands, the roles
+ * are notified once, and the clean-up runs once, when the socket closes or half a second later.
  */
 final class ConnectionCloser {
   /** What a stranger is told as well: it helps an honest one, and tells others nothing. */

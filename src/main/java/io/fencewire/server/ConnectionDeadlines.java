@@ -6,10 +6,7 @@ import io.fencewire.server.flight.FlightEvent.Timing;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/**
- * When one connection is due for what; one entry per {@link TimeoutKind}, and one timer for the
- * earliest.
- */
+/** The deadlines of one connection: one per {@link TimeoutKind}, and one timer for the earliest. */
 final class ConnectionDeadlines {
   /** Due for nothing. */
   static final long NEVER = Long.MAX_VALUE;

@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which instances of roles one connection is entrusted to, each under a lease of its own. */
+/** The role instances that are assigned to one connection, each with its own lease. */
 final class ConnectionLeases {
   private final Map<Role, Lease> leases = new EnumMap<>(Role.class);
   private final Map<Role, RoleInstance> holders = new EnumMap<>(Role.class);

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * What the log says of connections: a line for people, and its parts as key-value pairs in the
- * words of the JSON form of the bus, for logs that are collected as JSON.
+ * Logs connection events: a readable line, plus key-value pairs for structured logs. The pairs use
+ * the names of the bus's JSON format.
  */
 final class ConnectionLog {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLog.class);

@@ -19,9 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The delayed promotion: a proven connection gets its token and is prepared with every role that
- * acts on connections; it is LIVE, and announced, once each has answered or is known to be absent,
- * or the silent ones have had their time. Before that nobody can send on it.
+ * Promotes an authenticated connection to LIVE. The connection gets its token, and every role that
+ * acts on connections is asked to prepare. It becomes LIVE, and is announced, once each role has
+ * replied, is known to be absent or has timed out. Nothing can be sent on it before.
  */
 final class ConnectionPromoter {
   /** After so long without a request or a stream a guest leaves. */

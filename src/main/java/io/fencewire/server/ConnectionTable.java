@@ -16,11 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every connection of one server, and the fence: {@link #admit} decides whether a command that
- * names a generation may act on it, in the turn in which it acts.
+ * All connections of one server, and the fence: {@link #admit} decides whether a command with a
+ * token may act on a connection, in the same event-loop task in which it acts.
  *
- * <p>An entry is only ever removed together with the connection it stands for, compared by
- * identity: the late end of one connection can't remove its successor.
+ * <p>An entry is removed only for the same connection object, so the late close of one connection
+ * can't remove its successor.
  */
 final class ConnectionTable {
   private final ServerId serverId;

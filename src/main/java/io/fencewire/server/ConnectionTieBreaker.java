@@ -7,9 +7,9 @@ import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import java.util.Comparator;
 
 /**
- * Which of several connections between the same two nodes survives. The order is total and has no
- * clock in it: it looks only at what both ends know alike, so both keep the same one, whichever of
- * their servers hold the connections.
+ * Decides which of several connections between two nodes survives. The order is total and uses no
+ * clock, only data that both ends share. So both keep the same connection, whichever of their
+ * servers hold them.
  */
 public final class ConnectionTieBreaker {
   private static final Comparator<Contender> STRONGEST_FIRST = Comparator.comparing(

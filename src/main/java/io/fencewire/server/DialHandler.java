@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the dials that others ask for. A host name is looked up at each dial, and its
- * addresses are tried one after the other until one leads to a peer, all within the time of one
- * dial. The address at which this server listens is never dialled.
+ * Executes dial commands. A host name is resolved at each dial. Its addresses are tried in order
+ * until one leads to a peer, all within one dial timeout. The server's own listen address is never
+ * dialled.
  */
 record DialHandler(
     PeerServer server,

@@ -9,7 +9,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.handshake.NetworkProtocol;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of an address before it is dialled. */
+/** The checks before a dial: what the server already knows about an address. */
 record DialRules(
     ConnectionTable table,
     SiblingConnections siblings,

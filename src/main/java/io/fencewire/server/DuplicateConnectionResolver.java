@@ -18,22 +18,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of two connections of the same peer is kept.
+ * Decides which of two connections to the same peer is kept.
  *
- * <p>Two that finish their handshakes here within one handshake deadline are a simultaneous dial,
- * and the tie is broken by a rule that gives both ends the same answer. A later one is a redial,
- * and so is one that comes when both ends use the older already: the older is asked for a sign of
- * life, and gives way only if it shows none.
+ * <p>Two handshakes that complete here within one handshake timeout are a simultaneous dial. The
+ * tie is broken by a rule that gives both ends the same result. A later connection is a redial, and
+ * so is one that arrives when both ends already use the older. The older is then probed, and is
+ * replaced only if the probe times out.
  *
- * <p>Of two that are LIVE on two servers of a node, {@link ConnectionTieBreaker} says which is the stronger,
- * and the stronger one's owner alone decides. It has the weaker closed only while it knows its own
- * to be alive, and with a deadline that ends before a probe can: once the stronger has been given
- * up, no order to close the weaker is good any more, however late it comes. So both are never
+ * <p>If two are LIVE on two servers of a node, {@link ConnectionTieBreaker} picks the stronger, and
+ * only its owner decides. The owner has the weaker closed only while it knows that its own is
+ * alive, and with a deadline that expires before a probe can. So once the stronger is given up,
+ * every command to close the weaker has expired, however late it arrives. The two are never both
  * closed, and no clock is shared.
  *
- * <p>Guests are different. Both ends look for each other, take several ways at a time, and send a
- * request as soon as one leads there. So a connection that may be in use never gives way to one that
- * comes a moment later. That needs a single server at each end, as they have.
+ * <p>On-demand connections differ. Both ends look for each other, try several routes concurrently,
+ * and send a request as soon as one connects. So a connection that may be in use never yields to
+ * one that arrives a moment later. This needs a single server at each end, which they have.
  */
 record DuplicateConnectionResolver(
     boolean areGuests,

@@ -5,9 +5,9 @@ import io.fencewire.peer.PeerId;
 import java.util.Map;
 
 /**
- * Notices that two machines use the same key. A node that is connected to us has no need to come
- * again from elsewhere; it happens, as when it has two addresses and both ends dial. Two machines
- * do it again and again, because neither knows of the other's connection.
+ * Detects two machines that use the same key. A connected peer rarely connects again from another
+ * address; it can happen if it has two addresses and both ends dial. Two machines do it repeatedly,
+ * because neither knows of the other's connection.
  */
 final class DuplicateKeyDetector {
   /** So many meetings within the time below can't be chance. */

@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests and streams between our applications and single peers. Who asks names the peer, and the
- * connection that is LIVE in this turn carries it; when that ends, all that is open on it ends in
- * the same turn.
+ * Routes requests and streams between our applications and single peers. The caller names the peer,
+ * and the connection that is LIVE at that moment carries the exchange. When it closes, everything
+ * in flight on it ends in the same event-loop task.
  */
 final class ExchangeRouter {
   private final ConnectionTable table;

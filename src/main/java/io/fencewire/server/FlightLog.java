@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the flight recorder of one server: stamps what it is told with the time, hands the record
- * out, and writes it into a folder by itself when a connection has ended as none may. Then it
- * writes once a minute at most: what happened meanwhile is in the next file.
+ * The I/O adapter of one server's flight recorder. It timestamps events, hands out the record, and
+ * dumps it to a directory when a close violates an invariant. It dumps at most once a minute; what
+ * happens in between is in the next file.
  */
 final class FlightLog {
   private static final Logger LOG = LoggerFactory.getLogger(FlightLog.class);

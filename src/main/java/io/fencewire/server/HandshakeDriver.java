@@ -16,7 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From an open socket to a proven peer with a slot. {@link ConnectionPromoter} goes on from there.
+ * Takes a connection from an open socket to an authenticated peer with a slot.
+ * {@link ConnectionPromoter} continues from there.
  */
 final class HandshakeDriver {
   private final HandshakeSettings terms;

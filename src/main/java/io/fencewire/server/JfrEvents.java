@@ -12,9 +12,9 @@ import jdk.jfr.StackTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a JDK Flight Recording shows of a server: the transitions of connections, from their
- * beginning to their close, and the commands that the fence refused. Where nothing is recorded it
- * costs nothing worth mentioning; in a runtime without the module jdk.jfr it does nothing.
+ * The JDK Flight Recorder events of a server: connection state transitions, and commands that the
+ * fence refused. They cost almost nothing unless a recording runs. Without the module jdk.jfr they
+ * do nothing.
  */
 final class JfrEvents {
   private static final boolean THERE = ModuleLayer.boot().findModule("jdk.jfr").isPresent();

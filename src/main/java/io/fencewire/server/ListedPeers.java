@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of the identities that are admitted: one per line, 64 hexadecimal digits; empty lines
- * and comments from {@code #} on are skipped. It is read again when it has changed, never on the
- * event loop, and a file that is broken leaves in force what was read before.
+ * The allowlist file: one identity per line, as 64 hexadecimal digits. Empty lines and {@code #}
+ * comments are skipped. It is reloaded when it changes, never on the event loop. If it is invalid,
+ * the previous list stays in force.
  */
 public final class ListedPeers {
   private static final Logger LOG = LoggerFactory.getLogger(ListedPeers.class);

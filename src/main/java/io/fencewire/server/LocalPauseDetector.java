@@ -1,9 +1,9 @@
 package io.fencewire.server;
 
 /**
- * Knows how long this process itself stood still, so that no peer is blamed for our own lateness
- * (the idea of Lifeguard's local health awareness). A tick that should come every second and comes
- * late shows a pause; {@link #awake} is a clock that stops during pauses.
+ * Measures pauses of this process, so that no peer is blamed for our own delay (Lifeguard's local
+ * health awareness). A tick is due every second, and a late one shows a pause. {@link #awake} is a
+ * clock that stops during pauses.
  */
 final class LocalPauseDetector {
   /** How often {@link #tick} should be called. */

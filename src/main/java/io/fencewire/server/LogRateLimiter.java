@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How often a refusal may be logged: strangers choose how often they are refused, and must not
- * choose how fast the disk fills. The counters miss none.
+ * Limits how often a refusal is logged. Untrusted peers control how often they are refused, and
+ * must not control how fast the disk fills. The counters still count every refusal.
  */
 final class LogRateLimiter {
   /** One line for each reason in this time. */

@@ -21,9 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to each message that comes in, by the state of its connection. The server answers
- * pings itself, so that no other role's death or delay can cost a connection; the rest goes to the
- * role it concerns.
+ * Dispatches each incoming message, by the state of its connection. The server answers pings
+ * itself, so that a dead or slow role can't cost a connection. Other messages go to their roles.
  */
 record MessageReceiver(
     HandshakeDriver handshaking,

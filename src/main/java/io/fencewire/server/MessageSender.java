@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The way out. A command passes the fence in the turn in which it acts, then the protocol of the
- * network has its say, then the frame is queued. What a turn has queued leaves at its end, in one
- * write for each socket. No outcome ends a connection.
+ * The send path. A command passes the fence and the network's protocol rules, and then its frame is
+ * queued, all in one event-loop task. At the end of the task each socket gets one write. No outcome
+ * closes a connection.
  */
 final class MessageSender {
   /** What others may have written for them. Handshakes, pings and goodbyes are the server's own. */

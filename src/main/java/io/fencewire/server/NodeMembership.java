@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server among the parts of its node. It hears which instances of the other roles and which
- * other servers there are, tells them now and then what is here, and notices when a JVM has gone.
+ * One server's view of the other parts of its node. It tracks role instances and sibling servers,
+ * announces its own state periodically, and detects when a JVM has left.
  */
 final class NodeMembership {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMembership.class);

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The peers of servers of this node that are gone, which the others dial. Every server that is left
- * has its turn at every peer, in an order that all of them work out alike without a word (the one
- * with the highest number for the pair of server and peer begins), so that a peer is dialled by one
- * at a time, and by another if that one fails or is full. Trusted peers come first.
+ * Schedules dials to the peers of lost sibling servers. The remaining servers take turns at each
+ * peer, in an order that each computes alone (rendezvous hashing of server and peer, highest
+ * first). So one server at a time dials a peer, and the next takes over if that one fails or is
+ * full. Trusted peers come first.
  */
 final class OrphanedPeers {
   /** Peers that wait to be dialled; further ones are left to the refresher. */

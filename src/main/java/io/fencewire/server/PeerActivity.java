@@ -1,9 +1,9 @@
 package io.fencewire.server;
 
 /**
- * How long a peer has been silent, a write stalled, a probe unanswered: in time in which we could
- * have noticed. The clock stops while this process stands still, and those of silence and of a
- * probe also while we don't read.
+ * Measures how long a peer has been silent, a write stalled and a probe unanswered. It counts only
+ * time in which we could have noticed: the clocks stop during pauses of this process, and those of
+ * silence and probes also while reading is paused.
  */
 final class PeerActivity {
   /** A look longer ago than this was not a turn ago, and counts no more. */

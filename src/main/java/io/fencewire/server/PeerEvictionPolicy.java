@@ -20,13 +20,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which peer makes room when all places are taken. An identity costs nothing, an address does: so
- * the network with the most connections loses one, and in it the address with the most.
+ * Picks the peer to evict when all slots are taken. Identities are free (Sybil attack), addresses
+ * are not. So the subnet with the most connections loses one, and within it the address with the
+ * most.
  *
- * <p>Where all networks have as many, a peer still makes room for a newcomer that has hardly any
- * peers, or strangers with an address in each of many networks could keep all others out. But most
- * places can't be lost in this way, and a network can take few of them. A newcomer with enough
- * peers waits for a free place, so that honest nodes do not push each other out for ever.
+ * <p>If all subnets have equally many, a peer is still evicted for a joining node that has hardly
+ * any peers. Otherwise an attacker with one address in each of many subnets could keep all others
+ * out. But most slots are protected from this, and one subnet can take only a few. A joining node
+ * with enough peers waits for a free slot, so that honest nodes don't evict each other for ever.
  */
 final class PeerEvictionPolicy {
   /** Among equals, a network pushes out one peer within this time. */

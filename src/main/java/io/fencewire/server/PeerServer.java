@@ -34,14 +34,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions of one peer server: it is told what happened, with the time, and acts through its
- * ports.
+ * The state machine of one peer server: it is called with an event and the time, and acts through
+ * its ports.
  *
- * <p>The life of a connection, in the order in which things happen: {@link HandshakeDriver}, {@link
- * DuplicateConnectionResolver} if the peer has another one, {@link ConnectionPromoter} to LIVE, {@link MessageReceiver}
- * and {@link MessageSender}, {@link ExchangeRouter} with single peers, {@link TimeoutHandler}, {@link ConnectionCloser}.
+ * <p>A connection passes, in this order: {@link HandshakeDriver};
+ * {@link DuplicateConnectionResolver} if the peer has another connection;
+ * {@link ConnectionPromoter} to LIVE; {@link MessageReceiver}, {@link MessageSender} and
+ * {@link ExchangeRouter}; {@link TimeoutHandler}; {@link ConnectionCloser}.
  *
- * <p>Every method that changes anything is one turn, see {@link #turn}.
+ * <p>Every method that changes state runs as one {@link #turn}.
  */
 final class PeerServer {
   private final ServerOptions options;

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns every socket of one peer server. A thin shell: it stamps what happens with the time, and
- * hands it to {@link PeerServer}, which decides.
+ * The verticle that owns every socket of one peer server. It is a thin adapter: it timestamps each
+ * event and passes it to {@link PeerServer}, which decides.
  */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 public final class PeerServerVerticle extends VerticleBase implements SocketEvents {

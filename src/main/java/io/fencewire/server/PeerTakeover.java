@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Takes over the peers of servers of this node that have gone, or that hand theirs over because
- * they are about to.
+ * Takes over the peers of sibling servers that are gone, or that hand them over before they stop.
  */
 final class PeerTakeover {
   /**

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the connected peers say of themselves, counted for operators; nothing proves it. */
+/**
+ * Counts the connected peers by version, node type and chain, for operators. These are the peers'
+ * own unverified claims.
+ */
 final class PeerVersionStats {
   /** One peer with a newer message version may lie, or try something; so many mean an upgrade. */
   static final int SEVERAL = 3;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was asked on a connection, by either end: an answer that nobody asked for goes no further
- * than the server, and a peer that asks without pause does not keep the other roles busy.
+ * The unanswered pings and peer requests of one connection, in both directions. An unsolicited
+ * response stops at the server, and a peer that floods requests can't keep the other roles busy.
  */
 final class PendingQueries {
   private static final long PEER_REQUEST_NANOS = 250_000_000L;

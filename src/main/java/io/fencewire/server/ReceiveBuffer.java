@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection has received and not yet handled: bytes in the decoder, and messages that came
- * before this end was LIVE. The decoder lives from the first byte to the last, so that nothing that
- * arrives behind the handshake is lost.
+ * What a connection has received and not yet handled: bytes in the decoder, and messages that
+ * arrived before this end was LIVE. One decoder serves the whole connection, so nothing that
+ * follows the handshake is lost.
  */
 final class ReceiveBuffer {
   private final FrameDecoder decoder;

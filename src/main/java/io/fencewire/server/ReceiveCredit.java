@@ -1,10 +1,10 @@
 package io.fencewire.server;
 
 /**
- * How much of one peer's gossip has been received and not yet taken in. Over the limit, reading
- * pauses; if that does not help for a second, reading goes on and gossip is shed until there is
- * room, so that pings and goodbyes are never held up by a slow role. What is shed is fetched again
- * later.
+ * Backpressure on one peer's gossip: counts what was received and not yet processed. Over the
+ * limit, reading pauses. If that does not help within a second, reading resumes and gossip is shed
+ * until there is capacity, so that a slow role never delays pings and disconnects. Shed batches are
+ * fetched again later.
  */
 final class ReceiveCredit {
   private enum Mode {

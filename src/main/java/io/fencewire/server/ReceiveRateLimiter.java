@@ -5,11 +5,10 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 
 /**
- * What one peer may have us handle. Over the budget reading pauses, so that the peer gets its
- * answers late and others get theirs at once. Whoever goes on for a minute without a break loses
- * his place.
+ * Rate-limits what one peer sends. Over the limit reading pauses, which delays this peer and not
+ * the others. A peer that exceeds it for a minute without a break is disconnected.
  *
- * <p>All is counted in kibibytes: a message has one at least.
+ * <p>The unit is the kibibyte; a message counts as at least one.
  */
 final class ReceiveRateLimiter {
   /** What no credit holds back, such as pings: each costs the peer nothing and us an answer. */

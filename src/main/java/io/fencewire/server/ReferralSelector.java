@@ -15,9 +15,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Whom a full server names to a peer that it turns away: half of them are connected here, half were
- * turned away themselves within the last minute. The latter have room, and are not known to anybody
- * else; with the former alone, all newcomers would storm the same few nodes.
+ * Selects the addresses that a full server gives to a peer that it refuses. Half are connected
+ * peers, and half were refused themselves within the last minute. The latter have free slots and
+ * are unknown to other nodes. Without them, all joining nodes would rush to the same few.
  */
 final class ReferralSelector {
   /** Peers turned away that are remembered. */

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The commands that were refused lately, so that operators can see them. Equal ones are one
- * entry, so that a flood has no more room than a single one; when it is full, what was not repeated
- * for the longest time is forgotten.
+ * Recently refused commands, for operators. Equal ones share an entry, so a flood takes no more
+ * space than one command. When it is full, the least recently repeated entry is evicted.
  */
 final class RefusedCommands {
   /** Entries that are remembered. */

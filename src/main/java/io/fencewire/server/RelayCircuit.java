@@ -5,8 +5,8 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 
 /**
- * Bytes to and from a peer that is reached through another one.
+ * The byte streams to and from a peer that is reached through a relay.
  *
- * @param cut ends both directions at once
+ * @param cut closes both directions immediately
  */
 public record RelayCircuit(ReadStream<Buffer> from, WriteStream<Buffer> to, Runnable cut) {}

@@ -16,9 +16,9 @@ import java.util.Set;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The sockets of a server whose connections all run through other peers. None of them has an
- * address. In its place stands one that exists nowhere, the same for all that one relay carries: so
- * every limit by address counts by relay.
+ * Provides the sockets of a server whose connections all run through relays. They have no real
+ * address. Each gets a synthetic IP address, the same for all circuits of one relay, so every
+ * per-address limit applies per relay.
  */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 final class RelayedSocketProvider implements SocketProvider {

@@ -9,10 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which instances of the other roles there are, as far as this server has heard lately, and which
- * of them a connection is entrusted to: one in this JVM, else the one whose turn it is. Each says
- * again and again that it is there; one that says nothing for too long, on the clock that stands
- * still while this process does, is taken for gone.
+ * Tracks the live instances of the other roles, and picks one for a connection: one in this JVM,
+ * else round-robin. Each instance announces itself periodically. One that is silent for too long
+ * counts as gone; pauses of this process don't count.
  */
 final class RoleInstances {
   /** Instances that are remembered; a further one is not heard until another is gone. */

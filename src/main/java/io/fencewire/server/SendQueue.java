@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one generation has accepted and the kernel has not. Bounded in bytes; when it is full the
- * newest loses, and its sender is told so. Control frames have a small lane of their own and go
- * first, so that a peer that is slow with gossip is still answered. At most one write is in flight.
+ * The frames that one connection has accepted and the kernel has not. It is bounded in bytes; when
+ * it is full, the new frame is refused and its sender is told. Control frames have a small priority
+ * lane, so a peer that is slow with gossip still gets its pongs. At most one write is in flight.
  */
 final class SendQueue {
   /** Gossip is told how much has left whenever it is this much more: far less than it waits for. */

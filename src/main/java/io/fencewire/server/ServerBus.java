@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries what the server decides to the other roles, over the event bus, and what its handshakes
- * have to prove to their threads.
+ * The server's outbound adapter: sends its decisions to the other roles over the event bus, and its
+ * handshake computations to the worker threads.
  */
 final class ServerBus implements ServerPort {
   private static final Logger LOG = LoggerFactory.getLogger(ServerBus.class);

@@ -21,9 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One TCP session and everything that belongs to it: what is delayed, queued or counted for it dies
- * with it. It has one owner, the server's event loop, and moves through its states in one
- * direction.
+ * One connection and all its state: its timers, queues and counts end with it. Only the server's
+ * event loop touches it, and its state only moves forward.
  */
 final class ServerConnection {
   private static final long PEERS_USE_NANOS = 600_000_000_000L;

@@ -8,7 +8,7 @@ import io.fencewire.peer.Outcome;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a server has counted since its start. */
+/** A server's counters and histograms since its start. */
 final class ServerCounters {
   /** Events that are neither an outcome nor a close. */
   enum Event {

@@ -13,17 +13,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer server is told at its start.
+ * The configuration of a peer server.
  *
- * @param listen where to listen; port 0 takes a free one
+ * @param listen the listen address; port 0 picks a free port
  * @param profile the network; peers of another one are refused
- * @param nodeType what we say we are
- * @param inboundMax how many peers that dial us may be connected; trusted ones get in beyond that
- * @param entry which peers get in
- * @param times how long things may take
- * @param queues how much may wait
- * @param transport what the frames travel over
- * @param run how it is carried out and watched here
+ * @param nodeType the node type that we announce
+ * @param inboundMax the limit of inbound peers; trusted ones may exceed it
+ * @param entry which peers are admitted
+ * @param times timeouts and intervals
+ * @param queues queue limits
+ * @param transport the transport for frames
+ * @param run how the server is run and monitored
  */
 public record ServerOptions(
     ListenAddress listen,

@@ -17,7 +17,7 @@ import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.flight.FlightEvent;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer server may do beyond its sockets. Never calls back in the same turn. */
+/** A peer server's effects other than socket I/O. It never calls back synchronously. */
 interface ServerPort {
   /** Opens a socket; {@link PeerServer#opened} or {@link PeerServer#socketClosed} follows. */
   SocketPort dial(ListenAddress address);

@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * How a server stops: it dials and accepts no more, hands over what others can take, and closes the
- * rest.
+ * Stops a server: it no longer dials or accepts, hands over the peers that other JVMs can take, and
+ * closes the rest.
  */
 final class ServerShutdown {
   private final ConnectionTable table;

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the other servers of this node hold LIVE, as far as they have told. It may be behind, so
- * nothing is closed by it alone. A sibling that is silent for three of its lists is forgotten.
+ * The LIVE connections that the node's other servers have reported. The view may be stale, so it
+ * alone never closes a connection. A sibling that misses three reports is dropped.
  */
 final class SiblingConnections {
   /** Siblings at a time; a further one is not remembered until another has fallen silent. */

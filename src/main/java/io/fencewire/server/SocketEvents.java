@@ -3,7 +3,7 @@ package io.fencewire.server;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
 
-/** What a socket tells the server, on the server's event loop. */
+/** A socket's callbacks to the server, on the server's event loop. */
 interface SocketEvents {
   /** A socket was accepted; it belongs to nobody yet. */
   void accepted(SocketPort socket, ListenAddress remote);

@@ -5,8 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection may do to the one socket it owns, and to its one timer. Never calls back in the
- * same turn.
+ * A connection's operations on its one socket and its one timer. It never calls back synchronously.
  */
 interface SocketPort {
   /** Names the connection that is called back; said once, before anything else. */

@@ -4,7 +4,7 @@ import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 
-/** Where the sockets of a server come from. */
+/** Accepts and dials the sockets of a server. */
 interface SocketProvider {
   /**
    * Listens. What happens on each socket, accepted or dialled, is told on this context.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sockets of this machine, over TLS or as they are. */
+/** Provides TCP sockets, with or without TLS. */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 final class TcpSocketProvider implements SocketProvider {
   private static final Logger LOG = LoggerFactory.getLogger(TcpSocketProvider.class);

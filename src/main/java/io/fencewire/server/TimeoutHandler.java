@@ -4,10 +4,9 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 
 /**
- * What is done when a connection's timer fires. Our own patience (dial, handshake, prepare, flush)
- * is measured on the monotonic clock; what a peer is blamed for (silence, stall, an unanswered
- * probe) on the clock that stands still while this process does: after a pause, timers fire before
- * the bytes that waited are read.
+ * Handles a connection's timer. Our own timeouts (dial, handshake, prepare, flush) use the
+ * monotonic clock. Those that blame the peer (silence, stall, probe) use the clock that stops while
+ * this process is paused, because after a pause timers fire before the waiting bytes are read.
  */
 record TimeoutHandler(
     ServerOptions.Times times,

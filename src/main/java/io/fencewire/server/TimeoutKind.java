@@ -1,6 +1,6 @@
 package io.fencewire.server;
 
-/** What a connection's one timer can be due for. */
+/** The deadlines that share a connection's one timer. */
 enum TimeoutKind {
   /** The socket should be open by now. */
   DIAL,

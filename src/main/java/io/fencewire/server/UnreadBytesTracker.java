@@ -4,9 +4,10 @@ import io.fencewire.protocol.wire.NoncePing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much a peer was sent and has not read. Nothing overtakes what the kernel has: without a bound
- * a slow peer has megabytes there, and its pings wait behind them for seconds. So a ping of the
- * server's own goes behind the data now and then, and its pong tells how far the peer has got.
+ * Bounds the bytes that a peer was sent and has not read. Nothing overtakes data in the kernel's
+ * buffers: without a bound a slow peer has megabytes there, and pings wait behind them for seconds.
+ * So the server sends a marker ping after the data now and then. Its pong shows how far the peer
+ * has read.
  */
 final class UnreadBytesTracker {
   /** How much may always be unread. */

@@ -1,15 +1,16 @@
 /**
- * The owner of every socket: connections, the fence, the handshake, admission and the bounded
- * queues.
+ * The peer server, which owns every socket: connections, the fence, handshakes, admission control
+ * and bounded queues.
  *
- * <p>Ten files touch Vert.x. {@link PeerServerVerticle} is the shell around everything. {@link
- * SocketProvider}, {@link TcpSocketProvider} and {@link PeerSocket} have the sockets; {@link ServerBus}, {@link
- * CommandHandler}, {@link DialHandler} and {@link NodeMembership} speak on the event bus; {@link
- * ListedPeers} reads a file, and {@link FlightLog} writes some. Two more write without Vert.x:
- * {@link ConnectionLog} the log, {@link JfrEvents} events of the JVM.
+ * <p>A few I/O adapters use Vert.x. {@link PeerServerVerticle} wires everything together. The
+ * {@link SocketProvider}s, {@link PeerSocket}, {@link RelayedSocket} and {@link RelayCircuit} hold
+ * the sockets. {@link ServerBus}, {@link CommandHandler}, {@link DialHandler} and
+ * {@link NodeMembership} use the event bus. {@link ListedPeers} reads a file, and {@link FlightLog}
+ * writes files. Two adapters need no Vert.x: {@link ConnectionLog} logs, and {@link JfrEvents}
+ * emits JFR events.
  *
- * <p>All other classes are pure: they get the time and random numbers as arguments, and act through
- * ports. Begin with {@link PeerServer}, which puts them together.
+ * <p>All other classes are pure: they get time and randomness as arguments, and act through ports.
+ * Start with {@link PeerServer}, which puts them together.
  */
 @NullMarked
 package io.fencewire.server;

@@ -9,10 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which blocks our Pings say that we have: those that an application has told of, as long as its
- * word is fresh, else the first alone. Peers ask a node for the blocks that it names, and an
- * application that is gone can't answer. So its word counts only for a while, unless it is
- * repeated.
+ * The blocks that our Pings advertise: those that an application has reported, or only the genesis
+ * block once that report has expired. Peers request the advertised blocks, and an application that
+ * is gone can't serve them. So a report expires unless it is repeated.
  */
 final class AdvertisedBlocks {
   /** How long a word is good: three times the usual interval between Pings. */

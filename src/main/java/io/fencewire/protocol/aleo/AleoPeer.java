@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer in a network of snarkOS. It drops and bans a node that sends too much, too early, or
- * what its version does not know. Such messages are refused here, before they are written.
+ * The protocol state of one snarkOS peer. snarkOS drops and bans a node that sends too much, too
+ * early, or a message that its version does not know. Such messages are refused here, before they
+ * are written.
  */
 final class AleoPeer implements PeerProtocol {
   /** From this message version on, peers take transactions of more than 128,000 bytes. */

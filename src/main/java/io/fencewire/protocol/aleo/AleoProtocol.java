@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is different in the networks of snarkOS: rates, blocks and bans. */
+/** The {@link NetworkProtocol} of snarkOS networks: rate limits, blocks and bans. */
 public final class AleoProtocol implements NetworkProtocol {
   /**
    * How often an IP address is dialled. A snarkOS node bans one for five minutes that knocks more

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which blocks nodes name at the same heights. Where they disagree, the block that most of them
- * name is taken for that of the chain: this node checks no blocks.
+ * Detects peers on a fork by comparing the block hashes that they advertise at the same heights.
+ * The majority's hash counts as the chain's, because this node validates no blocks.
  */
 public final class ForkDetector {
   private final Map<Locator, Integer> named = new HashMap<>();

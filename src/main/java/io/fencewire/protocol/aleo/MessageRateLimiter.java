@@ -3,9 +3,8 @@ package io.fencewire.protocol.aleo;
 import java.time.Duration;
 
 /**
- * How many messages of a kind may go to one peer, or are taken from it. Windows of time that follow
- * each other are counted apart. Any time as long as a window lies in two of them, so it holds twice
- * the bound at the most.
+ * Limits the rate of one message type to or from one peer, with fixed time windows. An interval of
+ * one window's length overlaps two windows, so it holds at most twice the limit.
  */
 final class MessageRateLimiter {
   /** Messages in one window. */

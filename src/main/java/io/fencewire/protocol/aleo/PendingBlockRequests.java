@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one peer has asked that an application alone can answer, for blocks and for the puzzle. An
- * answer that is not asked for, comes twice or comes too late would have the peer drop us.
+ * One peer's pending block and puzzle requests, which only an application can answer. The peer
+ * would drop us for a response that is unsolicited, duplicate or late.
  */
 public final class PendingBlockRequests {
   /** Requests for blocks that one peer may have open; a further one loses. */

@@ -1,6 +1,6 @@
 /**
- * What is different in the networks of snarkOS: which messages a peer may be sent, how often, and
- * what it can ask for.
+ * The rules that are specific to snarkOS networks: which messages a peer may be sent, at what rate,
+ * and what it may request.
  */
 @NullMarked
 package io.fencewire.protocol.aleo;

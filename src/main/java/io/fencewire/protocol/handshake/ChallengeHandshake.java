@@ -21,17 +21,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of the challenge handshake. The initiator sends its ChallengeRequest; the responder
- * answers with a ChallengeResponse and a ChallengeRequest of its own; the initiator verifies both
- * and answers with its ChallengeResponse. Each response signs the other side's nonce and one that
- * the signer drew itself. If both ends have extensions, the responder's {@link HandshakeVerdict} is the last
- * word: the server sends it once it has decided about admission.
+ * One side of the challenge handshake. The initiator sends a ChallengeRequest. The responder
+ * replies with a ChallengeResponse and its own ChallengeRequest. The initiator verifies both and
+ * sends its ChallengeResponse. Each response signs the other side's nonce and a random nonce of the
+ * signer. If both ends have extensions, the responder ends with a {@link HandshakeVerdict}, once
+ * the server has decided on admission.
  *
- * <p>It makes and verifies no signature itself: that is a {@link HandshakeComputation}, for a thread that may take
- * its time.
+ * <p>Signing and verifying are left to a {@link HandshakeComputation}, which runs on a worker
+ * thread.
  *
- * <p>An attacker in the middle can pass all of it on. The handshake proves who the peer is, not
- * that the line to it is safe.
+ * <p>A man in the middle can forward the whole handshake. It authenticates the peer, not the
+ * channel.
  */
 final class ChallengeHandshake implements Handshake {
   /** What this side waits for. */

@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of what both ends of a connection say first, until each knows who the other is. It takes
- * its messages out of the stream, one at a time, and gives back what is to be written.
+ * One side of the exchange that authenticates both ends of a connection. It reads its messages from
+ * the stream one at a time, and returns the frames to write.
  *
- * <p>It does no costly work itself, such as signatures. That is a {@link HandshakeComputation}, for a thread that
- * may take its time. Until the proof is done, no message is taken in.
+ * <p>Expensive work, such as signatures, is left to a {@link HandshakeComputation}, which runs on a
+ * worker thread. No message is read while one is pending.
  */
 public interface Handshake {
   /** What to write as soon as the socket is open. */

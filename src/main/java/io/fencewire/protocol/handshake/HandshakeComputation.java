@@ -5,8 +5,8 @@ import io.fencewire.protocol.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The costly part of one step of a handshake. Nothing else touches what it works with meanwhile, so
- * that any thread may do it.
+ * The expensive part of one handshake step. Nothing else touches its data meanwhile, so any thread
+ * may run it.
  */
 public interface HandshakeComputation {
   /** Does it: this takes as long as signatures and the agreement of keys do. */

@@ -3,7 +3,7 @@ package io.fencewire.protocol.handshake;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 
-/** The end of a handshake that can't succeed any more; the message says what was wrong. */
+/** A handshake has failed for good; the message gives the cause. */
 public final class HandshakeException extends Exception {
   private final CloseReason reason;
   private final CloseOrigin origin;

@@ -2,7 +2,9 @@ package io.fencewire.protocol.handshake;
 
 import io.fencewire.common.EnumNames;
 
-/** Which handshake we begin when we dial; a peer that dials begins either where both are known. */
+/**
+ * The handshake that we start when we dial. An inbound peer may use either if the network has both.
+ */
 public enum HandshakeKind {
   /** The challenge handshake. */
   CHALLENGE,

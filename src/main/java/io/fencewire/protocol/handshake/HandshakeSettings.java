@@ -15,12 +15,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What our side says in every handshake, and what it expects of the other; made once per server.
+ * What we send in every handshake, and the checks of what the peer sends. One per server.
  *
- * @param identity who we are
+ * @param identity our identity
  * @param profile the network that we belong to
- * @param listenPort where we listen
- * @param nodeType what we say we are
+ * @param listenPort our listen port
+ * @param nodeType the node type that we announce
  */
 public record HandshakeSettings(
     SigningIdentity identity, NetworkParameters profile, int listenPort, NodeType nodeType) {

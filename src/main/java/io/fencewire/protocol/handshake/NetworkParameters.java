@@ -15,16 +15,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network as its nodes tell it from others.
+ * The parameters that identify a network in the handshake.
  *
  * @param network its name, for the log
- * @param protocol what kind of network it is
+ * @param protocol its protocol family
  * @param genesis 280 bytes that its nodes send in the handshake; in an Aleo network the header of
- *     the first block
- * @param restrictionsId 32 bytes that they have alike
- * @param firstBlock the hash of its first block, which a client's pings need in an Aleo network;
- *     null if it is not known, or there are no blocks
- * @param opening which handshake we begin when we dial
+ *     the genesis block
+ * @param restrictionsId 32 bytes that all its nodes share
+ * @param firstBlock the hash of its genesis block, which a client's pings need in an Aleo network;
+ *     null if it is unknown, or there are no blocks
+ * @param opening the handshake that we start when we dial
  * @param version the message version that we announce
  */
 public record NetworkParameters(

@@ -6,7 +6,7 @@ import io.fencewire.protocol.wire.BlockLocators;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is different in one kind of network, as one server of a node knows it. */
+/** The behaviour that differs between protocol families. Each server has its own instance. */
 public interface NetworkProtocol {
   /** What holds on a connection whose peer has said this of itself. */
   PeerProtocol with(PeerTraits traits);

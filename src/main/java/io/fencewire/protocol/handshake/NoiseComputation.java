@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Noise handshake does between one message and the next, and what takes its time: keys are
- * agreed, messages opened and sealed, signatures verified and made. One thread at a time.
+ * The expensive steps between the messages of a Noise handshake: key agreement, encryption,
+ * decryption and signatures. Used by one thread at a time.
  */
 final class NoiseComputation {
   private static final int ACCEPTED = 0;

@@ -17,15 +17,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of the handshake that snarkOS's sources have since July 2026: a Noise channel (XX), and
- * in it what each says of itself, with a signature over all that was said before. It proves that
- * nothing sits in between, and believes only what is signed. Then its keys are thrown away, and the
- * connection goes on in the clear.
+ * One side of the handshake that snarkOS's sources have had since July 2026. Inside a Noise XX
+ * channel each end sends its peer info and a signature over the transcript. This rules out a man in
+ * the middle, and only signed data is trusted. The keys are then discarded, and the connection
+ * continues unencrypted.
  *
- * <p>Four blocks, each with its length before it: the initiator's key, with a hint in clear text,
- * so that an unwanted peer costs no key; the responder's, with what it says of itself; the
- * initiator's, with its signature; and the responder's last word, which is its own signature, or
- * why it does not take the initiator on.
+ * <p>There are four length-prefixed blocks. First the initiator's key, with a plaintext hint, so
+ * that an unwanted peer costs no key agreement. Then the responder's key and peer info. Then the
+ * initiator's, with its signature. Last the responder's verdict: its own signature, or the reason
+ * for a refusal.
  */
 final class NoiseExchange implements Handshake {
   /** What this side waits for. */

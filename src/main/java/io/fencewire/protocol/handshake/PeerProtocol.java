@@ -7,7 +7,7 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the protocol of its network says about one connection. */
+/** The per-connection rules and state of a network's protocol. */
 public interface PeerProtocol {
   /** What becomes of a request that an application alone can answer. */
   enum Request {

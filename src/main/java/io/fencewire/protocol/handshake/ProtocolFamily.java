@@ -5,7 +5,7 @@ import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireLimits;
 
-/** What all networks of a kind have in common on the wire. */
+/** A family of networks with the same wire protocol: private or Aleo. */
 public enum ProtocolFamily {
   /**
    * Anyone's own network: Ed25519 identities, and messages of our own between nodes that know them.

@@ -7,11 +7,11 @@ import io.fencewire.protocol.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other end's signature is verified, ours is made, or both, in this order.
+ * Verifies the peer's signature, creates ours, or does both in this order.
  *
- * @param identity does both
- * @param claim what the other end has signed; null if that is not its turn
- * @param ours what we are to sign; null if it is not ours
+ * @param identity verifies and signs
+ * @param claim the signature to verify; null for none
+ * @param ours the bytes to sign; null for none
  */
 record SignatureComputation(
     SigningIdentity identity,

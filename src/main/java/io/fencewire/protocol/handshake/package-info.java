@@ -1,4 +1,6 @@
-/** Who the other end is: the handshakes, what they prove, and what both ends must have alike. */
+/**
+ * The handshakes that authenticate a peer, and the network parameters that both ends must share.
+ */
 @NullMarked
 package io.fencewire.protocol.handshake;
 

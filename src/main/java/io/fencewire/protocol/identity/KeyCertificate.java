@@ -26,9 +26,8 @@ import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 
 /**
- * An identity in the clothes of X.509: a certificate over an Ed25519 key, signed with that key. It
- * vouches for nothing; it only carries the key to where TLS proves that the other end has its
- * private half.
+ * An identity as a self-signed X.509 certificate for its Ed25519 key. It certifies nothing. It only
+ * carries the public key, so that TLS can prove that the peer has the private key.
  */
 final class KeyCertificate {
   /** What stands before the 32 bytes of the key in its SubjectPublicKeyInfo (RFC 8410). */

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file a node's private key lives in: one line in the {@link KeyFormat} of the network, among
- * empty lines and comments that begin with {@code #}.
+ * The file with a node's private key: one line in the network's {@link KeyFormat}. Empty lines and
+ * comments that start with {@code #} are skipped.
  */
 public final class KeyFile {
   private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A kind of private key, as the line of a {@link KeyFile}. */
+/** The text format of one kind of private key in a {@link KeyFile}. */
 public interface KeyFormat {
   /** What a line looks like, for errors. */
   String line();

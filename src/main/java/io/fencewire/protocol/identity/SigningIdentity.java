@@ -4,8 +4,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 
 /**
- * A node's own key pair, and the check of other nodes' signatures made with the same scheme.
- * Several threads may use it at once.
+ * A node's key pair: it signs, and verifies other nodes' signatures of the same scheme.
+ * Thread-safe.
  */
 public interface SigningIdentity {
   /** Who we are: the address that goes into the handshake. */

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Numbers the starts of a node, so that its peers can tell what it said before a restart from what
- * it said after it. The last number is in a file beside the key or, if that folder is read-only,
- * beside the address book. Each start has a higher one, also
- * where the clock was set back; and where the file is lost, it follows from the clock.
+ * Numbers the starts of a node (its epochs), so that peers can order its messages across restarts.
+ * The last number is stored beside the key or, if that directory is read-only, beside the address
+ * book. Each start gets a higher number, even if the clock was set back. If the file is lost, the
+ * number is derived from the clock.
  */
 public final class StartCounter {
   private static final Logger LOG = LoggerFactory.getLogger(StartCounter.class);

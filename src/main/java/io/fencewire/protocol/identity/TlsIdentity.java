@@ -24,10 +24,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's identity as TLS wants it: the same key, in a self-signed certificate that is made in
- * memory at each start. Engines made here speak TLS 1.3 alone, present that certificate, and demand
- * one of the same kind from the other end. They send no server name and resume no session of their
- * own, so that each dial proves the key anew.
+ * A node's identity for TLS: the same key, in a self-signed certificate that is created in memory
+ * at each start. Its engines use only TLS 1.3, present that certificate, and require one of the
+ * same kind from the peer. They send no server name and resume no session, so each dial
+ * authenticates the key again.
  */
 public final class TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3"};

@@ -1,4 +1,4 @@
-/** Who a node is: its key pair, its signature, and the file the key lives in. */
+/** A node's identity: its key pair, signatures, TLS certificate and key file. */
 @NullMarked
 package io.fencewire.protocol.identity;
 

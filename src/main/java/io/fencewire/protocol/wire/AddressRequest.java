@@ -1,6 +1,6 @@
 package io.fencewire.protocol.wire;
 
-/** Asks for addresses of other peers. The protocol calls it PeerRequest. */
+/** Requests addresses of other peers. The protocol calls it PeerRequest. */
 public record AddressRequest() implements WireMessage {
   /** Appends nothing: the message has no body. */
   @Override

@@ -13,13 +13,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that one author has published together on one topic. Its author signs it once, and peers
- * pass it on byte for byte.
+ * Messages that one author has published together on one topic. The author signs the batch once,
+ * and peers forward it byte for byte.
  *
- * <p>Signature (64 bytes), author, run, number of the batch, number of its first message, time,
- * topic; the number of messages and each of them with its length. Before all that stands its age,
- * which each peer sets anew when it passes the batch on. So a node can tell old from new though its
- * clock is wrong.
+ * <p>Layout: signature (64 bytes), author, run, batch number, number of the first message, time,
+ * topic, message count, and each message with its length. In front of all that is the batch's age,
+ * which each peer updates when it forwards the batch. So a node with a wrong clock can still tell
+ * old from new.
  */
 public final class Batch implements WireMessage {
   /** How many messages one may have. */

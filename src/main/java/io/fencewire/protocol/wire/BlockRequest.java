@@ -2,7 +2,7 @@ package io.fencewire.protocol.wire;
 
 import java.util.Locale;
 
-/** Asks for the blocks from start to before end (u32 heights). */
+/** Requests the blocks from start (inclusive) to end (exclusive), as u32 heights. */
 public record BlockRequest(long start, long end) implements WireMessage {
   /** The most blocks that one answer may have. */
   public static final int BLOCKS_MAX = 5;

@@ -1,11 +1,11 @@
 package io.fencewire.protocol.wire;
 
 /**
- * Blocks, undecoded: the answer to the {@link BlockRequest} with the same heights.
+ * The response to the {@link BlockRequest} with the same heights: blocks, undecoded.
  *
- * @param blocks their number (u8), then one behind the other
- * @param consensusVersion the one in force at the last of them, in the form of 2025 and later; 0 in
- *     the older form, which has none
+ * @param blocks their count (u8), then the blocks
+ * @param consensusVersion the version in force at the last block, in the format of 2025 and later;
+ *     0 in the older format, which has none
  */
 public record BlockResponse(long start, long end, Bytes blocks, int consensusVersion)
     implements WireMessage {

@@ -4,9 +4,8 @@ import io.fencewire.peer.ListenAddress;
 import java.util.Locale;
 
 /**
- * Reads the primitive encodings of the protocol, little-endian, out of one body. Every length is
- * compared with what is really there before anything is allocated. The array is read in place; what
- * is handed out is a copy.
+ * Reads the protocol's little-endian primitives from one body. Every length is checked against the
+ * remaining bytes before anything is allocated. The array is read in place; results are copies.
  */
 public final class ByteReader {
   private final byte[] array;

@@ -6,8 +6,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable run of bytes with the equality that arrays lack. Ordered byte by byte, unsigned, so
- * that a hash table stays fast even if somebody chooses keys whose hash codes are all the same.
+ * An immutable byte sequence with value equality. It is ordered by unsigned bytes, so that a hash
+ * table stays fast even if an attacker chooses keys with colliding hash codes.
  */
 public final class Bytes implements Comparable<Bytes> {
   /** No bytes at all. */

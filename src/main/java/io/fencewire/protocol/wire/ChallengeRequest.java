@@ -4,12 +4,12 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
 
 /**
- * First word of each side of the handshake.
+ * The first message of each side of the challenge handshake.
  *
- * @param version of the messages (u32)
- * @param listenPort where the sender listens; 0 if nowhere
- * @param nodeType what the sender says it is
- * @param address who the sender says it is; proven by its {@link ChallengeResponse}
+ * @param version the message version (u32)
+ * @param listenPort the sender's listen port; 0 for none
+ * @param nodeType the sender's claimed node type
+ * @param address the sender's claimed identity; authenticated by its {@link ChallengeResponse}
  * @param nonce to be signed by the other side
  */
 public record ChallengeRequest(

@@ -6,7 +6,7 @@ package io.fencewire.protocol.wire;
  * @param genesis the 280 bytes that name the network; in an Aleo network its genesis header
  * @param restrictionsId 32 bytes
  * @param signature 64 bytes of Ed25519, or the 128 of an Aleo account
- * @param nonce drawn for this signature, so that nobody can choose what we sign
+ * @param nonce random for each signature, so that the peer can't choose what we sign
  */
 public record ChallengeResponse(Bytes genesis, Bytes restrictionsId, Bytes signature, long nonce)
     implements WireMessage {

@@ -1,6 +1,6 @@
 package io.fencewire.protocol.wire;
 
-/** Last word on a connection: why it ends. The port is meant only with code 14. */
+/** The last message on a connection: the close reason. The port is used only with code 14. */
 public record Disconnect(int code, int port) implements WireMessage {
   /** "Your port is closed": the one reason that is followed by a port. */
   private static final int PORT_IS_CLOSED = 14;

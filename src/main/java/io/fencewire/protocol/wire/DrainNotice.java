@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a draining worker and its callers tell each other. All of it travels in a {@link Reply}, so
- * released nodes accept it: they show the text of a refusal, and ignore a reply to no request.
+ * The drain messages between a worker and its callers. Each travels in a {@link Reply}, so released
+ * nodes accept it: they show the text of a refusal, and ignore a reply that matches no request.
  */
 public final class DrainNotice {
   /** The text of a refusal that hands a request back. */

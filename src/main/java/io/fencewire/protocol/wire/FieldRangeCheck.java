@@ -2,7 +2,7 @@ package io.fencewire.protocol.wire;
 
 import java.util.Locale;
 
-/** What fits into a field of the wire; the records of messages check themselves with it. */
+/** Range checks for wire fields. The message records validate their components with them. */
 final class FieldRangeCheck {
   /** The greatest number of four bytes. */
   static final long U32_MAX = 0xffff_ffffL;

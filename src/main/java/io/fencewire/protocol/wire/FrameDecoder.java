@@ -5,10 +5,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream of bytes into messages. The first six bytes of a frame, its length and its id,
- * decide whether the rest is waited for. Memory is taken only for bytes that have arrived, never
- * because a length promises more. After the first error the stream has no meaning any more: what is
- * fed is dropped, and {@link #next()} repeats the error.
+ * Splits a byte stream into messages. The first six bytes of a frame, its length and id, decide
+ * whether it is accepted. Memory is allocated only for bytes that have arrived, never for an
+ * announced length. The first error is final: further input is dropped, and {@link #next()} repeats
+ * the error.
  */
 public final class FrameDecoder {
   /** The first four bytes of snarkOS's newer handshake, AE 1E 00 FF, read as a length. */

@@ -2,7 +2,7 @@ package io.fencewire.protocol.wire;
 
 import java.util.List;
 
-/** The sender was asked for these batches and does not have them. */
+/** The sender does not have these requested batches. */
 public record Gone(List<LogRange> ranges) implements WireMessage {
   /** Checks their number. */
   public Gone {

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The responder's last word of the handshake. A refusal names other nodes, so that a newcomer that
- * knows a single, full node still gets in.
+ * The responder's last handshake message. A refusal lists other nodes, so that a joining node that
+ * knows only one full node can still join.
  *
  * @param accepted whether the handshake has succeeded
- * @param code why not, as in {@link Disconnect}; 0 if accepted
- * @param others where the refused peer may try instead
+ * @param code the reason for a refusal, as in {@link Disconnect}; 0 if accepted
+ * @param others addresses that the refused peer may try instead
  */
 public record HandshakeVerdict(boolean accepted, int code, List<ListenAddress> others)
     implements WireMessage {

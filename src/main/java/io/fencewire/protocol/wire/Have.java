@@ -2,7 +2,7 @@ package io.fencewire.protocol.wire;
 
 import java.util.List;
 
-/** The sender has these batches, and will not send them unless it is asked to. */
+/** Announces batches that the sender has, and sends only on request. */
 public record Have(List<LogRange> ranges) implements WireMessage {
   /** Checks their number. */
   public Have {

@@ -1,11 +1,11 @@
 package io.fencewire.protocol.wire;
 
 /**
- * The answer to the {@link BlockRequest} with the same heights by a peer that does not have all of
- * these blocks: a BlockResponse of message version 34.
+ * The response to a {@link BlockRequest} from a peer that lacks some of the blocks. On the wire it
+ * is a BlockResponse of message version 34 with the same heights.
  *
  * @param why what is wrong with the heights
- * @param height the block that says it: the oldest that the sender gives, or the newest that it has
+ * @param height the oldest block that the sender serves, or the newest that it has
  */
 public record NoBlocks(long start, long end, Why why, long height) implements WireMessage {
   /** Stands where a BlockResponse has a start, and says that this form follows. */

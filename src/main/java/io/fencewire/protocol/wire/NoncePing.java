@@ -1,6 +1,6 @@
 package io.fencewire.protocol.wire;
 
-/** A ping whose answer carries the same nonce. */
+/** A ping whose pong echoes the nonce. */
 public record NoncePing(long nonce) implements WireMessage {
   @Override
   public void encode(ByteWriter out) {

@@ -6,12 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * What a node of an Aleo network says of itself in the messages of the Noise handshake: all of it
- * in those that are sealed, and a part, the hint, in the first one, which anybody can read.
+ * What an Aleo node announces in the Noise handshake. The encrypted messages carry all of it. The
+ * first message carries a part, the hint, in plaintext.
  *
- * @param hint the part that is said twice
- * @param genesis 280 bytes: the header of the first block
- * @param restrictionsId 32 bytes that both ends must have alike
+ * @param hint the part that is sent twice
+ * @param genesis 280 bytes: the header of the genesis block
+ * @param restrictionsId 32 bytes that must be equal at both ends
  */
 public record PeerInfo(Hint hint, Bytes genesis, Bytes restrictionsId) {
   /**

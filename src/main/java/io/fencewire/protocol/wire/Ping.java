@@ -4,13 +4,13 @@ import io.fencewire.peer.NodeType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Are you there, and this is how far I am.
+ * A liveness check that also advertises the sender's blocks.
  *
- * @param version of the messages (u32)
- * @param nodeType what the sender is
- * @param locators which blocks it has; always null in the {@code private} profile
- * @param oldest the oldest block that it still gives to others (u32), from message version 34 on;
- *     null if it does not say
+ * @param version the message version (u32)
+ * @param nodeType the sender's node type
+ * @param locators the blocks that it has; always null in the {@code private} profile
+ * @param oldest the oldest block that it still serves (u32), from message version 34 on; null if
+ *     not given
  */
 public record Ping(
     long version,

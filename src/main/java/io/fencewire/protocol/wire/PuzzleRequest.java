@@ -1,6 +1,6 @@
 package io.fencewire.protocol.wire;
 
-/** Asks for the puzzle of the epoch. */
+/** Requests the puzzle of the epoch. */
 public record PuzzleRequest() implements WireMessage {
   /** Appends nothing: the message has no body. */
   @Override

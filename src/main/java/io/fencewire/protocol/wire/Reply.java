@@ -4,11 +4,11 @@ import io.fencewire.peer.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a {@link Request}.
+ * The reply to a {@link Request}.
  *
- * @param id that of the request
- * @param failure null if there is an answer
- * @param body the answer, or a sentence on what went wrong
+ * @param id the id of the request
+ * @param failure null on success
+ * @param body the reply, or an error message
  */
 public record Reply(long id, @Nullable Failure failure, Bytes body) implements WireMessage {
   /** Checks that it can travel. */

@@ -1,11 +1,11 @@
 package io.fencewire.protocol.wire;
 
 /**
- * The sender asks the peer something.
+ * A request to the peer.
  *
- * @param id of the sender's choice; one of its last ones that are open is not used again
- * @param call the same when the same request is tried again, on this connection or another
- * @param patience for how many milliseconds the answer is waited for
+ * @param id chosen by the sender; the id of a recent request that is still in flight is not reused
+ * @param call the same for every retry of a request, on any connection
+ * @param patience the timeout in milliseconds
  */
 public record Request(long id, long call, long patience, String topic, Bytes body)
     implements WireMessage {

@@ -5,7 +5,7 @@ import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The sender gets these logs from another peer. It only wants to hear which batches there are. */
+/** The sender gets these logs from another peer, and wants only announcements of their batches. */
 public record Stop(List<LogId> logs) implements WireMessage {
   /** Checks their number. */
   public Stop {

@@ -1,10 +1,10 @@
 package io.fencewire.protocol.wire;
 
 /**
- * What the sender's application has taken of a stream, and how much it has room for.
+ * Flow control of a stream: what the sender's application has consumed, and its receive window.
  *
- * @param taken so many bytes, from the beginning
- * @param room so many bytes may follow them
+ * @param taken bytes consumed since the start
+ * @param room the window: bytes that may follow those
  */
 public record StreamCredit(long id, long taken, long room) implements WireMessage {
   /** Checks that it can travel. */

@@ -1,9 +1,9 @@
 package io.fencewire.protocol.wire;
 
 /**
- * Some bytes of a stream, as far as its {@link StreamCredit} goes.
+ * A chunk of a stream, within its {@link StreamCredit}.
  *
- * @param last whether none follow in this direction
+ * @param last whether it is the last chunk in this direction
  */
 public record StreamData(long id, boolean last, Bytes body) implements WireMessage {
   /** What stands before the bytes. */

@@ -1,11 +1,10 @@
 package io.fencewire.protocol.wire;
 
 /**
- * The sender opens a stream. The peer takes it with a {@link StreamCredit}, or refuses it with a
+ * Opens a stream. The peer accepts it with a {@link StreamCredit}, or refuses it with a
  * {@link StreamReset}.
  *
- * @param id an odd number if the sender has dialled the connection, else an even one, and higher
- *     each time
+ * @param id odd if the sender dialled the connection, else even; higher for each stream
  */
 public record StreamOpen(long id, String topic) implements WireMessage {
   /** Checks that it can travel. */

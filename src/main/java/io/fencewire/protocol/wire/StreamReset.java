@@ -4,10 +4,10 @@ import io.fencewire.peer.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream is over at once, in both directions.
+ * Aborts a stream in both directions.
  *
  * @param failure REFUSED, NO_HANDLER or BUSY
- * @param code what the sender's application means by it
+ * @param code an error code that the sender's application defines
  */
 public record StreamReset(long id, Failure failure, long code) implements WireMessage {
   /** Checks that it can travel. */

@@ -4,9 +4,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much room the two ends of a stream give each other. A distant peer sends all that it may, and
- * then waits for our credit. Each time the window doubles, until it holds what can come within one
- * round trip. More would only delay everything else on the connection.
+ * The receive window of a stream. Each time a distant peer uses the whole window and waits for
+ * credit, the window doubles, until it covers one round trip. A larger one would only delay
+ * everything else on the connection.
  */
 public final class StreamWindow {
   /** How much room there is at first. */

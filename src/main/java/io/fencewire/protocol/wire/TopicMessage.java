@@ -6,7 +6,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Two topics have messages of their own, which peers without extensions know. */
+/**
+ * Topic rules, and the two topics with their own message types, which peers without extensions
+ * know.
+ */
 public final class TopicMessage {
   /** The topic whose items travel as {@link UnconfirmedTransaction}. */
   public static final String TRANSACTIONS = "transactions";

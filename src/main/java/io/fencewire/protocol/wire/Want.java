@@ -3,9 +3,9 @@ package io.fencewire.protocol.wire;
 import java.util.List;
 
 /**
- * The sender asks for these batches.
+ * Requests these batches.
  *
- * @param follow whether it asks for all that follow in the same logs, too
+ * @param follow whether it also requests all later batches of the same logs
  */
 public record Want(List<LogRange> ranges, boolean follow) implements WireMessage {
   /** Checks their number. */

@@ -1,8 +1,8 @@
 package io.fencewire.protocol.wire;
 
 /**
- * Bytes that are no message of the protocol. The message says what was found and what would be
- * right. It has no stack trace: any peer can cause it, and where it was thrown tells nothing.
+ * Received bytes violate the protocol. The message says what was found and what was expected. It
+ * has no stack trace: any peer can cause it, and where it was thrown is of no interest.
  */
 public final class WireException extends Exception {
   private final boolean tls;

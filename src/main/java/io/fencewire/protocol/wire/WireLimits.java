@@ -1,9 +1,6 @@
 package io.fencewire.protocol.wire;
 
-/**
- * How long a message may be, by profile: the length of its payload, the two bytes of the id
- * included.
- */
+/** The maximum payload length of each message, by profile. It includes the two bytes of the id. */
 public enum WireLimits implements FrameLimits {
   /** Anyone's own network: every message has its exact or greatest size, and none has blocks. */
   PRIVATE {

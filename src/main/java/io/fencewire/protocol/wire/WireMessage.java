@@ -1,8 +1,8 @@
 package io.fencewire.protocol.wire;
 
 /**
- * One message of the protocol. Each record below checks itself when it is made, so that a message
- * that exists can be sent; each has a {@code decode} beside its {@code encode}.
+ * One message of the protocol. Each record validates itself in its constructor, so every instance
+ * can be sent. Each has a {@code decode} beside its {@code encode}.
  */
 public sealed interface WireMessage
     permits BlockRequest,

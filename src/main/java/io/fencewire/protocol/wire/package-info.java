@@ -1,4 +1,7 @@
-/** Bytes: one record per message with encode beside decode, framing, and limits per message id. */
+/**
+ * The wire format: one record per message with its encoder and decoder, framing, and size limits
+ * per message id.
+ */
 @NullMarked
 package io.fencewire.protocol.wire;
 

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that are open on one connection, in both directions. Each has one end: an answer, or
- * a failure that says whether the peer may have seen it.
+ * The requests in flight on one connection, in both directions. Each completes once: with a reply,
+ * or with a failure that says whether the peer may have seen it.
  */
 public final class ConnectionRequests {
   /**

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of one connection. Each has two ends, in two applications, which tell each other how
- * much they have taken. This class carries what they say: the words at once, the bytes in turn, so
- * that none holds up another. It holds no more than the ends have room for.
+ * Multiplexes the streams of one connection. The applications at both ends control the flow with
+ * credit. Control messages are sent immediately and data round-robin, so that no stream blocks
+ * another. It buffers no more than the windows allow.
  */
 public final class ConnectionStreams {
   /** Streams that a peer may have opened at a time. */

@@ -1,4 +1,4 @@
-/** Requests and streams between two peers: they belong to one connection, and end with it. */
+/** Requests and streams between two peers. They belong to one connection, and end with it. */
 @NullMarked
 package io.fencewire.server.exchange;
 

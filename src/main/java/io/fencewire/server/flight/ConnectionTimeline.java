@@ -14,12 +14,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a record tells of one connection, or of commands for one that was gone before the record
- * begins.
+ * The entries of one connection, or the commands for one that closed before the record starts.
  *
  * @param token its token, or the one that the commands name; null if it never got one
- * @param peer its peer, as far as that is in the record
- * @param entries what happened, in order
+ * @param peer its peer, if the record has it
+ * @param entries its entries, in order
  */
 public record ConnectionTimeline(
     @Nullable ConnectionToken token, @Nullable PeerId peer, List<FlightEntry> entries) {

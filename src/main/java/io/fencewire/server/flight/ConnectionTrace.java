@@ -14,7 +14,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of one connection from its entries so far. */
+/** The state of one connection, rebuilt from its entries so far. */
 final class ConnectionTrace {
   private final Map<Role, Lease> leases = new EnumMap<>(Role.class);
   private @Nullable ConnectionState state;

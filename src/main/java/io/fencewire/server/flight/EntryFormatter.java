@@ -12,7 +12,7 @@ import io.fencewire.server.flight.FlightEvent.Prepared;
 import io.fencewire.server.flight.FlightEvent.Timed;
 import java.util.Locale;
 
-/** What an entry says, for people. */
+/** Formats a flight entry as a readable line. */
 public final class EntryFormatter {
   private EntryFormatter() {}
 

@@ -1,8 +1,8 @@
 package io.fencewire.server.flight;
 
 /**
- * The parts of the recorder, each with its own bound: neither a crowd of strangers nor a busy
- * minute can push out how the connections of proven peers began and ended.
+ * The categories of entries, each with its own limit. So neither a flood of untrusted peers nor a
+ * busy minute can evict the lifecycle entries of authenticated peers.
  */
 public enum FlightCategory {
   /** Of connections that have no token: who has come, and how far he got. */

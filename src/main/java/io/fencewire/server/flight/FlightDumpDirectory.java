@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Where servers write their flight records by themselves. It holds so many files at most, those of
- * all servers that write there; when it is full the oldest is deleted.
+ * The directory into which servers dump their flight records automatically. One file limit covers
+ * all servers that write there; at the limit the oldest file is deleted.
  */
 public final class FlightDumpDirectory {
   /** Files that are kept. */

@@ -8,14 +8,14 @@ import io.fencewire.server.flight.FlightEvent.Timed;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of the recorder.
+ * One entry of the flight recorder.
  *
- * @param number counts up over all that a server notes
+ * @param number a sequence number over all entries of the server
  * @param at the server's monotonic clock, in nanoseconds
- * @param connection the server's own number of the connection it happened to, from its first moment
- *     on; 0 if a command met none
+ * @param connection the server's own number of the connection, which it has from the start; 0 if a
+ *     command matched none
  * @param token its token, once it has one
- * @param peer its peer, once that is proven
+ * @param peer its peer, once that is authenticated
  */
 public record FlightEntry(
     long number,

@@ -12,10 +12,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The flight records that a file holds: those of several servers may follow each other in it.
+ * The flight records in one file. Records of several servers may follow each other.
  *
- * @param torn whether the last line has no end and could not be read, as when the process that
- *     wrote it has died; it is left out
+ * @param torn whether the last line is truncated and unreadable, as after a crash of the writer; it
+ *     is skipped
  */
 public record FlightFile(List<FlightRecord> records, boolean torn) {
   /** What a file may have; one that a server writes has a few MiB. */

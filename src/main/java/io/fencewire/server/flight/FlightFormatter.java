@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A flight record as lines of JSON: first one that names the version, then one for each entry. */
+/** Formats a flight record as JSON lines: a header with the version, then one line per entry. */
 public final class FlightFormatter {
   /** The version of the form; its name is what a first line is known by. */
   static final String VERSION_KEY = "flight";

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold in every record, each as a rule about one entry and what came before it. Where a
- * record begins too late for a rule to know, the rule says nothing.
+ * The invariants of a flight record, each a rule about one entry and those before it. A rule
+ * reports nothing if the record starts too late to decide it.
  */
 public enum FlightInvariant {
   /** A command acts on the connection that it names. */

@@ -4,11 +4,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the flight recorder is told at its start.
+ * The configuration of the flight recorder.
  *
- * @param entries how many entries of each {@link FlightCategory} a server keeps
- * @param folder where a server writes them when a connection has ended as none may; null for
- *     nowhere
+ * @param entries how many entries of each {@link FlightCategory} a server retains
+ * @param folder the directory for a dump when a close violates an invariant; null for none
  */
 public record FlightOptions(int entries, @Nullable Path folder) {
   /** Kept in memory, and written on demand only. */

@@ -31,8 +31,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reads the lines that {@link FlightFormatter} writes. Whatever else a line is, it is refused with an
- * {@link IllegalArgumentException} that says what is missing or wrong in it.
+ * Parses the lines that {@link FlightFormatter} writes. Any other line causes an
+ * {@link IllegalArgumentException} that says what is missing or invalid.
  */
 final class FlightParser {
   private FlightParser() {}

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the recorder of one server held at one moment.
+ * A snapshot of one server's flight recorder.
  *
- * @param entries oldest first, without those that were forgotten
+ * @param entries oldest first, without the evicted ones
  */
 public record FlightRecord(Header header, List<FlightEntry> entries) {
   /**

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to the connections of one server, the newest of it: each {@link FlightCategory} keeps so many
- * entries and then forgets its oldest. To be used by the server's event loop alone.
+ * Records the recent connection events of one server. Each {@link FlightCategory} retains a fixed
+ * number of entries and evicts its oldest. Only the server's event loop may use it.
  */
 public final class FlightRecorder {
   private final Map<FlightCategory, Ring> lanes = new EnumMap<>(FlightCategory.class);

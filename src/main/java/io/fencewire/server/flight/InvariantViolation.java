@@ -1,9 +1,9 @@
 package io.fencewire.server.flight;
 
 /**
- * An invariant that a record shows to be broken.
+ * A violation of an invariant in a flight record.
  *
- * @param entry the entry that breaks it
- * @param says what is wrong there
+ * @param entry the entry that violates it
+ * @param says a description of the violation
  */
 public record InvariantViolation(FlightInvariant invariant, FlightEntry entry, String says) {}

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What a record has told before the entry that is being looked at. */
+/** The state that the invariant checks have built from the entries before the current one. */
 final class TraceState {
   private final Map<Long, ConnectionTrace> courses = new HashMap<>();
   private final Map<ConnectionToken, Long> owners = new HashMap<>();

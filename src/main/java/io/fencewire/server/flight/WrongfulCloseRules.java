@@ -8,10 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which ends of a connection that was LIVE nobody may cause. What the other end or the network does
- * is not ours; of our own closes each needs a reason that a server has for one that is LIVE, a
- * command to close this very generation where a command is the cause, and a peer that was late, not
- * we.
+ * The rules for closing a LIVE connection. Closes by the peer or the network always pass. Our own
+ * need a reason that is valid for a LIVE connection. A close by command needs a command with this
+ * connection's token, and a timeout needs the peer to be late, not our timer.
  */
 final class WrongfulCloseRules {
   /**

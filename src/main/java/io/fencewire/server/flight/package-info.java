@@ -1,6 +1,6 @@
 /**
- * The flight recorder: what happened to the connections of a server, kept in a bound, written out,
- * told and checked.
+ * The flight recorder: a bounded record of a server's connection events, with its file format, its
+ * readable output and its invariant checks.
  */
 @NullMarked
 package io.fencewire.server.flight;

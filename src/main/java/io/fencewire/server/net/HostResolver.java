@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds the addresses of host names, as the operating system and the JVM are set up to do it, and
- * off the event loop: a look-up may take long. Unless it is told otherwise, the JVM remembers an
- * answer for 30 s, and for 10 s that there was none.
+ * Resolves host names with the resolver of the JVM and the operating system. A lookup may be slow,
+ * so it runs off the event loop. By default the JVM caches a result for 30 s, and a failure for 10
+ * s.
  */
 public final class HostResolver {
   /** Look-ups at a time; a further one is refused. */

@@ -12,8 +12,8 @@ import java.net.BindException;
 import java.security.SecureRandom;
 
 /**
- * The port of one node, at which all its servers in one Vert.x listen; each socket that is accepted
- * is handed to the next of them in turn.
+ * The listen port that all servers of a node share in one Vert.x instance. Accepted sockets are
+ * distributed round-robin.
  */
 public final class PortListener {
   private final String ip;

@@ -1,7 +1,4 @@
-/**
- * The machine's network as a server uses it: ports, dials, names, TLS, and the threads on which
- * handshakes are proved.
- */
+/** A server's network I/O: listening, dialling, DNS, TLS, and the worker threads for handshakes. */
 @NullMarked
 package io.fencewire.server.net;
 

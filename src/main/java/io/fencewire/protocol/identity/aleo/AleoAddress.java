@@ -3,7 +3,10 @@ package io.fencewire.protocol.identity.aleo;
 import io.fencewire.protocol.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Who an account is: a point of the curve, in 32 bytes its x-coordinate, in text aleo1… */
+/**
+ * An account's address: a curve point. As bytes it is the x-coordinate (32 bytes), as a string
+ * aleo1…
+ */
 public final class AleoAddress {
   /** Length of an encoded address, in bytes. */
   public static final int SIZE = AleoFieldElement.SIZE;

@@ -8,7 +8,7 @@ import io.fencewire.protocol.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Aleo network as its nodes tell it from others in the handshake.
+ * The parameters that identify an Aleo network in the handshake.
  *
  * @param genesis the header of its first block, 280 bytes
  * @param restrictionsId the id of the list of programs that must not run

@@ -1,6 +1,6 @@
 package io.fencewire.protocol.identity.aleo;
 
-/** Bytes or a text that encode nothing; the message says what was wrong and what would be right. */
+/** Bytes or a string are not a valid encoding; the message says what was found and expected. */
 public final class EncodingException extends Exception {
   private static final long serialVersionUID = 1;
 
