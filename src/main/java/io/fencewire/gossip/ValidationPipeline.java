@@ -195,7 +195,9 @@ final class ValidationPipeline {
   @Nullable
   Long firstJudged(LogId log, long from) {
     Map.Entry<BatchId, List<Candidate>> next = candidates.ceilingEntry(new BatchId(log, from));
-    return next == null || !next.getKey().log().equals(log) ? null : next.getKey().number();
+    return next == null || !next.getKey().log().equals(log)
+        ? null
+        : next.getKey().number();
   }
 
   int size() {

@@ -23,25 +23,25 @@ import org.jspecify.annotations.Nullable;
  * long as a third of its finished attempts did.
  */
 final class AdmissionControl {
-  /** Bans that are remembered; the oldest is forgotten first. */
+  /** The maximum number of bans; the oldest is evicted first. */
   static final int REMEMBERED_MAX = Attempts.REMEMBERED_MAX;
 
-  /** A node that has dialled so many peers can live, and asks no full node to make room for it. */
-  static final int COMPANY = 3;
+  /** A node with this many outbound peers asks no full node to evict a peer for it. */
+  static final int ENOUGH_PEERS = 3;
 
-  /** So many times more attempts has an address from which honest peers come. */
-  static final int GROUP = 10;
+  /** The factor on the attempt limit of an address from which honest peers come. */
+  static final int SHARED_ADDRESS_FACTOR = 10;
 
   private final ServerOptions options;
   private final ConnectionTable table;
   private final SiblingConnections siblings;
   private final PeerEvictionPolicy eviction;
   private final Attempts attempts;
-  private final Attempts visits;
+  private final Attempts authenticated;
   private final Map<PeerId, Long> bans = new BoundedMap<>(REMEMBERED_MAX);
   private Set<PeerId> listed = Set.of();
 
-  /** The siblings are asked which peers have places there; no peer may know the secret. */
+  /** The siblings' peers count for eviction. No peer may know the secret. */
   AdmissionControl(
       ServerOptions options, ConnectionTable table, SiblingConnections siblings, long secret) {
     this.options = options;
@@ -50,7 +50,8 @@ final class AdmissionControl {
     this.eviction = new PeerEvictionPolicy(secret);
     ServerOptions.AdmissionLimits limits = options.admission();
     this.attempts = new Attempts(limits.attemptsMax(), limits.attemptsWindow());
-    this.visits = new Attempts(GROUP * limits.attemptsMax(), limits.attemptsWindow());
+    this.authenticated =
+        new Attempts(SHARED_ADDRESS_FACTOR * limits.attemptsMax(), limits.attemptsWindow());
   }
 
   /** Counts an attempt from an address, and says why it is refused, or null if it may go on. */
@@ -66,38 +67,35 @@ final class AdmissionControl {
   private boolean mayTry(ListenAddress remote, long now) {
     int max = options.admission().attemptsMax();
     int unproven = attempts.count(remote, now);
-    int proven = visits.count(remote, now);
+    int proven = authenticated.count(remote, now);
     if (unproven < max || proven == 0) {
-      return unproven < max && proven < GROUP * max;
+      return unproven < max && proven < SHARED_ADDRESS_FACTOR * max;
     }
     long failed = unproven
         - table.listPending().stream()
             .filter(pending -> pending.remote().ip().equals(remote.ip()))
             .count();
-    return failed <= 2L * proven && unproven + proven < GROUP * max;
+    return failed <= 2L * proven && unproven + proven < SHARED_ADDRESS_FACTOR * max;
   }
 
-  /** The peer of an attempt has proven its identity. */
+  /** The peer of an attempt has authenticated. */
   void proven(ListenAddress remote, long acceptedAt, long now) {
     attempts.giveBack(remote, acceptedAt);
-    visits.add(remote, now);
+    authenticated.add(remote, now);
   }
 
-  /** The handshake that ends when a further one begins, or null if there is room. */
+  /** The handshake to close when another one starts, or null if there is capacity. */
   @Nullable
   ServerConnection displaced() {
     if (table.pending() < options.admission().pendingMax()) {
       return null;
     }
-    Map<PeerEvictionPolicy.Place, ServerConnection> underWay = new HashMap<>();
-    table.listPending().forEach(one -> underWay.put(one.place(one.isProven(), 0), one));
-    return underWay.get(PeerEvictionPolicy.forHandshake(underWay.keySet()));
+    Map<PeerEvictionPolicy.Slot, ServerConnection> inFlight = new HashMap<>();
+    table.listPending().forEach(one -> inFlight.put(one.slot(one.isProven(), 0), one));
+    return inFlight.get(PeerEvictionPolicy.forHandshake(inFlight.keySet()));
   }
 
-  /**
-   * Says why a peer of this identity is refused, or null if there is a slot for it, or another one
-   * makes room.
-   */
+  /** Why this peer is refused; null if there is a free slot, or another peer can be evicted. */
   @Nullable
   CloseReason atIdentity(PeerId peer, ServerConnection connection, long now) {
     CloseReason refusal = atName(peer, now);
@@ -108,7 +106,7 @@ final class AdmissionControl {
     return full ? CloseReason.SURPLUS : null;
   }
 
-  /** Says why this identity is refused whether there is room or not, or null if it is not. */
+  /** Why this identity is refused regardless of free slots, or null if it is not. */
   @Nullable
   CloseReason atName(PeerId peer, long now) {
     if (isBanned(peer, now)) {
@@ -123,17 +121,17 @@ final class AdmissionControl {
         : table.dialled() >= ServerOptions.DIALLED_MAX;
   }
 
-  /** The peer that makes room for a proven one; null if there is room, or if none does. */
+  /** The peer to evict for an authenticated one; null if there is a free slot, or no candidate. */
   @Nullable
   ServerConnection evicted(PeerId peer, ServerConnection connection, long now) {
     if (connection.direction() == Direction.OUTBOUND || !isFull(peer, connection)) {
       return null;
     }
-    Map<PeerEvictionPolicy.Place, ServerConnection> taken = new HashMap<>();
+    Map<PeerEvictionPolicy.Slot, ServerConnection> taken = new HashMap<>();
     table.listHeld().stream()
         .filter(held -> held.direction() == Direction.INBOUND)
         .filter(held -> !options.access().isTrusted(held.facts().peer()))
-        .forEach(held -> taken.put(held.place(held.isUsedByUs(), held.age(now)), held));
+        .forEach(held -> taken.put(held.slot(held.isUsedByUs(), held.age(now)), held));
     return taken.get(eviction.forNewcomer(
         connection.origin(),
         !connection.handshake().isModest(),
@@ -142,13 +140,13 @@ final class AdmissionControl {
         now));
   }
 
-  /** A peer has made room for this connection. */
-  void madeRoom(ServerConnection connection, long now) {
-    eviction.madeRoom(connection.origin(), now);
+  /** A peer was evicted for this connection. */
+  void recordEviction(ServerConnection connection, long now) {
+    eviction.recordEviction(connection.origin(), now);
   }
 
-  /** Whether the node has dialled enough peers to live with. A guest needs no place at all. */
-  boolean hasCompany() {
+  /** Whether the node has enough outbound peers. An on-demand connection needs no slot at all. */
+  boolean hasEnoughPeers() {
     if (options.areForGuests()) {
       return true;
     }
@@ -156,7 +154,7 @@ final class AdmissionControl {
         .held()
         .filter(connection -> connection.direction() == Direction.OUTBOUND)
         .count();
-    return table.dialled() + elsewhere >= COMPANY;
+    return table.dialled() + elsewhere >= ENOUGH_PEERS;
   }
 
   /** The only identity that is accepted at this target, or null if any is. */
@@ -178,7 +176,7 @@ final class AdmissionControl {
         && (!access.trustedOnly() || access.trusted().containsValue(peer));
   }
 
-  /** From now on these are the listed ones; before the first list, there are none. */
+  /** Replaces the allowlist, which is empty at first. */
   void list(Set<PeerId> identities) {
     listed = Set.copyOf(identities);
   }

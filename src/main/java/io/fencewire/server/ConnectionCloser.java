@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * are notified once, and the clean-up runs once, when the socket closes or half a second later.
  */
 final class ConnectionCloser {
-  /** What a stranger is told as well: it helps an honest one, and tells others nothing. */
-  private static final Set<CloseReason> TOLD_TO_STRANGERS = EnumSet.of(
+  /** Reasons that an unauthenticated peer gets too: they help an honest one, and reveal nothing. */
+  private static final Set<CloseReason> PUBLIC_REASONS = EnumSet.of(
       CloseReason.SELF_CONNECTION,
       CloseReason.OUTDATED_VERSION,
       CloseReason.OTHER_NETWORK,
       CloseReason.INVALID_CHALLENGE_RESPONSE);
 
   private final ConnectionTable table;
-  private final MessageSender sending;
+  private final MessageSender sender;
   private final ServerPort port;
   private final ServerCounters counters;
   private final ReferralSelector referrals;
@@ -40,7 +40,7 @@ final class ConnectionCloser {
 
   ConnectionCloser(
       ConnectionTable table,
-      MessageSender sending,
+      MessageSender sender,
       ServerPort port,
       ServerCounters counters,
       ReferralSelector referrals,
@@ -48,7 +48,7 @@ final class ConnectionCloser {
       ExchangeRouter exchanges,
       long flushNanos) {
     this.table = table;
-    this.sending = sending;
+    this.sender = sender;
     this.port = port;
     this.counters = counters;
     this.referrals = referrals;
@@ -58,8 +58,8 @@ final class ConnectionCloser {
   }
 
   /**
-   * Ends a connection. If the ending is ours and the peer is proven, it is told why, and the socket
-   * ends when the peer closes it, or when the flush time is over.
+   * Closes a connection. If we close it and the peer is authenticated, the peer gets the reason.
+   * The socket then ends when the peer closes it, or at the flush timeout.
    */
   void close(ServerConnection connection, ServerPort.Ending ending, long now) {
     boolean fromOutside =
@@ -75,12 +75,12 @@ final class ConnectionCloser {
     }
   }
 
-  /** Ends a connection because this server has decided so; {@code why} is a sentence for people. */
+  /** Closes a connection by this server's decision; {@code why} is a readable detail. */
   void close(ServerConnection connection, CloseReason reason, String why, long now) {
     close(connection, new ServerPort.Ending(reason, CloseOrigin.SERVER, why), now);
   }
 
-  /** Ends one generation, if the permit still holds. */
+  /** Closes the connection that the permit names, if the permit is still valid. */
   Outcome close(MessageSender.Permit permit, CloseReason reason, long now) {
     ServerConnection connection = table.at(permit.token());
     Outcome outcome = table.admit(permit, now);
@@ -96,7 +96,7 @@ final class ConnectionCloser {
     return outcome;
   }
 
-  /** Ends the socket and forgets the connection. */
+  /** Closes the socket and removes the connection. */
   void finish(ServerConnection connection) {
     if (connection.is(ConnectionState.CLOSED)) {
       return;
@@ -121,28 +121,28 @@ final class ConnectionCloser {
     ConnectionState before = connection.state();
     connection.ending(ending);
     exchanges.end(connection, ending.reason().name());
-    byte[] lastWord = fromOutside ? null : lastWord(connection, now);
-    if (lastWord == null) {
+    byte[] finalFrame = fromOutside ? null : finalFrame(connection, now);
+    if (finalFrame == null) {
       finish(connection);
     } else {
-      sayGoodbye(connection, lastWord, now);
+      beginClosing(connection, finalFrame, now);
     }
     endContest(connection);
     announce(connection, before);
   }
 
-  private void sayGoodbye(ServerConnection connection, byte[] lastWord, long now) {
+  private void beginClosing(ServerConnection connection, byte[] finalFrame, long now) {
     connection.become(ConnectionState.CLOSING, connection.ending().reason().name());
     table.release(connection);
-    sending.last(connection, lastWord);
+    sender.last(connection, finalFrame);
     connection.deadlines().set(TimeoutKind.FLUSH, now + flushNanos);
     connection.adjustReading(now);
   }
 
-  /** What the peer is told, if it is proven, or the reason is one for strangers too. */
-  private byte @Nullable [] lastWord(ServerConnection connection, long now) {
+  /** The last frame for the peer; null unless it is authenticated or the reason is public. */
+  private byte @Nullable [] finalFrame(ServerConnection connection, long now) {
     CloseReason reason = connection.ending().reason();
-    boolean told = connection.isProven() || TOLD_TO_STRANGERS.contains(reason);
+    boolean told = connection.isProven() || PUBLIC_REASONS.contains(reason);
     if (connection.is(ConnectionState.DIALING) || !told) {
       return null;
     }
@@ -158,7 +158,7 @@ final class ConnectionCloser {
     return Frame.encode(new Disconnect(reason.code(extensions), 0));
   }
 
-  /** Whom to name to a peer for which there is no slot. */
+  /** The referrals for a peer for which there is no slot. */
   private List<ListenAddress> refer(ServerConnection connection, long now) {
     List<ListenAddress> others = referrals.instead(connection, now);
     if (stranded != null

@@ -8,21 +8,21 @@ import java.util.function.Consumer;
 
 /** The deadlines of one connection: one per {@link TimeoutKind}, and one timer for the earliest. */
 final class ConnectionDeadlines {
-  /** Due for nothing. */
+  /** No deadline. */
   static final long NEVER = Long.MAX_VALUE;
 
   private final SocketPort socket;
-  private final Consumer<FlightEvent> witness;
+  private final Consumer<FlightEvent> recorder;
   private final long[] due = new long[TimeoutKind.values().length];
   private long armedAt = NEVER;
 
-  ConnectionDeadlines(SocketPort socket, Consumer<FlightEvent> witness) {
+  ConnectionDeadlines(SocketPort socket, Consumer<FlightEvent> recorder) {
     this.socket = socket;
-    this.witness = witness;
+    this.recorder = recorder;
     Arrays.fill(due, NEVER);
   }
 
-  /** Makes the connection due; an earlier timer is armed only if the present one comes too late. */
+  /** Sets a deadline; the timer is re-armed only if it would fire too late. */
   void set(TimeoutKind timeout, long at) {
     due[timeout.ordinal()] = at;
     if (armedAt == NEVER || at - armedAt < 0) {
@@ -30,17 +30,17 @@ final class ConnectionDeadlines {
     }
   }
 
-  /** Whether the connection is or will be due for this. */
+  /** Whether this deadline is set. */
   boolean isSet(TimeoutKind timeout) {
     return due[timeout.ordinal()] != NEVER;
   }
 
-  /** Makes it due no more; the timer stays, and finds nothing to do. */
+  /** Clears a deadline; the timer stays armed, and finds nothing to do. */
   void clear(TimeoutKind timeout) {
     due[timeout.ordinal()] = NEVER;
   }
 
-  /** Takes an entry that is due out of the table; false if it isn't due. */
+  /** Clears a deadline that has passed; false if it has not. */
   boolean take(TimeoutKind timeout, long now) {
     long at = due[timeout.ordinal()];
     if (at == NEVER || now - at < 0) {
@@ -52,11 +52,11 @@ final class ConnectionDeadlines {
 
   /** The timer has fired. */
   void fired() {
-    witness.accept(new Timed(Timing.FIRED, armedAt));
+    recorder.accept(new Timed(Timing.FIRED, armedAt));
     armedAt = NEVER;
   }
 
-  /** Arms the timer for the earliest entry, unless it comes by then. */
+  /** Arms the timer for the earliest deadline, unless it fires by then anyway. */
   void rearm() {
     long earliest = NEVER;
     for (long at : due) {
@@ -69,11 +69,11 @@ final class ConnectionDeadlines {
     }
   }
 
-  /** Forgets everything and cancels the timer. */
+  /** Clears all deadlines and cancels the timer. */
   void end() {
     Arrays.fill(due, NEVER);
     if (armedAt != NEVER) {
-      witness.accept(new Timed(Timing.CANCELLED, armedAt));
+      recorder.accept(new Timed(Timing.CANCELLED, armedAt));
     }
     armedAt = NEVER;
     socket.disarm();
@@ -81,7 +81,7 @@ final class ConnectionDeadlines {
 
   private void arm(long at) {
     armedAt = at;
-    witness.accept(new Timed(Timing.ARMED, at));
+    recorder.accept(new Timed(Timing.ARMED, at));
     socket.arm(at);
   }
 }

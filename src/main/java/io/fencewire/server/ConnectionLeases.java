@@ -13,8 +13,8 @@ final class ConnectionLeases {
   private final Map<Role, RoleInstance> holders = new EnumMap<>(Role.class);
 
   /**
-   * Entrusts the connection to an instance of a role, or with null to nobody; what was entrusted
-   * with the role before holds a stale lease now.
+   * Assigns the connection to an instance of a role, or with null to none. The previous holder's
+   * lease is stale from now on.
    */
   void give(Role role, @Nullable RoleInstance instance, Lease lease) {
     if (instance == null) {
@@ -25,7 +25,7 @@ final class ConnectionLeases {
     leases.put(role, lease);
   }
 
-  /** Who plays a role for this connection, or null if nobody does. */
+  /** The instance of a role that holds this connection, or null. */
   @Nullable
   RoleInstance holder(Role role) {
     return holders.get(role);

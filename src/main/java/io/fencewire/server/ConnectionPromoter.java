@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * replied, is known to be absent or has timed out. Nothing can be sent on it before.
  */
 final class ConnectionPromoter {
-  /** After so long without a request or a stream a guest leaves. */
-  static final long GUEST_NANOS = 60_000_000_000L;
+  /** The idle timeout of an on-demand connection: time without a request or a stream. */
+  static final long IDLE_NANOS = 60_000_000_000L;
 
   /** The same if no application has used it. */
-  static final long SYNC_GUEST_NANOS = 5_000_000_000L;
+  static final long INTERNAL_IDLE_NANOS = 5_000_000_000L;
 
-  private final boolean areGuests;
+  private final boolean onDemand;
   private final Set<Role> prepared;
   private final ConnectionTable table;
   private final RoleInstances instances;
@@ -44,7 +44,7 @@ final class ConnectionPromoter {
 
   /** Prepares these roles for each connection. */
   ConnectionPromoter(
-      boolean areGuests,
+      boolean onDemand,
       Set<Role> prepared,
       ConnectionTable table,
       RoleInstances instances,
@@ -53,7 +53,7 @@ final class ConnectionPromoter {
       ServerPort port,
       ServerCounters counters,
       ServerOptions.Times times) {
-    this.areGuests = areGuests;
+    this.onDemand = onDemand;
     this.prepared = prepared;
     this.table = table;
     this.instances = instances;
@@ -64,7 +64,7 @@ final class ConnectionPromoter {
     this.times = times;
   }
 
-  /** Draws the token and asks the roles to prepare. */
+  /** Assigns the token and asks the roles to prepare. */
   void begin(ServerConnection connection, long now) {
     AuthenticatedPeer proven = connection.handshake().proven();
     ListenAddress address = connection.direction() == Direction.OUTBOUND
@@ -83,7 +83,7 @@ final class ConnectionPromoter {
     connection.awaited().addAll(prepared);
     connection.deadlines().set(TimeoutKind.PREPARE, now + times.prepare().toNanos());
     for (Role role : prepared) {
-      entrust(connection, role, instances.choose(role, null));
+      assign(connection, role, instances.choose(role, null));
     }
     promoteIfPrepared(connection, now);
   }
@@ -107,28 +107,28 @@ final class ConnectionPromoter {
   }
 
   /**
-   * An instance of a role has come or gone: connections that somebody else should look after now
-   * get new leases, and whatever the instance before them still sends is STALE.
+   * Reassigns connections after an instance of a role has joined or left. They get new leases, so
+   * commands of the previous instance are STALE.
    *
-   * @return the instances that have something to look after now and had not before
+   * @return the instances that were assigned a connection
    */
   Set<RoleInstance> reassign(Role role, long now) {
     if (!prepared.contains(role)) {
       return Set.of();
     }
-    Set<RoleInstance> entrusted = new LinkedHashSet<>();
+    Set<RoleInstance> assigned = new LinkedHashSet<>();
     for (ServerConnection connection : table.listHeld()) {
       RoleInstance present = connection.leases().holder(role);
       RoleInstance chosen = instances.choose(role, present);
       if (!Objects.equals(chosen, present)) {
-        entrust(connection, role, chosen);
+        assign(connection, role, chosen);
         promoteIfPrepared(connection, now);
         if (chosen != null) {
-          entrusted.add(chosen);
+          assigned.add(chosen);
         }
       }
     }
-    return entrusted;
+    return assigned;
   }
 
   /** The connections that became LIVE since the last call; something may have waited for that. */
@@ -138,9 +138,11 @@ final class ConnectionPromoter {
     return taken;
   }
 
-  /** While the connection is PREPARING, whoever is to look after it has to prepare for it first. */
-  private void entrust(ServerConnection connection, Role role, @Nullable RoleInstance chosen) {
-    Lease lease = drawLease();
+  /**
+   * Assigns a role instance. While the connection is PREPARING, that instance must prepare first.
+   */
+  private void assign(ServerConnection connection, Role role, @Nullable RoleInstance chosen) {
+    Lease lease = nextLease();
     connection.leases().give(role, chosen, lease);
     if (role == Role.GOSSIP) {
       connection.credit().taken(connection.credit().received()); // whoever had it gives none back
@@ -171,7 +173,7 @@ final class ConnectionPromoter {
     connection.become(ConnectionState.LIVE, why);
     connection.activity().heard(now);
     connection.deadlines().set(TimeoutKind.SILENCE, now + times.silence().toNanos());
-    if (areGuests) {
+    if (onDemand) {
       connection.exchanged(now, true);
       connection.deadlines().set(TimeoutKind.IDLE, connection.idleAt());
     }
@@ -185,7 +187,7 @@ final class ConnectionPromoter {
     }
   }
 
-  private Lease drawLease() {
+  private Lease nextLease() {
     return new Lease(++leases);
   }
 }

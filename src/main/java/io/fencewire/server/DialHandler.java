@@ -33,20 +33,20 @@ import org.jspecify.annotations.Nullable;
 record DialHandler(
     PeerServer server,
     ServerBus bus,
-    HostResolver names,
+    HostResolver resolver,
     Context context,
     LongSupplier nanoTime,
     ListenAddress listening) {
   /** How many addresses of one name are tried; further ones are named in the answer. */
   static final int ADDRESSES_MAX = 16;
 
-  /** How many addresses to try next are told at the most. */
+  /** The maximum number of referrals in a reply. */
   static final int OTHERS_MAX = 64;
 
   /**
-   * Dials; answers once there is a LIVE connection, or none.
+   * Dials, and replies once a connection is LIVE or the dial has failed.
    *
-   * @param looks whether the dial ends as soon as the peer's identity is proven
+   * @param looks whether to close the connection as soon as the peer is authenticated
    */
   void connect(DialTarget target, boolean looks, Consumer<ConnectAnswer> answer) {
     Attempt attempt = new Attempt(target, looks, nanoTime.getAsLong(), answer);
@@ -60,24 +60,24 @@ record DialHandler(
   }
 
   private void lookUp(HostAddress host, Attempt attempt) {
-    if (names.isFull()) {
+    if (resolver.isFull()) {
       server.counters().count(ServerCounters.Event.NAMES_REFUSED);
       attempt.fail(
           "too many host names are being looked up; the limit is " + HostResolver.PENDING_MAX);
       return;
     }
-    names
+    resolver
         .resolve(host)
         .timeout(Math.max(1, server.dialNanos() / 1_000_000), TimeUnit.MILLISECONDS)
         .onComplete(found -> context.runOnContext(turn -> attempt.begin(found)));
   }
 
-  /** One command, and how far it has got. */
+  /** The state of one dial command. */
   private final class Attempt {
     private final DialTarget target;
     private final boolean looks;
     private final long until;
-    private final Consumer<ConnectAnswer> asker;
+    private final Consumer<ConnectAnswer> caller;
     private final @Nullable PeerId expected;
     private final Queue<ListenAddress> left = new ArrayDeque<>();
     private final List<String> failures = new ArrayList<>();
@@ -85,11 +85,11 @@ record DialHandler(
     private @Nullable PeerId met;
     private CloseReason refusal = CloseReason.SELF_CONNECTION;
 
-    private Attempt(DialTarget target, boolean looks, long now, Consumer<ConnectAnswer> asker) {
+    private Attempt(DialTarget target, boolean looks, long now, Consumer<ConnectAnswer> caller) {
       this.target = target;
       this.looks = looks;
       this.until = now + server.dialNanos();
-      this.asker = asker;
+      this.caller = caller;
       this.expected = server.dials().expectedAt(target);
     }
 
@@ -129,7 +129,7 @@ record DialHandler(
       } else if (against == CloseReason.ALREADY_CONNECTED && present != null) {
         connected(address, present);
       } else if (against != null) {
-        fruitless(address, null, against, address + " was not dialled");
+        addressFailed(address, null, against, address + " was not dialled");
       } else {
         dial(address, now);
       }
@@ -141,14 +141,14 @@ record DialHandler(
         answer(ConnectAnswer.live(present, nanoTime.getAsLong()));
       } else {
         String why = "connected to a different peer: " + peer;
-        fruitless(address, peer, CloseReason.NOT_ADMITTED, why);
+        addressFailed(address, peer, CloseReason.NOT_ADMITTED, why);
       }
     }
 
     /** Each address that is left has the same share of the time that is left. */
     private void dial(ListenAddress address, long now) {
-      long patience = Math.max(1, (until - now) / (left.size() + 1));
-      ServerConnection connection = server.dial(address, expected, patience, now);
+      long timeout = Math.max(1, (until - now) / (left.size() + 1));
+      ServerConnection connection = server.dial(address, expected, timeout, now);
       connection.looks(looks);
       await(connection, address);
     }
@@ -168,11 +168,11 @@ record DialHandler(
       } else {
         answer.others().forEach(other -> named(address, other));
         String detail = answer.detail().isEmpty() ? why.name() : answer.detail();
-        fruitless(address, answer.peer(), why, detail);
+        addressFailed(address, answer.peer(), why, detail);
       }
     }
 
-    /** A full node has named another; it must not send us into a network that is ours alone. */
+    /** Handles a referral from a full node, which must not point into our private network. */
     private void named(ListenAddress by, ListenAddress other) {
       if (other.port() != 0 && AddressKind.reaches(by, other)) {
         others.add(other);
@@ -181,8 +181,8 @@ record DialHandler(
       }
     }
 
-    /** Goes on to the next address. That one of several is our own says nothing of the name. */
-    private void fruitless(
+    /** Tries the next address. If one of several is our own, the name may still lead to a peer. */
+    private void addressFailed(
         ListenAddress address, @Nullable PeerId peer, CloseReason against, String why) {
       failures.add(target instanceof ListenAddress ? why : address + ": " + why);
       if (against != CloseReason.SELF_CONNECTION) {
@@ -211,7 +211,7 @@ record DialHandler(
     }
 
     private void answer(ConnectAnswer answer) {
-      asker.accept(answer.naming(
+      caller.accept(answer.naming(
           Stream.concat(others.stream(), left.stream()).limit(OTHERS_MAX).toList()));
     }
   }

@@ -36,19 +36,19 @@ import org.jspecify.annotations.Nullable;
  * one that arrives a moment later. This needs a single server at each end, which they have.
  */
 record DuplicateConnectionResolver(
-    boolean areGuests,
-    HandshakeSettings terms,
+    boolean onDemand,
+    HandshakeSettings settings,
     RandomGenerator random,
     ServerOptions.Times times,
     ConnectionTable table,
     SiblingConnections siblings,
-    ConnectionCloser closing,
-    MessageSender sending,
+    ConnectionCloser closer,
+    MessageSender sender,
     ServerPort port,
-    DuplicateKeyDetector twins) {
+    DuplicateKeyDetector duplicateKeys) {
 
-  /** Whether a connection that is proven here goes on now; else it is over, or waits. */
-  boolean goesOn(ServerConnection newer, long now) {
+  /** Whether an authenticated connection may proceed now; otherwise it is closed, or waits. */
+  boolean mayProceed(ServerConnection newer, long now) {
     ServerConnection older = table.of(newer.handshake().proven().peer());
     if (older != null && isTie(newer, older)) {
       met(newer, older, now);
@@ -66,26 +66,26 @@ record DuplicateConnectionResolver(
     }
     boolean newerSurvives = isStronger(newer, older);
     ServerConnection loser = newerSurvives ? older : newer;
-    closing.close(loser, CloseReason.TIE_BREAK, "both ends dialled", now);
+    closer.close(loser, CloseReason.TIE_BREAK, "both ends dialled", now);
     return newerSurvives;
   }
 
   /**
-   * Our own dial to the same peer, if both ends will keep that one. A request on the other connection
-   * would be lost in a moment. That dial may have died, and the peer hears nothing from us on the one
-   * that waits: so it waits no longer than the peer would for a sign of life.
+   * Our own dial to the same peer, if both ends will keep that one. A request on the other
+   * connection would be lost in a moment. That dial may have died, and the peer receives nothing on
+   * the waiting connection. So that one waits no longer than the peer's probe timeout.
    */
   private @Nullable ServerConnection strongerDial(ServerConnection newer, long now) {
     return table.list().stream()
         .filter(one -> one.is(ConnectionState.HANDSHAKING) && !one.handshake().isComplete())
-        .filter(one -> areGuests
-            ? isOurCall(one, newer)
+        .filter(one -> onDemand
+            ? isOurDial(one, newer)
             : now - newer.provenAt() < yieldNanos() && isAlmostDone(one, newer))
         .findFirst()
         .orElse(null);
   }
 
-  /** It lacks only the peer's last word. */
+  /** Whether the dial lacks only the peer's verdict. */
   private boolean isAlmostDone(ServerConnection dial, ServerConnection newer) {
     return dial.isProven()
         && dial.contender() == null
@@ -93,44 +93,44 @@ record DuplicateConnectionResolver(
         && isStronger(dial, newer);
   }
 
-  /** The peer has called us, too, and has shown itself at the other end of our call. */
-  private boolean isOurCall(ServerConnection dial, ServerConnection newer) {
+  /** Whether the peer has dialled us too, and is known to be at the other end of our dial. */
+  private boolean isOurDial(ServerConnection dial, ServerConnection newer) {
     PeerId peer = newer.handshake().proven().peer();
     return newer.direction() == Direction.INBOUND
         && dial.direction() == Direction.OUTBOUND
         && peer.equals(dial.shown())
-        && terms.identity().peerId().compareTo(peer) < 0;
+        && settings.identity().peerId().compareTo(peer) < 0;
   }
 
   /**
-   * If both ends use the older one already, it is no tie: requests may be under way there. So it is
-   * when a peer whose dial we took on dials once more, as one does that looks for a way. A redial
-   * that the other end has taken on is LIVE there, maybe on a server that does not know of the
-   * older one. Then only the order leads both ends to the same connection. But an older one that is
-   * asked for a sign of life may be dead, and wins nothing before it has answered.
+   * It is no tie if both ends already use the older connection: requests may be in flight there.
+   * That is the case when a peer whose dial we accepted dials again, as it does in a route lookup.
+   * A redial that the other end has accepted is LIVE there, maybe on a server that does not know of
+   * the older one. Then only the order leads both ends to the same connection. But an older one
+   * that is being probed may be dead, and wins nothing before it has answered.
    *
-   * <p>A guest's dial that was taken on waits for a stronger connection: the other end may have given
-   * that up, and we have not heard of it yet.
+   * <p>An accepted on-demand dial waits for a stronger connection: the other end may have closed
+   * that, and we don't know yet.
    */
   private boolean isTie(ServerConnection newer, ServerConnection older) {
     if (newer.direction() == Direction.INBOUND
-        && (isTakenOn(older) || older.direction() == Direction.INBOUND)) {
+        && (isAccepted(older) || older.direction() == Direction.INBOUND)) {
       return false;
     }
-    boolean isTakenOn = isTakenOn(newer);
+    boolean isAccepted = isAccepted(newer);
     boolean isStronger = isStronger(newer, older);
-    return (isTakenOn && isStronger)
+    return (isAccepted && isStronger)
         || ((isStronger || !isProbed(older))
-            && !(isTakenOn && areGuests)
+            && !(isAccepted && onDemand)
             && newer.provenAt() - older.provenAt() <= times.handshake().toNanos());
   }
 
-  private static boolean isTakenOn(ServerConnection connection) {
+  private static boolean isAccepted(ServerConnection connection) {
     return connection.direction() == Direction.OUTBOUND
         && connection.handshake().hasWelcome();
   }
 
-  /** The newer one waits for the older one's sign of life. */
+  /** The newer one waits for the probe of the older one. */
   private void await(ServerConnection newer, ServerConnection older, long now) {
     boolean asked = isProbed(older);
     if (queue(newer, older, now) && !asked) {
@@ -138,26 +138,26 @@ record DuplicateConnectionResolver(
     }
   }
 
-  /** The newer one waits until the older has shown what it is worth; only the strongest may. */
+  /** Makes the newer one wait for the older; only the strongest contender may wait. */
   private boolean queue(ServerConnection newer, ServerConnection older, long now) {
     ServerConnection waiting = older.contender();
     if (waiting != null && isStronger(waiting, newer)) {
-      closing.close(newer, CloseReason.ALREADY_CONNECTING, "another connection is waiting", now);
+      closer.close(newer, CloseReason.ALREADY_CONNECTING, "another connection is waiting", now);
       return false;
     }
     if (waiting != null) {
-      closing.close(waiting, CloseReason.TIE_BREAK, "replaced by another waiting connection", now);
+      closer.close(waiting, CloseReason.TIE_BREAK, "replaced by another waiting connection", now);
     }
     older.contender(newer);
     newer.adjustReading(now);
     return true;
   }
 
-  /** The stronger dial has not made it in time: the connection that waits for it goes on. */
+  /** The stronger dial has not completed in time: the connection that waits for it proceeds. */
   void waited(ServerConnection waiting) {
     ServerConnection dial = waiting.incumbent();
     if (dial != null && dial.is(ConnectionState.HANDSHAKING)) {
-      closing.free(dial);
+      closer.free(dial);
     }
   }
 
@@ -197,17 +197,17 @@ record DuplicateConnectionResolver(
     if (newer != null) {
       alive.contender(null);
       met(newer, alive, now);
-      closing.close(newer, CloseReason.ALREADY_CONNECTED, "the existing connection is alive", now);
+      closer.close(newer, CloseReason.ALREADY_CONNECTED, "the existing connection is alive", now);
     }
     List<ConnectionToken> rivals = List.copyOf(alive.rivals());
     alive.rivals().clear();
     rivals.forEach(weaker -> askToYield(weaker, alive, now));
   }
 
-  /** The connection has shown none in time: it gives way, if there still is another. */
+  /** The probe has timed out: the connection yields, if there still is another. */
   void unanswered(ServerConnection silent, long now) {
     if (isProbed(silent)) {
-      closing.close(silent, CloseReason.SUPERSEDED, "probe timed out after a redial", now);
+      closer.close(silent, CloseReason.SUPERSEDED, "probe timed out after a redial", now);
     }
   }
 
@@ -225,7 +225,7 @@ record DuplicateConnectionResolver(
     Outcome outcome = admitted == Outcome.WRITTEN && !gives ? Outcome.UNSUPPORTED : admitted;
     port.note(ours, permit.told(Order.YIELD, CloseReason.TIE_BREAK.name(), outcome, now));
     if (ours != null && gives) {
-      closing.close(ours, CloseReason.TIE_BREAK, "kept instead: " + stronger.token(), now);
+      closer.close(ours, CloseReason.TIE_BREAK, "kept instead: " + stronger.token(), now);
     }
     return outcome;
   }
@@ -237,7 +237,7 @@ record DuplicateConnectionResolver(
     boolean elsewhere = !newer.remote().isThrough()
         && !older.remote().isThrough()
         && !newer.remote().ip().equals(older.remote().ip());
-    if (elsewhere && twins.met(peer, now)) {
+    if (elsewhere && duplicateKeys.met(peer, now)) {
       port.twins(peer, older.remote(), newer.remote());
     }
   }
@@ -265,17 +265,17 @@ record DuplicateConnectionResolver(
     }
   }
 
-  /** Whether the order keeps the first of two that are proven here. */
+  /** Whether the order keeps the first of two authenticated connections of this server. */
   private boolean isStronger(ServerConnection one, ServerConnection other) {
     return ConnectionTieBreaker.firstSurvives(contender(one), contender(other));
   }
 
   private ConnectionTieBreaker.Contender contender(ServerConnection proven) {
-    return ConnectionTieBreaker.Contender.of(proven, terms.identity().peerId());
+    return ConnectionTieBreaker.Contender.of(proven, settings.identity().peerId());
   }
 
   private boolean isStronger(ServerConnection ours, PeerConnection theirs) {
-    PeerId self = terms.identity().peerId();
+    PeerId self = settings.identity().peerId();
     return ConnectionTieBreaker.firstSurvives(
         contender(ours), ConnectionTieBreaker.Contender.of(theirs, self));
   }
@@ -285,14 +285,14 @@ record DuplicateConnectionResolver(
   }
 
   /**
-   * Within one handshake deadline of its own handshake a connection counts as alive: then it is a
-   * simultaneous dial, and both nodes should follow the order alone. Not if we dialled, and the
-   * other end has no way to say that it took us on.
+   * Within one handshake timeout of its handshake a connection counts as alive. It is then a
+   * simultaneous dial, and both nodes should follow the order alone. This does not hold if we
+   * dialled and the other end can't confirm that it accepted us.
    */
   private boolean isFresh(ServerConnection ours, long now) {
-    boolean takenOn =
+    boolean accepted =
         ours.direction() == Direction.INBOUND || ours.facts().traits().hasExtensions();
-    return takenOn && now - ours.provenAt() <= times.handshake().toNanos();
+    return accepted && now - ours.provenAt() <= times.handshake().toNanos();
   }
 
   private void askToYield(ConnectionToken weaker, ServerConnection stronger, long now) {
@@ -302,8 +302,8 @@ record DuplicateConnectionResolver(
             port.askToYield(weaker, stronger.facts(), theirNow + times.probe().toNanos() / 2));
   }
 
-  /** For how long a new connection is asked for a sign of life; its other end may wait as long. */
-  static long patience(ServerOptions.Times times) {
+  /** The probe timeout of a new connection; its other end may wait as long. */
+  static long newProbeNanos(ServerOptions.Times times) {
     return times.probe().toNanos() * 5 / 4;
   }
 
@@ -319,13 +319,13 @@ record DuplicateConnectionResolver(
     WireMessage ping = connection.protocol().ping(random.nextLong(), now);
     connection.activity().probed(now);
     boolean isNew = connection.age(now) < times.probe().toNanos();
-    long patience = isNew ? patience(times) : times.probe().toNanos();
-    connection.deadlines().set(TimeoutKind.PROBE, now + patience);
+    long timeout = isNew ? newProbeNanos(times) : times.probe().toNanos();
+    connection.deadlines().set(TimeoutKind.PROBE, now + timeout);
     connection.questions().probed(ping);
-    Outcome outcome = sending.ping(connection, ping);
+    Outcome outcome = sender.ping(connection, ping);
     if (outcome == Outcome.FULL && ping instanceof Ping) {
-      // a long one found no room among the data: a sign of life is worth more than our blocks
-      sending.control(connection, terms.ping());
+      // a long ping did not fit into the data queue: the probe matters more than our blocks
+      sender.control(connection, settings.ping());
     }
   }
 }

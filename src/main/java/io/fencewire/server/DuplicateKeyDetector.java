@@ -10,33 +10,34 @@ import java.util.Map;
  * because neither knows of the other's connection.
  */
 final class DuplicateKeyDetector {
-  /** So many meetings within the time below can't be chance. */
-  static final int MEETINGS = 5;
+  /** This many collisions within the window can't be chance. */
+  static final int COLLISIONS = 5;
 
-  static final long WITHIN_NANOS = 600_000_000_000L;
+  static final long WINDOW_NANOS = 600_000_000_000L;
 
-  /** Peers that are remembered; the one that was first to meet itself is forgotten first. */
+  /** The maximum number of tracked peers; the one with the earliest collision is evicted first. */
   static final int REMEMBERED_MAX = 1_000;
 
-  private final Map<PeerId, Meetings> met = new BoundedMap<>(REMEMBERED_MAX);
+  private final Map<PeerId, Collisions> met = new BoundedMap<>(REMEMBERED_MAX);
 
-  private static final class Meetings {
+  private static final class Collisions {
     private long since;
     private int count;
   }
 
   /**
-   * A peer has proven itself on a second connection from another machine, while the first is alive.
+   * Records a collision: a peer has authenticated from a second machine while its first connection
+   * is alive.
    *
-   * @return whether this is the moment to say so: once within the time
+   * @return whether to warn now: once per window
    */
   boolean met(PeerId peer, long now) {
-    Meetings meetings = met.computeIfAbsent(peer, first -> new Meetings());
-    if (meetings.count == 0 || now - meetings.since >= WITHIN_NANOS) {
-      meetings.since = now;
-      meetings.count = 0;
+    Collisions collisions = met.computeIfAbsent(peer, first -> new Collisions());
+    if (collisions.count == 0 || now - collisions.since >= WINDOW_NANOS) {
+      collisions.since = now;
+      collisions.count = 0;
     }
-    meetings.count++;
-    return meetings.count == MEETINGS;
+    collisions.count++;
+    return collisions.count == COLLISIONS;
   }
 }

@@ -31,25 +31,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExchangeRouter {
   private final ConnectionTable table;
-  private final MessageSender sending;
+  private final MessageSender sender;
   private final ServerPort port;
   private final ServerCounters counters;
   private boolean stopping;
   private boolean isWorker;
 
   ExchangeRouter(
-      ConnectionTable table, MessageSender sending, ServerPort port, ServerCounters counters) {
+      ConnectionTable table, MessageSender sender, ServerPort port, ServerCounters counters) {
     this.table = table;
-    this.sending = sending;
+    this.sender = sender;
     this.port = port;
     this.counters = counters;
   }
 
   /**
-   * The server is about to stop: what is open may end, nothing new begins. It is called until nothing
-   * is {@link #isUnderWay}, for a connection may be new or have had no room for the notice.
+   * The server is about to stop: exchanges in flight may complete, and no new ones start. It is
+   * called until nothing is {@link #isUnderWay}, because a connection may be new, or its queue may
+   * have been too full for the notice.
    *
-   * @param isWorker whether peers that have sent no request yet are told, too
+   * @param isWorker whether peers that have sent no request yet are notified too
    */
   void finish(boolean isWorker, long now) {
     stopping = true;
@@ -68,8 +69,8 @@ final class ExchangeRouter {
   }
 
   /**
-   * Whether somebody waits for an answer, or bytes for their way, or a caller may have a request on the
-   * wire. A stream alone may last for ever.
+   * Whether a request awaits its reply, stream bytes are unsent, or a caller may have a request on
+   * the wire. An open stream alone does not count: it may last for ever.
    */
   boolean isUnderWay() {
     return table.listHeld().stream()
@@ -81,7 +82,7 @@ final class ExchangeRouter {
 
   // What our applications want.
 
-  /** Asks a peer something; {@code asker} is told of the end, once. */
+  /** Sends a request to a peer; {@code asker} is called once with the result. */
   void ask(Ask ask, long now, Consumer<Answer> asker) {
     ServerConnection connection = table.of(ask.peer());
     Failure refusal = now - ask.deadline() >= 0 ? Failure.TIMEOUT : refusal(connection);
@@ -98,10 +99,10 @@ final class ExchangeRouter {
     }
   }
 
-  /** Writes the requests for which there is room, here and at the peer; the others wait in line. */
+  /** Writes the requests that fit the limits here and at the peer; the others stay queued. */
   private void writeRequests(ServerConnection connection, long now) {
     byte[] next = connection.requests().next(now);
-    while (next != null && sending.data(connection, next) == Outcome.WRITTEN) {
+    while (next != null && sender.data(connection, next) == Outcome.WRITTEN) {
       counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_SENT);
       next = connection.requests().next(now);
     }
@@ -122,17 +123,17 @@ final class ExchangeRouter {
     }
     connection.exchanged(now, false);
     long stream = connection.streams().open(open.topic(), open.end());
-    sending.touch(connection);
+    sender.touch(connection);
     counters.count(ServerCounters.Event.EXCHANGE_STREAMS_OPENED);
     return new Opened(null, connection.token(), stream, now);
   }
 
-  /** An application's end of a stream says something to the peer's. */
+  /** Sends messages from an application's end of a stream to the peer. */
   void say(Say say) {
     ServerConnection connection = table.at(say.token());
     if (connection != null && connection.is(ConnectionState.LIVE)) {
       say.messages().forEach(connection.streams()::write);
-      sending.touch(connection);
+      sender.touch(connection);
     }
   }
 
@@ -149,10 +150,9 @@ final class ExchangeRouter {
   // What a peer wants.
 
   /**
-   * A message about a request or a stream came in. The credit of those that are open covers most;
-   * the others have a budget.
+   * Handles an incoming request or stream message. Credit covers most; the others are rate-limited.
    *
-   * @param size how many bytes it took on the wire
+   * @param size its size on the wire, in bytes
    */
   void received(ServerConnection connection, WireMessage message, int size, long now)
       throws WireException {
@@ -183,7 +183,7 @@ final class ExchangeRouter {
       } else {
         port.offered(connection, open);
       }
-      sending.touch(connection); // it may have been refused
+      sender.touch(connection); // it may have been refused
     } else {
       if (!connection.streams().isCovered(message)) {
         connection.rate().take(size, now);
@@ -216,11 +216,11 @@ final class ExchangeRouter {
         ? connection.requests().drain().handBack(request)
         : new Reply(request.id(), Failure.BUSY, Bytes.EMPTY);
     if (!isWritten(connection, refusal)) {
-      counters.count(ServerCounters.Event.EXCHANGE_REPLIES_DROPPED); // who asks and does not read
+      counters.count(ServerCounters.Event.EXCHANGE_REPLIES_DROPPED); // the peer does not read
     }
   }
 
-  /** An application has answered a peer's request. */
+  /** An application has replied to a peer's request. */
   void handled(ConnectionToken token, Reply reply) {
     ServerConnection connection = table.at(token);
     if (connection != null && connection.is(ConnectionState.LIVE)) {
@@ -229,15 +229,13 @@ final class ExchangeRouter {
     }
   }
 
-  /** A write has left, and there may be room for what waits behind it. */
+  /** A write has completed, so queued replies and requests may fit now. */
   void written(ServerConnection connection, long now) {
     writeReplies(connection);
     writeRequests(connection, now);
   }
 
-  /**
-   * Writes the answers for which there is room; the others wait for what is written before them.
-   */
+  /** Writes the replies that fit; the others wait for earlier writes. */
   private void writeReplies(ServerConnection connection) {
     Reply next = connection.requests().nextReply();
     while (next != null && (isWritten(connection, next) || connection.queue().bytes() == 0)) {
@@ -247,22 +245,22 @@ final class ExchangeRouter {
   }
 
   private boolean isWritten(ServerConnection connection, Reply reply) {
-    return sending.data(connection, Frame.encode(reply)) == Outcome.WRITTEN;
+    return sender.data(connection, Frame.encode(reply)) == Outcome.WRITTEN;
   }
 
-  /** An application takes a stream that a peer has opened, or with null nobody does. */
+  /** An application accepts a stream that a peer has opened; null if there is no handler. */
   void accepted(ServerConnection connection, long stream, @Nullable Accepted taken) {
     if (taken == null) {
       connection.streams().refuse(stream, Failure.NO_HANDLER);
     } else if (!connection.streams().accept(stream, taken.end(), taken.room())) {
       port.ended(taken.end(), "the stream was closed before it was accepted");
     }
-    sending.touch(connection);
+    sender.touch(connection);
   }
 
   // Time, and the end.
 
-  /** Some requests may have waited long enough. */
+  /** Fails the requests that have timed out. */
   void wake(ServerConnection connection, long now) {
     connection.requests().wake(now);
     writeRequests(connection, now);

@@ -65,16 +65,16 @@ final class FlightLog {
   record Self(String node, ServerId server) {}
 
   /** Notes what has happened to a connection; null if a command met none. */
-  void note(@Nullable ServerConnection connection, FlightEvent note) {
-    witness.accept(connection, note);
+  void note(@Nullable ServerConnection connection, FlightEvent event) {
+    witness.accept(connection, event);
     long now = nanoTime.getAsLong();
     if (connection == null) {
-      recorder.note(now, 0, null, null, note);
+      recorder.note(now, 0, null, null, event);
       return;
     }
     ConnectionToken token = connection.hasToken() ? connection.token() : null;
-    recorder.note(now, connection.number(), token, peer(connection), note);
-    if (note instanceof FlightEvent.Ended end) {
+    recorder.note(now, connection.number(), token, peer(connection), event);
+    if (event instanceof FlightEvent.Ended end) {
       recorder.objection(connection.number(), end).ifPresent(objection -> {
         String what = connection + ": " + end.reason() + ": " + objection;
         warn(end, what, now);

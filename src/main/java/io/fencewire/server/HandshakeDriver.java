@@ -20,40 +20,40 @@ import org.jspecify.annotations.Nullable;
  * {@link ConnectionPromoter} continues from there.
  */
 final class HandshakeDriver {
-  private final HandshakeSettings terms;
+  private final HandshakeSettings settings;
   private final HandshakeSettings modest;
   private final RandomGenerator random;
   private final ServerOptions.Times times;
   private final AdmissionControl admission;
   private final DuplicateConnectionResolver duplicates;
-  private final ConnectionPromoter promotion;
-  private final ConnectionCloser closing;
-  private final MessageSender sending;
+  private final ConnectionPromoter promoter;
+  private final ConnectionCloser closer;
+  private final MessageSender sender;
   private final ServerPort port;
 
   HandshakeDriver(
-      HandshakeSettings terms,
+      HandshakeSettings settings,
       RandomGenerator random,
       ServerOptions.Times times,
       AdmissionControl admission,
       DuplicateConnectionResolver duplicates,
-      ConnectionPromoter promotion,
-      ConnectionCloser closing,
-      MessageSender sending,
+      ConnectionPromoter promoter,
+      ConnectionCloser closer,
+      MessageSender sender,
       ServerPort port) {
-    this.terms = terms;
-    this.modest = terms.modestly();
+    this.settings = settings;
+    this.modest = settings.modestly();
     this.random = random;
     this.times = times;
     this.admission = admission;
     this.duplicates = duplicates;
-    this.promotion = promotion;
-    this.closing = closing;
-    this.sending = sending;
+    this.promoter = promoter;
+    this.closer = closer;
+    this.sender = sender;
     this.port = port;
   }
 
-  /** The socket is open: the handshake begins, if the connection is not over already. */
+  /** Starts the handshake on an open socket, unless the connection is already closed. */
   void begin(ServerConnection connection, long now) {
     if (!connection.is(ConnectionState.DIALING)) {
       return;
@@ -61,21 +61,22 @@ final class HandshakeDriver {
     boolean dialled = connection.direction() == Direction.OUTBOUND;
     ServerConnection displaced = dialled ? null : admission.displaced();
     if (displaced != null) {
-      closing.close(displaced, CloseReason.PENDING_FULL, "displaced by newer handshakes", now);
+      closer.close(displaced, CloseReason.PENDING_FULL, "displaced by newer handshakes", now);
     }
     connection.deadlines().clear(TimeoutKind.DIAL);
     connection.become(ConnectionState.HANDSHAKING, "socket open");
     connection.opened(now);
     connection.deadlines().set(TimeoutKind.HANDSHAKE, now + times.handshake().toNanos());
-    connection.begin((dialled && admission.hasCompany() ? modest : terms).begin(dialled, random));
+    connection.begin(
+        (dialled && admission.hasEnoughPeers() ? modest : settings).begin(dialled, random));
     write(connection, connection.handshake().opening());
   }
 
-  /** Takes in the next message of the handshake, and says whether there was one. */
+  /** Processes the next handshake message, and returns whether there was one. */
   boolean take(ServerConnection connection, long now) throws WireException {
     FrameDecoder stream = connection.received().stream();
     boolean dialled = connection.direction() == Direction.OUTBOUND;
-    Handshake instead = dialled ? null : terms.begunInstead(stream, random);
+    Handshake instead = dialled ? null : settings.begunInstead(stream, random);
     if (instead != null) {
       connection.begin(instead);
     }
@@ -84,7 +85,8 @@ final class HandshakeDriver {
       if (taken == null) {
         return false;
       }
-      if (taken.proof() != null && isWelcome(connection.handshake().claimed(), connection, now)) {
+      if (taken.proof() != null
+          && checkAdmission(connection.handshake().claimed(), connection, now)) {
         port.prove(connection, taken.proof());
       }
       decideIfComplete(connection, now);
@@ -94,7 +96,7 @@ final class HandshakeDriver {
     return true;
   }
 
-  /** Something is proved, or not; it may be too late. */
+  /** A computation has finished; the connection may be closed by now. */
   void proved(ServerConnection connection, HandshakeComputation.Result result, long now) {
     if (!connection.is(ConnectionState.HANDSHAKING)) {
       return;
@@ -103,17 +105,18 @@ final class HandshakeDriver {
       List<byte[]> answer = connection.handshake().goOn(result);
       checkChannel(connection);
       if (connection.looks() && connection.isProven()) {
-        // Without our own proof the other end has no place for us, and turns nobody away.
-        closing.close(connection, CloseReason.LOOKED, "seen", now);
+        // Without our own proof the other end gives us no slot, and evicts nobody.
+        closer.close(connection, CloseReason.LOOKED, "seen", now);
         return;
       }
-      if (connection.isProven() && isUnwanted(connection, now)) {
+      if (connection.isProven() && closeIfUnwanted(connection, now)) {
         return; // without our own proof the other end never takes us for connected
       }
       write(connection, answer);
       if (connection.direction() == Direction.OUTBOUND && connection.isProven()) {
-        // Its last word may wait for an older connection's sign of life.
-        long last = now + times.handshake().toNanos() + DuplicateConnectionResolver.patience(times);
+        // Its verdict may wait for the probe of an older connection.
+        long last =
+            now + times.handshake().toNanos() + DuplicateConnectionResolver.newProbeNanos(times);
         connection.deadlines().set(TimeoutKind.HANDSHAKE, last);
       }
     } catch (HandshakeException e) {
@@ -123,24 +126,27 @@ final class HandshakeDriver {
     decideIfComplete(connection, now);
   }
 
-  /** Closes the connection of one who is not wanted: if he says who he is, before a proof costs. */
-  private boolean isWelcome(@Nullable PeerId peer, ServerConnection connection, long now) {
+  /**
+   * Closes the connection if the identity is not admitted. A claimed identity is checked before any
+   * expensive computation.
+   */
+  private boolean checkAdmission(@Nullable PeerId peer, ServerConnection connection, long now) {
     CloseReason refusal = peer == null ? null : admission.atIdentity(peer, connection, now);
     if (refusal != null) {
-      closing.close(connection, refusal, "not admitted", now);
+      closer.close(connection, refusal, "not admitted", now);
     }
     return refusal == null;
   }
 
-  /** Closes the connection if its peer is one whom we don't admit, or another than we dialled. */
-  private boolean isUnwanted(ServerConnection connection, long now) {
+  /** Closes the connection if its peer is not admitted, or is not the one that we dialled. */
+  private boolean closeIfUnwanted(ServerConnection connection, long now) {
     PeerId peer = connection.handshake().proven().peer();
     CloseReason refusal = admission.atName(peer, now);
     if (admission.isAnother(peer, connection)) {
       String why = "dialled a different peer than " + peer;
-      closing.close(connection, CloseReason.NOT_ADMITTED, why, now);
+      closer.close(connection, CloseReason.NOT_ADMITTED, why, now);
     } else if (refusal != null) {
-      closing.close(connection, refusal, "not admitted", now);
+      closer.close(connection, refusal, "not admitted", now);
     } else {
       return false;
     }
@@ -158,17 +164,14 @@ final class HandshakeDriver {
     }
   }
 
-  /** The peer is proven: admits it, turns it away, or lets it wait for another connection. */
+  /** Admits an authenticated peer, refuses it, or makes it wait for another connection. */
   void decide(ServerConnection connection, long now) {
-    if (connection.is(ConnectionState.HANDSHAKING) && duplicates.goesOn(connection, now)) {
+    if (connection.is(ConnectionState.HANDSHAKING) && duplicates.mayProceed(connection, now)) {
       admit(connection, now);
     }
   }
 
-  /**
-   * Whoever sits in the middle can pass the whole handshake on, but has no other key than its own
-   * to speak TLS with.
-   */
+  /** A man in the middle can forward the whole handshake, but can use only its own key for TLS. */
   private static void checkChannel(ServerConnection connection) throws HandshakeException {
     PeerId channel = connection.socket().channelPeer();
     if (channel == null || !connection.isProven()) {
@@ -183,31 +186,31 @@ final class HandshakeDriver {
 
   private void admit(ServerConnection connection, long now) {
     AuthenticatedPeer proven = connection.handshake().proven();
-    if (!isWelcome(proven.peer(), connection, now)) {
+    if (!checkAdmission(proven.peer(), connection, now)) {
       return;
     }
     ServerConnection evicted = admission.evicted(proven.peer(), connection, now);
     if (evicted != null) {
       String why = "its slot went to " + proven.peer();
-      closing.close(evicted, CloseReason.EVICTED, why, now);
-      admission.madeRoom(connection, now);
+      closer.close(evicted, CloseReason.EVICTED, why, now);
+      admission.recordEviction(connection, now);
     }
     ServerConnection weaker = connection.contender();
     if (weaker != null) {
       connection.contender(null);
-      closing.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
+      closer.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
     }
     write(connection, connection.handshake().welcome());
-    promotion.begin(connection, now);
+    promoter.begin(connection, now);
   }
 
   private void write(ServerConnection connection, List<byte[]> frames) {
-    frames.forEach(frame -> sending.control(connection, frame));
+    frames.forEach(frame -> sender.control(connection, frame));
   }
 
   /** The peer has made a mistake, or has refused us. */
   private void fail(ServerConnection connection, HandshakeException problem, long now) {
     String why = String.valueOf(problem.getMessage());
-    closing.close(connection, new ServerPort.Ending(problem.reason(), problem.origin(), why), now);
+    closer.close(connection, new ServerPort.Ending(problem.reason(), problem.origin(), why), now);
   }
 }

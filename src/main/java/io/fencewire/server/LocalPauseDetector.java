@@ -10,7 +10,7 @@ final class LocalPauseDetector {
   static final long TICK_NANOS = 1_000_000_000L;
 
   private long lastTick;
-  private long stoodStill;
+  private long pausedNanos;
 
   LocalPauseDetector(long now) {
     this.lastTick = now;
@@ -18,13 +18,13 @@ final class LocalPauseDetector {
 
   /** To be called every second or so. */
   void tick(long now) {
-    stoodStill += overdue(now);
+    pausedNanos += overdue(now);
     lastTick = now;
   }
 
-  /** The monotonic clock without the time in which this process stood still. */
+  /** The monotonic clock minus the pauses of this process. */
   long awake(long now) {
-    return now - stoodStill - overdue(now);
+    return now - pausedNanos - overdue(now);
   }
 
   private long overdue(long now) {

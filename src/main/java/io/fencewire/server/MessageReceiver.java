@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * itself, so that a dead or slow role can't cost a connection. Other messages go to their roles.
  */
 record MessageReceiver(
-    HandshakeDriver handshaking,
+    HandshakeDriver handshakes,
     DuplicateConnectionResolver duplicates,
-    ConnectionCloser closing,
+    ConnectionCloser closer,
     ExchangeRouter exchanges,
-    MessageSender sending,
+    MessageSender sender,
     ServerPort port,
     ServerCounters counters) {
   private static final long READ_PAUSE_NANOS = 1_000_000_000L;
@@ -51,12 +51,12 @@ record MessageReceiver(
       boolean more = true;
       while (more && connection.mayTake()) {
         more = connection.is(ConnectionState.HANDSHAKING)
-            ? handshaking.take(connection, now)
+            ? handshakes.take(connection, now)
             : takeNext(connection, now);
       }
     } catch (WireException e) {
       CloseReason reason = e.isTls() ? CloseReason.TLS_ON_PLAIN : CloseReason.PROTOCOL_VIOLATION;
-      closing.close(connection, reason, String.valueOf(e.getMessage()), now);
+      closer.close(connection, reason, String.valueOf(e.getMessage()), now);
     }
     // not before all is read: a peer that says goodbye behind its pong is not there any more
     if (connection.questions().takeProbeAnswered()) {
@@ -87,7 +87,7 @@ record MessageReceiver(
       case LIVE -> live(connection, arrived, now);
       case CLOSING -> {
         if (arrived.message() instanceof Disconnect) {
-          closing.finish(connection);
+          closer.finish(connection);
         }
       }
       case DIALING, HANDSHAKING, CLOSED ->
@@ -101,7 +101,7 @@ record MessageReceiver(
     switch (arrived.message().type()) {
       case PING, NONCE_PING -> live(connection, arrived, now);
       case DISCONNECT, VERDICT -> {
-        hearOut(connection);
+        releaseHeldGossip(connection);
         live(connection, arrived, now);
       }
       case PONG, NONCE_PONG -> {
@@ -112,8 +112,8 @@ record MessageReceiver(
     }
   }
 
-  /** The peer leaves. If this end was not LIVE yet, what the peer has published waits: it counts. */
-  void hearOut(ServerConnection connection) {
+  /** The peer is leaving. If this end was not LIVE yet, its held gossip is still delivered. */
+  void releaseHeldGossip(ServerConnection connection) {
     if (!connection.is(ConnectionState.PREPARING)) {
       return;
     }
@@ -138,10 +138,10 @@ record MessageReceiver(
       case PING -> answer(connection, (Ping) message, now);
       case NONCE_PING -> pong(connection, new NoncePong(((NoncePing) message).nonce()));
       case PONG, NONCE_PONG -> ponged(connection, arrived, now);
-      case DISCONNECT -> goodbye(connection, ((Disconnect) message).code(), now);
-      case VERDICT -> givenUp(connection, (HandshakeVerdict) message, now);
+      case DISCONNECT -> disconnected(connection, ((Disconnect) message).code(), now);
+      case VERDICT -> evicted(connection, (HandshakeVerdict) message, now);
       case PEER_REQUEST ->
-        passOn(Role.REFRESH, connection, arrived, connection.questions().mayAskForPeers(now));
+        forward(Role.REFRESH, connection, arrived, connection.questions().mayAskForPeers(now));
       case PEER_RESPONSE -> peers(connection, arrived, now);
       case UNCONFIRMED_SOLUTION, UNCONFIRMED_TRANSACTION, BATCH, HAVE, WANT, STOP, GONE ->
         gossip(connection, arrived);
@@ -153,7 +153,10 @@ record MessageReceiver(
     }
   }
 
-  /** Each kind of message has a budget; requests and streams have credit, see {@link ExchangeRouter}. */
+  /**
+   * Each kind of message has a rate limit. Requests and streams have credit:
+   * {@link ExchangeRouter}.
+   */
   private static void count(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now) {
     switch (arrived.message().type()) {
       case BATCH ->
@@ -179,42 +182,40 @@ record MessageReceiver(
   }
 
   private void pong(ServerConnection connection, WireMessage pong) {
-    boolean full = sending.control(connection, pong) == Outcome.FULL;
+    boolean full = sender.control(connection, pong) == Outcome.FULL;
     counters.count(full ? ServerCounters.Event.PONGS_DROPPED : ServerCounters.Event.PONGS);
   }
 
-  /** Some pings only ask how far the peer has read; their pongs are of no other use. */
+  /** Marker pings only measure how far the peer has read; their pongs are not forwarded. */
   private void ponged(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now) {
     if (arrived.message() instanceof NoncePong pong) {
-      if (sending.answered(connection, pong, now)) {
+      if (sender.answered(connection, pong, now)) {
         return;
       }
       connection.activity().ponged(pong.nonce(), now);
     }
     connection.questions().answered(arrived.message());
-    passOn(Role.HEARTBEAT, connection, arrived, connection.questions().expectedPong());
+    forward(Role.HEARTBEAT, connection, arrived, connection.questions().expectedPong());
   }
 
-  /**
-   * The peer has taken us on, and gives our place to another now. It names some that may have room.
-   */
-  private void givenUp(ServerConnection connection, HandshakeVerdict verdict, long now) {
+  /** The peer had accepted us, and evicts us now. It lists nodes that may have free slots. */
+  private void evicted(ServerConnection connection, HandshakeVerdict verdict, long now) {
     if (verdict.accepted()) {
       violation(connection, "a second handshake acceptance", now);
       return;
     }
     port.received(Role.REFRESH, connection, new AddressResponse(verdict.others()));
-    goodbye(connection, verdict.code(), now);
+    disconnected(connection, verdict.code(), now);
   }
 
-  private void goodbye(ServerConnection connection, int code, long now) {
+  private void disconnected(ServerConnection connection, int code, long now) {
     CloseReason reason = CloseReason.ofCode(code);
-    closing.close(connection, new ServerPort.Ending(reason, CloseOrigin.PEER, ""), now);
+    closer.close(connection, new ServerPort.Ending(reason, CloseOrigin.PEER, ""), now);
   }
 
   /**
-   * Blocks and the puzzle: an application alone can have them. A question that is not passed on
-   * does no harm.
+   * Handles a request for blocks or the puzzle, which only an application can serve. Dropping one
+   * is harmless.
    */
   private void request(ServerConnection connection, WireMessage request, long now) {
     switch (connection.protocol().take(request, now)) {
@@ -227,9 +228,9 @@ record MessageReceiver(
     }
   }
 
-  private void passOn(
-      Role role, ServerConnection connection, ReceiveBuffer.Arrived arrived, boolean welcome) {
-    if (welcome) {
+  private void forward(
+      Role role, ServerConnection connection, ReceiveBuffer.Arrived arrived, boolean expected) {
+    if (expected) {
       port.received(role, connection, arrived.message());
     } else {
       counters.count(ServerCounters.Event.IGNORED);
@@ -254,7 +255,7 @@ record MessageReceiver(
 
   private void adjustReading(ServerConnection connection, long now) {
     if (connection.isHeld() && connection.rate().isFlood(now)) {
-      closing.close(connection, CloseReason.FLOODING, "", now);
+      closer.close(connection, CloseReason.FLOODING, "", now);
     }
     connection.adjustReading(now);
     if (!connection.is(ConnectionState.LIVE) || !connection.credit().isPaused()) {
@@ -273,6 +274,6 @@ record MessageReceiver(
   }
 
   private void violation(ServerConnection connection, String what, long now) {
-    closing.close(connection, CloseReason.PROTOCOL_VIOLATION, what, now);
+    closer.close(connection, CloseReason.PROTOCOL_VIOLATION, what, now);
   }
 }

@@ -22,7 +22,7 @@ import java.util.Set;
  * closes a connection.
  */
 final class MessageSender {
-  /** What others may have written for them. Handshakes, pings and goodbyes are the server's own. */
+  /** The types that commands may send. Only the server sends handshakes, pings and disconnects. */
   private static final Set<MessageType> SENDABLE = EnumSet.of(
       MessageType.BLOCK_RESPONSE,
       MessageType.PEER_REQUEST,
@@ -36,7 +36,7 @@ final class MessageSender {
       MessageType.STOP,
       MessageType.GONE);
 
-  /** What streams may add to one write: so long a ping has to wait for them at most. */
+  /** The stream bytes per write. This bounds how long a ping waits behind them. */
   private static final int STREAM_BYTES = 64 * 1024;
 
   private final ConnectionTable table;
@@ -53,12 +53,12 @@ final class MessageSender {
   }
 
   /**
-   * Which generation is meant, by which right, and until when.
+   * A command's token, lease and deadline.
    *
    * @param deadline on this server's monotonic clock
    */
   record Permit(ConnectionToken token, Lease lease, long deadline) {
-    /** What the flight recorder is told of a command with this permit. */
+    /** The flight event for a command with this permit. */
     Commanded told(Order order, String what, Outcome outcome, long now) {
       return new Commanded(order, what, token, lease, deadline - now, outcome);
     }
@@ -110,7 +110,7 @@ final class MessageSender {
   }
 
   /**
-   * An answer that was not asked for would be a violation, as would be what the peer doesn't know.
+   * An unsolicited response, or a type that the peer doesn't know, would be a protocol violation.
    */
   private static boolean isUnderstood(ServerConnection connection, WireMessage message) {
     MessageType type = message.type();
@@ -119,12 +119,12 @@ final class MessageSender {
         && (type != MessageType.PEER_RESPONSE || connection.questions().owesPeers());
   }
 
-  /** Queues a request or an answer, among the messages. */
+  /** Queues a request or a reply in the data lane. */
   Outcome data(ServerConnection connection, byte[] frame) {
     return queued(connection, connection.queue().offer(frame));
   }
 
-  /** There may be something to write when this turn ends. */
+  /** Marks the connection for the flush at the end of this event-loop task. */
   void touch(ServerConnection connection) {
     touched.add(connection);
   }
@@ -158,9 +158,7 @@ final class MessageSender {
     return outcome;
   }
 
-  /**
-   * The turn is over: writes to every socket that has something to write and no write in flight.
-   */
+  /** Ends an event-loop task: writes to every socket that has data and no write in flight. */
   void flush(long now) {
     if (!touched.isEmpty()) {
       List<ServerConnection> turn = touched;
@@ -201,7 +199,7 @@ final class MessageSender {
       }
       connection.socket().write(frames);
     } else if (!room && !connection.deadlines().isSet(TimeoutKind.UNREAD)) {
-      connection.deadlines().set(TimeoutKind.UNREAD, now + UnreadBytesTracker.PATIENCE_NANOS);
+      connection.deadlines().set(TimeoutKind.UNREAD, now + UnreadBytesTracker.PONG_TIMEOUT_NANOS);
     }
   }
 
@@ -209,7 +207,7 @@ final class MessageSender {
     return connection.is(ConnectionState.LIVE) && connection.facts().traits().hasExtensions();
   }
 
-  /** A pong has come: if it tells how far the peer has read, there may be room for more. */
+  /** Handles a pong. That of a marker ping may open the window for more data. */
   boolean answered(ServerConnection connection, NoncePong pong, long now) {
     boolean meant = connection.unread().answered(pong.nonce(), now);
     if (meant) {

@@ -9,7 +9,7 @@ final class PeerActivity {
   /** A look longer ago than this was not a turn ago, and counts no more. */
   private static final long LOOK_NANOS = 250_000_000L;
 
-  private final LocalPauseDetector health;
+  private final LocalPauseDetector pauses;
   private boolean reading = true;
   private long heardAt;
   private long pausedAt;
@@ -22,8 +22,8 @@ final class PeerActivity {
   private long fastest = Long.MAX_VALUE;
   private long servedAt = Long.MIN_VALUE;
 
-  PeerActivity(LocalPauseDetector health) {
-    this.health = health;
+  PeerActivity(LocalPauseDetector pauses) {
+    this.pauses = pauses;
   }
 
   /** Whether we read what the peer sends. */
@@ -34,7 +34,7 @@ final class PeerActivity {
   /** We read no more, for now. */
   void pauseReading(long now) {
     reading = false;
-    pausedAt = health.awake(now);
+    pausedAt = pauses.awake(now);
     pardon(TimeoutKind.SILENCE);
     pardon(TimeoutKind.PROBE);
   }
@@ -42,31 +42,31 @@ final class PeerActivity {
   /** We read again. */
   void resumeReading(long now) {
     reading = true;
-    long awake = health.awake(now);
+    long awake = pauses.awake(now);
     heardAt += awake - pausedAt;
     probedAt += awake - Math.max(pausedAt, probedAt);
   }
 
   /** Something was heard from the peer. */
   void heard(long now) {
-    heardAt = health.awake(now);
+    heardAt = pauses.awake(now);
     pardon(TimeoutKind.SILENCE);
   }
 
   /** How long nothing was heard. */
   long silentNanos(long now) {
-    return reading ? health.awake(now) - heardAt : pausedAt - heardAt;
+    return reading ? pauses.awake(now) - heardAt : pausedAt - heardAt;
   }
 
   /** A write was handed to the socket. */
   void writeStarted(long now) {
-    writeSince = health.awake(now);
+    writeSince = pauses.awake(now);
     pardon(TimeoutKind.STALL);
   }
 
   /** How long the write in flight has made no progress. */
   long stalledNanos(long now) {
-    return health.awake(now) - writeSince;
+    return pauses.awake(now) - writeSince;
   }
 
   /** The peer was pinged with a number that it can't know before. */
@@ -100,13 +100,13 @@ final class PeerActivity {
 
   /** The peer was asked for a sign of life. */
   void probed(long now) {
-    probedAt = health.awake(now);
+    probedAt = pauses.awake(now);
     pardon(TimeoutKind.PROBE);
   }
 
   /** For how long it could have given one since. */
   long probedNanos(long now) {
-    return (reading ? health.awake(now) : Math.max(pausedAt, probedAt)) - probedAt;
+    return (reading ? pauses.awake(now) : Math.max(pausedAt, probedAt)) - probedAt;
   }
 
   /**

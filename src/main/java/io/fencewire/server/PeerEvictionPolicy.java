@@ -30,124 +30,121 @@ import org.jspecify.annotations.Nullable;
  * with enough peers waits for a free slot, so that honest nodes don't evict each other for ever.
  */
 final class PeerEvictionPolicy {
-  /** Among equals, a network pushes out one peer within this time. */
-  static final long NETWORK_NANOS = 1_800_000_000_000L;
+  /** Among equal subnets, one subnet can cause one eviction within this time. */
+  static final long SUBNET_COOLDOWN_NANOS = 1_800_000_000_000L;
 
-  /** Among equals, a peer that came within this time stays, as long as there is another. */
-  static final long WELCOME_NANOS = 60_000_000_000L;
+  /** Among equal subnets, a peer younger than this stays if there is another candidate. */
+  static final long GRACE_NANOS = 60_000_000_000L;
 
-  /** Networks that are remembered for having pushed out a peer. */
-  static final int NETWORKS_MAX = 10_000;
+  /** The maximum number of subnets whose last eviction is tracked. */
+  static final int SUBNETS_MAX = 10_000;
 
-  /** One place of so many belongs to a network that no outsider can guess. */
-  private static final int PER_NETWORK_PLACE = 15;
+  /** One slot in this many is protected for subnets ranked with a secret seed. */
+  private static final int PER_SUBNET_SLOT = 15;
 
-  /**
-   * One place of so many belongs to the fastest peer, and one to that which has answered us last.
-   */
-  private static final int PER_EARNED_PLACE = 7;
+  /** One slot in this many is protected for the lowest RTT, and one for the most recent reply. */
+  private static final int PER_EARNED_SLOT = 7;
 
-  private static final Comparator<Place> OLDEST = Comparator.comparing(Place::number);
-  private static final Comparator<Place> SPARED_LAST = Comparator.comparing(Place::isSpared);
+  private static final Comparator<Slot> OLDEST = Comparator.comparing(Slot::number);
+  private static final Comparator<Slot> SPARED_LAST = Comparator.comparing(Slot::isSpared);
 
   private static final Set<AddressKind> LOCAL =
       EnumSet.of(AddressKind.LOOPBACK, AddressKind.PRIVATE, AddressKind.LINK_LOCAL);
 
   private final long secret;
-  private final Map<String, Long> pushed = new BoundedMap<>(NETWORKS_MAX);
+  private final Map<String, Long> lastEvictions = new BoundedMap<>(SUBNETS_MAX);
 
-  /** No peer has been pushed out yet, and none may know the secret. */
+  /** No peer may know the secret. */
   PeerEvictionPolicy(long secret) {
     this.secret = secret;
   }
 
   /**
-   * The place that a newcomer gets, or null if the newcomer has to go. It is the youngest: long
-   * connections are worth most, and can't be had in a hurry.
+   * The slot to free for a joining peer, or null if that peer is refused. It is the youngest: long
+   * connections are worth most, and an attacker can't get them quickly.
    *
-   * @param inNeed whether the newcomer says that it has hardly any peers
-   * @param taken the places of this server
-   * @param elsewhere the peers of the node's other servers: they count, and can't be pushed out
-   *     here
+   * @param inNeed whether the joining peer says that it has hardly any peers
+   * @param taken the slots of this server
+   * @param elsewhere the peers of the node's other servers: they count, but can't be evicted here
    */
   @Nullable
-  Place forNewcomer(
+  Slot forNewcomer(
       Origin newcomer,
       boolean inNeed,
-      Collection<Place> taken,
+      Collection<Slot> taken,
       Collection<Origin> elsewhere,
       long now) {
     List<Origin> here =
-        Stream.concat(taken.stream().map(Place::from), Stream.of(newcomer)).toList();
+        Stream.concat(taken.stream().map(Slot::from), Stream.of(newcomer)).toList();
     Set<Origin> largest = largest(here, elsewhere);
     if (!largest.contains(newcomer)) {
       return taken.stream()
-          .filter(place -> largest.contains(place.from))
+          .filter(slot -> largest.contains(slot.from))
           .min(SPARED_LAST.thenComparing(OLDEST.reversed()))
           .orElse(null);
     }
-    if (!inNeed || !mayPush(newcomer, now)) {
+    if (!inNeed || !mayEvict(newcomer, now)) {
       return null;
     }
-    List<Place> exposed = exposed(taken).stream()
-        .filter(place -> largest.contains(place.from) && !place.from.equals(newcomer))
+    List<Slot> evictable = evictable(taken).stream()
+        .filter(slot -> largest.contains(slot.from) && !slot.from.equals(newcomer))
         .toList();
-    return exposed.stream()
-        .filter(place -> place.age >= WELCOME_NANOS)
+    return evictable.stream()
+        .filter(slot -> slot.age >= GRACE_NANOS)
         .max(OLDEST)
-        .or(() -> exposed.stream().min(OLDEST))
+        .or(() -> evictable.stream().min(OLDEST))
         .orElse(null);
   }
 
-  private boolean mayPush(Origin newcomer, long now) {
-    Long before = pushed.get(newcomer.network);
-    return before == null || now - before >= NETWORK_NANOS;
+  private boolean mayEvict(Origin newcomer, long now) {
+    Long before = lastEvictions.get(newcomer.network);
+    return before == null || now - before >= SUBNET_COOLDOWN_NANOS;
   }
 
-  /** A peer has had to go for this newcomer. */
-  void madeRoom(Origin newcomer, long now) {
-    pushed.remove(newcomer.network);
-    pushed.put(newcomer.network, now);
+  /** A peer was evicted for a peer from this origin. */
+  void recordEviction(Origin newcomer, long now) {
+    lastEvictions.remove(newcomer.network);
+    lastEvictions.put(newcomer.network, now);
   }
 
   /**
-   * The places that can be lost among equals: about a third. The others belong to peers with
-   * something that strangers can't have at will, each kind to a few: a network that a secret
-   * favours, a short way, an answer that we had asked for, and time.
+   * The slots that can be evicted among equal subnets: about a third. The others are protected, a
+   * few for each property that an attacker can't get at will: a subnet's secret rank, a low RTT, a
+   * reply to our request, and age.
    */
-  private List<Place> exposed(Collection<Place> taken) {
-    List<Place> rest =
-        new ArrayList<>(taken.stream().filter(place -> !place.isSpared).toList());
-    int earned = taken.size() / PER_EARNED_PLACE;
-    spare(rest, taken.size() / PER_NETWORK_PLACE, Comparator.comparing(this::favour));
-    spare(rest, earned, Comparator.comparing(Place::fastest));
-    spare(rest, earned, Comparator.comparing(Place::servedAt).reversed());
+  private List<Slot> evictable(Collection<Slot> taken) {
+    List<Slot> rest =
+        new ArrayList<>(taken.stream().filter(slot -> !slot.isSpared).toList());
+    int earned = taken.size() / PER_EARNED_SLOT;
+    spare(rest, taken.size() / PER_SUBNET_SLOT, Comparator.comparing(this::subnetRank));
+    spare(rest, earned, Comparator.comparing(Slot::fastest));
+    spare(rest, earned, Comparator.comparing(Slot::servedAt).reversed());
     spare(rest, rest.size() / 2, OLDEST);
     return rest;
   }
 
-  private static void spare(List<Place> rest, int count, Comparator<Place> first) {
+  private static void spare(List<Slot> rest, int count, Comparator<Slot> first) {
     rest.sort(first.thenComparing(OLDEST));
     rest.subList(0, Math.min(count, rest.size())).clear();
   }
 
-  private long favour(Place place) {
-    return new SplittableRandom(secret ^ place.from.network.hashCode()).nextLong();
+  private long subnetRank(Slot slot) {
+    return new SplittableRandom(secret ^ slot.from.network.hashCode()).nextLong();
   }
 
   /**
-   * Which handshake makes room for one that begins: the oldest. An honest one takes a moment, and
-   * is over before it is the oldest.
+   * The handshake to close for a new one: the oldest. An honest one is quick, and completes before
+   * it is the oldest.
    */
-  static Place forHandshake(Collection<Place> underWay) {
-    Set<Origin> largest = largest(underWay.stream().map(Place::from).toList(), List.of());
-    return underWay.stream()
-        .filter(place -> largest.contains(place.from))
+  static Slot forHandshake(Collection<Slot> inFlight) {
+    Set<Origin> largest = largest(inFlight.stream().map(Slot::from).toList(), List.of());
+    return inFlight.stream()
+        .filter(slot -> largest.contains(slot.from))
         .min(SPARED_LAST.thenComparing(OLDEST))
         .orElseThrow();
   }
 
-  /** Of those here, the ones from where most come, if those elsewhere are counted too. */
+  /** The origins here that have the most connections, counting those elsewhere too. */
   private static Set<Origin> largest(List<Origin> here, Collection<Origin> elsewhere) {
     List<Origin> all = Stream.concat(here.stream(), elsewhere.stream()).toList();
     return new HashSet<>(largest(largest(here, all, Origin::network), all, Origin::machine));
@@ -162,15 +159,15 @@ final class PeerEvictionPolicy {
   }
 
   /**
-   * A place that is taken.
+   * An occupied slot.
    *
    * @param number of its connection: the higher, the newer
-   * @param age for how long it has been taken, in nanoseconds
-   * @param isSpared whether another one goes if there is one that is as much in the way
-   * @param fastest how long the fastest answer to a ping has taken, in nanoseconds
-   * @param servedAt when the peer has last answered a request of ours
+   * @param age how long it has been occupied, in nanoseconds
+   * @param isSpared whether an otherwise equal slot is evicted first
+   * @param fastest the lowest ping RTT, in nanoseconds
+   * @param servedAt when the peer last replied to a request of ours
    */
-  record Place(long number, Origin from, long age, boolean isSpared, long fastest, long servedAt) {}
+  record Slot(long number, Origin from, long age, boolean isSpared, long fastest, long servedAt) {}
 
   /**
    * Where a peer comes from, as far as its address tells.

@@ -49,7 +49,7 @@ final class PeerServer {
   private final ServerPort port;
   private final NetworkProtocol protocol;
   private final ConnectionTable table;
-  private final LocalPauseDetector health;
+  private final LocalPauseDetector pauses;
   private final ServerCounters counters = new ServerCounters();
   private final ByteBudget budget;
   private final Budget published = ReceiveRateLimiter.ofAll();
@@ -58,13 +58,13 @@ final class PeerServer {
   private final SiblingConnections siblings;
   private final PeerTakeover takeover;
   private final DialRules dials;
-  private final MessageSender sending;
+  private final MessageSender sender;
   private final ExchangeRouter exchanges;
-  private final ConnectionCloser closing;
+  private final ConnectionCloser closer;
   private final DuplicateConnectionResolver duplicates;
-  private final ConnectionPromoter promotion;
-  private final HandshakeDriver handshaking;
-  private final MessageReceiver receiving;
+  private final ConnectionPromoter promoter;
+  private final HandshakeDriver handshakes;
+  private final MessageReceiver receiver;
   private final TimeoutHandler timeouts;
   private final ServerShutdown shutdown;
   private boolean inTurn;
@@ -77,7 +77,7 @@ final class PeerServer {
    */
   PeerServer(
       ServerOptions options,
-      HandshakeSettings terms,
+      HandshakeSettings settings,
       ServerId serverId,
       ServerPort port,
       RandomGenerator random,
@@ -86,24 +86,24 @@ final class PeerServer {
     ServerOptions.Times times = options.times();
     this.options = options;
     this.port = port;
-    this.protocol = terms.profile().protocol() == ProtocolFamily.ALEO
-        ? new AleoProtocol(terms, options.queues().outboundBytes())
-        : new PrivateProtocol(terms.ping());
+    this.protocol = settings.profile().protocol() == ProtocolFamily.ALEO
+        ? new AleoProtocol(settings, options.queues().outboundBytes())
+        : new PrivateProtocol(settings.ping());
     this.table = new ConnectionTable(serverId);
-    this.health = new LocalPauseDetector(now);
+    this.pauses = new LocalPauseDetector(now);
     this.budget = new ByteBudget(options.queues().totalBytes());
-    this.instances = new RoleInstances(jvm, health);
-    this.siblings = new SiblingConnections(times.snapshot().toNanos(), health, counters);
+    this.instances = new RoleInstances(jvm, pauses);
+    this.siblings = new SiblingConnections(times.snapshot().toNanos(), pauses, counters);
     this.admission =
         new AdmissionControl(options, table, siblings, serverId.high() ^ serverId.low());
     this.takeover = new PeerTakeover(
-        siblings, new OrphanedPeers(serverId, options.access()::isTrusted, counters), health, jvm);
+        siblings, new OrphanedPeers(serverId, options.access()::isTrusted, counters), pauses, jvm);
     this.dials = new DialRules(table, siblings, admission, protocol);
-    this.sending = new MessageSender(table, port, counters, times.stall().toNanos());
-    this.exchanges = new ExchangeRouter(table, sending, port, counters);
-    this.closing = new ConnectionCloser(
+    this.sender = new MessageSender(table, port, counters, times.stall().toNanos());
+    this.exchanges = new ExchangeRouter(table, sender, port, counters);
+    this.closer = new ConnectionCloser(
         table,
-        sending,
+        sender,
         port,
         counters,
         new ReferralSelector(table, siblings, random),
@@ -115,19 +115,19 @@ final class PeerServer {
         times.flush().toNanos());
     this.duplicates = new DuplicateConnectionResolver(
         options.areForGuests(),
-        terms,
+        settings,
         random,
         times,
         table,
         siblings,
-        closing,
-        sending,
+        closer,
+        sender,
         port,
         new DuplicateKeyDetector());
     Set<Role> prepared = options.purpose() == ServerOptions.Purpose.RELAYED
         ? EnumSet.of(Role.HEARTBEAT)
         : EnumSet.of(Role.HEARTBEAT, Role.GOSSIP);
-    this.promotion = new ConnectionPromoter(
+    this.promoter = new ConnectionPromoter(
         options.areForGuests(),
         prepared,
         table,
@@ -137,13 +137,13 @@ final class PeerServer {
         port,
         counters,
         times);
-    this.handshaking = new HandshakeDriver(
-        terms, random, times, admission, duplicates, promotion, closing, sending, port);
-    this.receiving =
-        new MessageReceiver(handshaking, duplicates, closing, exchanges, sending, port, counters);
+    this.handshakes = new HandshakeDriver(
+        settings, random, times, admission, duplicates, promoter, closer, sender, port);
+    this.receiver =
+        new MessageReceiver(handshakes, duplicates, closer, exchanges, sender, port, counters);
     this.timeouts =
-        new TimeoutHandler(times, closing, promotion, duplicates, receiving, exchanges, sending);
-    this.shutdown = new ServerShutdown(table, closing, takeover);
+        new TimeoutHandler(times, closer, promoter, duplicates, receiver, exchanges, sender);
+    this.shutdown = new ServerShutdown(table, closer, takeover);
   }
 
   /**
@@ -158,7 +158,7 @@ final class PeerServer {
     try {
       T result = event.get();
       settle(now);
-      sending.flush(now);
+      sender.flush(now);
       return result;
     } finally {
       inTurn = false;
@@ -166,18 +166,18 @@ final class PeerServer {
   }
 
   private void settle(long now) {
-    List<ServerConnection> freed = closing.takeFreed();
-    List<ServerConnection> promoted = promotion.takePromoted();
+    List<ServerConnection> freed = closer.takeFreed();
+    List<ServerConnection> promoted = promoter.takePromoted();
     while (!freed.isEmpty() || !promoted.isEmpty()) {
       for (ServerConnection connection : freed) {
-        handshaking.decide(connection, now); // its older rival has ended
-        receiving.drain(connection, now);
+        handshakes.decide(connection, now); // its older rival has ended
+        receiver.drain(connection, now);
       }
       for (ServerConnection connection : promoted) {
-        receiving.drain(connection, now); // what came before it was LIVE
+        receiver.drain(connection, now); // what came before it was LIVE
       }
-      freed = closing.takeFreed();
-      promoted = promotion.takePromoted();
+      freed = closer.takeFreed();
+      promoted = promoter.takePromoted();
     }
   }
 
@@ -208,7 +208,7 @@ final class PeerServer {
       return null;
     }
     ServerConnection connection = open(socket, Direction.INBOUND, remote);
-    turn(now, () -> handshaking.begin(connection, now));
+    turn(now, () -> handshakes.begin(connection, now));
     return connection;
   }
 
@@ -249,7 +249,7 @@ final class PeerServer {
 
   private ServerConnection open(SocketPort socket, Direction direction, ListenAddress remote) {
     ServerConnection connection =
-        new ServerConnection(socket, port, direction, remote, options, budget, published, health);
+        new ServerConnection(socket, port, direction, remote, options, budget, published, pauses);
     socket.ownedBy(connection);
     table.add(connection);
     return connection;
@@ -257,28 +257,28 @@ final class PeerServer {
 
   /** The socket of a dial is open. */
   void opened(ServerConnection connection, long now) {
-    turn(now, () -> handshaking.begin(connection, now));
+    turn(now, () -> handshakes.begin(connection, now));
   }
 
   /** Bytes have arrived. */
   void received(ServerConnection connection, byte[] bytes, long now) {
     if (!connection.is(ConnectionState.CLOSED)) {
-      turn(now, () -> receiving.received(connection, bytes, now));
+      turn(now, () -> receiver.received(connection, bytes, now));
     }
   }
 
   /** The costly part of a step of a handshake is done, or can't be. */
   void proved(ServerConnection connection, HandshakeComputation.Result result, long now) {
     turn(now, () -> {
-      handshaking.proved(connection, result, now);
-      receiving.drain(connection, now);
+      handshakes.proved(connection, result, now);
+      receiver.drain(connection, now);
     });
   }
 
   /** The write in flight has left for the kernel. */
   void written(ServerConnection connection, long now) {
     turn(now, () -> {
-      sending.written(connection);
+      sender.written(connection);
       exchanges.written(connection, now);
     });
   }
@@ -287,8 +287,8 @@ final class PeerServer {
   void socketClosed(ServerConnection connection, CloseReason reason, String why, long now) {
     var ending = new ServerPort.Ending(reason, CloseOrigin.SOCKET, why);
     turn(now, () -> {
-      receiving.hearOut(connection);
-      closing.close(connection, ending, now);
+      receiver.releaseHeldGossip(connection);
+      closer.close(connection, ending, now);
     });
   }
 
@@ -301,7 +301,7 @@ final class PeerServer {
 
   /** Writes a message, if the permit still holds; {@code frame} is its encoding. */
   Outcome send(MessageSender.Permit permit, WireMessage message, byte[] frame, long now) {
-    return turn(now, () -> sending.send(permit, message, frame, now));
+    return turn(now, () -> sender.send(permit, message, frame, now));
   }
 
   /** Does several things as one turn, with one write for each socket. */
@@ -311,12 +311,12 @@ final class PeerServer {
 
   /** Writes the ping that suits the peer, if the permit still holds. */
   Outcome ping(MessageSender.Permit permit, long nonce, long now) {
-    return turn(now, () -> sending.ping(permit, nonce, now));
+    return turn(now, () -> sender.ping(permit, nonce, now));
   }
 
   /** Closes one generation, if the permit still holds. */
   Outcome close(MessageSender.Permit permit, CloseReason reason, long now) {
-    return turn(now, () -> closing.close(permit, reason, now));
+    return turn(now, () -> closer.close(permit, reason, now));
   }
 
   /** Whether requests are open, or bytes of streams under way. */
@@ -335,7 +335,7 @@ final class PeerServer {
     ServerConnection held = table.of(peer);
     if (held != null) {
       var ending = new ServerPort.Ending(CloseReason.BANNED, CloseOrigin.COMMAND, "");
-      turn(now, () -> closing.close(held, ending, now));
+      turn(now, () -> closer.close(held, ending, now));
     }
   }
 
@@ -360,7 +360,7 @@ final class PeerServer {
         now,
         () -> table.listHeld().stream()
             .filter(held -> !admission.mayConnect(held.facts().peer()))
-            .forEach(held -> closing.close(held, CloseReason.NOT_ADMITTED, "", now)));
+            .forEach(held -> closer.close(held, CloseReason.NOT_ADMITTED, "", now)));
   }
 
   /** An application says which blocks there are; answers what is wrong with them, or nothing. */
@@ -392,12 +392,12 @@ final class PeerServer {
   }
 
   private void reassign(Role role, long now) {
-    turn(now, () -> promotion.reassign(role, now).forEach(port::entrusted));
+    turn(now, () -> promoter.reassign(role, now).forEach(port::entrusted));
   }
 
   /** A role is prepared for a connection. */
   void prepared(ConnectionToken token, Role role, Lease lease, long now) {
-    turn(now, () -> promotion.prepared(token, role, lease, now));
+    turn(now, () -> promoter.prepared(token, role, lease, now));
   }
 
   /** Gossip has taken in so many bytes from these connections, in all. */
@@ -408,7 +408,7 @@ final class PeerServer {
           ServerConnection connection = table.at(token);
           if (connection != null) {
             connection.credit().taken(total);
-            receiving.drain(connection, now);
+            receiver.drain(connection, now);
           }
         }));
   }
@@ -465,7 +465,7 @@ final class PeerServer {
    * gone.
    */
   void tick(long now) {
-    health.tick(now);
+    pauses.tick(now);
     for (RoleInstance silent : instances.takeSilent(now)) {
       counters.count(ServerCounters.Event.INSTANCES_LOST);
       reassign(silent.role(), now);

@@ -69,7 +69,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   // set together with the server
   private ListenAddress listening;
   private ServerBus bus;
-  private HostResolver names;
+  private HostResolver resolver;
   private CommandHandler commands;
   private NodeMembership membership;
   private MessageConsumer<BusRecord> consumer;
@@ -220,8 +220,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
         options, options.terms(identity, address), serverId, bus, random, nodeBus.jvm(), now());
     server = made;
     bus.serve(made);
-    names = new HostResolver(vertx, lookup);
-    DialHandler dialing = new DialHandler(made, bus, names, context, nanoTime, address);
+    resolver = new HostResolver(vertx, lookup);
+    DialHandler dialing = new DialHandler(made, bus, resolver, context, nanoTime, address);
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);
     Home home = new Home(nodeBus.jvm(), identity.peerId());
     membership = new NodeMembership(vertx, nodeBus, serverId, home, options, nanoTime, made, bus);
@@ -313,7 +313,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     return bus.whenHeard() // peers confirm messages by answering requests
         .compose(delivered -> drain())
         .compose(empty -> network.close())
-        .compose(closed -> Future.join(consumer.unregister(), membership.end(), names.close()));
+        .compose(closed -> Future.join(consumer.unregister(), membership.end(), resolver.close()));
   }
 
   private Future<Void> drain() {

@@ -11,28 +11,28 @@ import java.util.Set;
  */
 final class PeerTakeover {
   /**
-   * For so long after this process has stood still nobody's peers are dialled: whoever seems to be
-   * gone has most likely lost sight of us, not we of him.
+   * Takeover is delayed this long after a pause of this process. A sibling that seems gone has then
+   * most likely just lost contact with us.
    */
   static final long AFTER_PAUSE_NANOS = 15_000_000_000L;
 
   private final SiblingConnections siblings;
   private final OrphanedPeers orphans;
-  private final LocalPauseDetector health;
+  private final LocalPauseDetector pauses;
   private final String jvm;
-  private long stoodStill;
+  private long pausedNanos;
   private long wokeAt;
 
   /** {@code jvm} is the one this server runs in. */
   PeerTakeover(
-      SiblingConnections siblings, OrphanedPeers orphans, LocalPauseDetector health, String jvm) {
+      SiblingConnections siblings, OrphanedPeers orphans, LocalPauseDetector pauses, String jvm) {
     this.siblings = siblings;
     this.orphans = orphans;
-    this.health = health;
+    this.pauses = pauses;
     this.jvm = jvm;
   }
 
-  /** Whether there is anybody in another JVM whom peers could be handed to. */
+  /** Whether a server in another JVM could take over peers. */
   boolean isPossible() {
     return !siblings.outside(jvm).isEmpty();
   }
@@ -55,20 +55,20 @@ final class PeerTakeover {
    * @param jvms the JVMs that are there
    */
   List<ListenAddress> toDial(Set<String> jvms, long now) {
-    long caution = caution(now);
+    long delay = delay(now);
     List<PeerConnection> lost = siblings.takeGone(jvms, now);
     if (!lost.isEmpty()) {
-      orphans.inherit(lost, siblings.ids(), now + caution);
+      orphans.inherit(lost, siblings.ids(), now + delay);
     }
     return orphans.due(now);
   }
 
-  private long caution(long now) {
-    long still = now - health.awake(now);
-    if (still > stoodStill) {
-      stoodStill = still;
+  private long delay(long now) {
+    long paused = now - pauses.awake(now);
+    if (paused > pausedNanos) {
+      pausedNanos = paused;
       wokeAt = now;
     }
-    return stoodStill == 0 ? 0 : Math.max(0, wokeAt + AFTER_PAUSE_NANOS - now);
+    return pausedNanos == 0 ? 0 : Math.max(0, wokeAt + AFTER_PAUSE_NANOS - now);
   }
 }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class PendingQueries {
   private static final long PEER_REQUEST_NANOS = 250_000_000L;
 
-  /** Pings whose answers show that the peer is there now: the probe, and a few after it. */
-  private static final int SIGNS_MAX = 8;
+  /** Pings whose pongs count for a probe: the probe itself, and a few after it. */
+  private static final int PROBE_NONCES_MAX = 8;
 
   private int pings;
   private @Nullable WireMessage probe;
-  private final List<Long> signs = new ArrayList<>();
+  private final List<Long> probeNonces = new ArrayList<>();
   private int pongsToProbe;
   private boolean probeAnswered;
   private int peerRequests;
@@ -28,11 +28,11 @@ final class PendingQueries {
   private boolean peersTold;
   private int peerAnswersOwed;
 
-  /** A ping was written: one pong is welcome. */
+  /** A ping was written: one pong is expected. */
   void pinged(WireMessage ping) {
     pings++;
-    if (probe != null && ping instanceof NoncePing asked && signs.size() < SIGNS_MAX) {
-      signs.add(asked.nonce());
+    if (probe != null && ping instanceof NoncePing asked && probeNonces.size() < PROBE_NONCES_MAX) {
+      probeNonces.add(asked.nonce());
     }
   }
 
@@ -41,23 +41,22 @@ final class PendingQueries {
     return pings > 0 && pings-- > 0;
   }
 
-  /** A ping was written that is to show whether the peer is there now. */
+  /** A probe was written: a ping that checks whether the peer is alive now. */
   void probed(WireMessage ping) {
     probe = ping;
-    signs.clear();
+    probeNonces.clear();
     pinged(ping);
     pongsToProbe = pings;
     probeAnswered = false;
   }
 
   /**
-   * A pong came in. What a peer said before it was asked may have waited for us, and is no sign
-   * that it is there: only the pong for that ping is, or for a later one, known by its nonce or by
-   * its place in the order.
+   * Handles a pong. One that was sent before the probe may have been buffered, and proves nothing.
+   * Only the pong of the probe or a later ping counts, matched by nonce or by order.
    */
   void answered(WireMessage pong) {
     boolean meant = probe instanceof NoncePing
-        ? pong instanceof NoncePong given && signs.contains(given.nonce())
+        ? pong instanceof NoncePong given && probeNonces.contains(given.nonce())
         : probe != null && --pongsToProbe <= 0;
     if (meant) {
       probe = null;
@@ -65,7 +64,7 @@ final class PendingQueries {
     }
   }
 
-  /** Whether the probe was answered since this was asked. */
+  /** Whether the probe was answered since the last call. */
   boolean takeProbeAnswered() {
     boolean taken = probeAnswered;
     probeAnswered = false;
@@ -86,7 +85,7 @@ final class PendingQueries {
     return peerRequests > 0 && peerRequests-- > 0;
   }
 
-  /** Whether a PeerRequest that came in is passed on: one every 250 ms is. */
+  /** Whether an incoming PeerRequest is forwarded: at most one every 250 ms. */
   boolean mayAskForPeers(long now) {
     if (peersTold && now - peersToldAt < PEER_REQUEST_NANOS) {
       return false;
@@ -97,7 +96,7 @@ final class PendingQueries {
     return true;
   }
 
-  /** Whether a PeerRequest that was passed on has not been answered. */
+  /** Whether a forwarded PeerRequest is unanswered. */
   boolean owesPeers() {
     return peerAnswersOwed > 0;
   }

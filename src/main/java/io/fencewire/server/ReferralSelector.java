@@ -20,16 +20,16 @@ import java.util.stream.Stream;
  * are unknown to other nodes. Without them, all joining nodes would rush to the same few.
  */
 final class ReferralSelector {
-  /** Peers turned away that are remembered. */
-  static final int CALLERS_MAX = 256;
+  /** The maximum number of refused peers that are tracked. */
+  static final int REFUSED_MAX = 256;
 
-  /** For so long they are, in nanoseconds. */
-  static final long CALLERS_NANOS = 60_000_000_000L;
+  /** How long they are tracked, in nanoseconds. */
+  static final long REFUSED_NANOS = 60_000_000_000L;
 
   private final ConnectionTable table;
   private final SiblingConnections siblings;
   private final RandomGenerator random;
-  private final Map<ListenAddress, Long> callers = new LinkedHashMap<>();
+  private final Map<ListenAddress, Long> recentlyRefused = new LinkedHashMap<>();
 
   ReferralSelector(ConnectionTable table, SiblingConnections siblings, RandomGenerator random) {
     this.table = table;
@@ -37,16 +37,16 @@ final class ReferralSelector {
     this.random = random;
   }
 
-  /** Whom to name to this peer, which is proven; it is a caller itself from now on. */
+  /** The referrals for this authenticated peer, which is then tracked as refused itself. */
   List<ListenAddress> instead(ServerConnection refused, long now) {
-    callers.values().removeIf(at -> now - at >= CALLERS_NANOS);
+    recentlyRefused.values().removeIf(at -> now - at >= REFUSED_NANOS);
     ListenAddress asker =
         new ListenAddress(refused.remote().ip(), refused.handshake().proven().listenPort());
-    List<ListenAddress> recent = spread(reachable(callers.keySet().stream(), asker));
+    List<ListenAddress> recent = spread(reachable(recentlyRefused.keySet().stream(), asker));
     List<ListenAddress> live = spread(reachable(
         Stream.concat(table.listHeld().stream().map(ServerConnection::facts), siblings.held())
             .map(PeerConnection::address)
-            .filter(address -> !callers.containsKey(address)),
+            .filter(address -> !recentlyRefused.containsKey(address)),
         asker));
     remember(asker, now);
     int half = HandshakeVerdict.OTHERS_MAX / 2;
@@ -66,8 +66,8 @@ final class ReferralSelector {
   }
 
   /**
-   * In random order, but first one of each network, then a second one of each, and so on: whoever
-   * owns many addresses in few networks doesn't fill the answer.
+   * Shuffles, and then interleaves by subnet. So an attacker with many addresses in few subnets
+   * can't fill the reply.
    */
   private List<ListenAddress> spread(Collection<ListenAddress> addresses) {
     List<ListenAddress> shuffled = new ArrayList<>(addresses);
@@ -86,22 +86,22 @@ final class ReferralSelector {
     return rounds.stream().flatMap(List::stream).toList();
   }
 
-  private void remember(ListenAddress caller, long now) {
-    if (caller.port() == 0) {
+  private void remember(ListenAddress peer, long now) {
+    if (peer.port() == 0) {
       return;
     }
-    callers.remove(caller);
-    if (callers.size() == CALLERS_MAX) {
-      callers.remove(oldestOfTheLargestNetwork());
+    recentlyRefused.remove(peer);
+    if (recentlyRefused.size() == REFUSED_MAX) {
+      recentlyRefused.remove(oldestOfTheLargestSubnet());
     }
-    callers.put(caller, now);
+    recentlyRefused.put(peer, now);
   }
 
-  private ListenAddress oldestOfTheLargestNetwork() {
+  private ListenAddress oldestOfTheLargestSubnet() {
     Map<String, Integer> sizes = new HashMap<>();
-    callers.keySet().forEach(address -> sizes.merge(address.network(), 1, Integer::sum));
+    recentlyRefused.keySet().forEach(address -> sizes.merge(address.network(), 1, Integer::sum));
     int largest = Collections.max(sizes.values());
-    return callers.keySet().stream()
+    return recentlyRefused.keySet().stream()
         .filter(address -> sizes.getOrDefault(address.network(), 0) == largest)
         .findFirst()
         .orElseThrow();

@@ -18,13 +18,13 @@ final class RoleInstances {
   static final int INSTANCES_MAX = 256;
 
   private final String jvm;
-  private final LocalPauseDetector health;
+  private final LocalPauseDetector pauses;
   private final Map<RoleInstance, Long> heardAt = new LinkedHashMap<>();
 
   /** Nobody is there yet; {@code jvm} is the one this server runs in. */
-  RoleInstances(String jvm, LocalPauseDetector health) {
+  RoleInstances(String jvm, LocalPauseDetector pauses) {
     this.jvm = jvm;
-    this.health = health;
+    this.pauses = pauses;
   }
 
   /** An instance says that it is there; true if that was not known. */
@@ -32,7 +32,7 @@ final class RoleInstances {
     if (!heardAt.containsKey(instance) && heardAt.size() >= INSTANCES_MAX) {
       return false;
     }
-    return heardAt.put(instance, health.awake(now)) == null;
+    return heardAt.put(instance, pauses.awake(now)) == null;
   }
 
   /** An instance is gone; true if it was there. */
@@ -42,7 +42,7 @@ final class RoleInstances {
 
   /** Takes those out that have been silent for too long. */
   List<RoleInstance> takeSilent(long now) {
-    long awake = health.awake(now);
+    long awake = pauses.awake(now);
     List<RoleInstance> silent = new ArrayList<>();
     heardAt.forEach((instance, at) -> {
       if (awake - at >= instance.silenceNanos()) {

@@ -83,7 +83,7 @@ final class ServerBus implements ServerPort {
   private final FlightLog flight;
   private final RefusedCommands refusals = new RefusedCommands();
   private final ConnectionLog log = new ConnectionLog();
-  private final PeerVersionStats census;
+  private final PeerVersionStats versionStats;
   private final Map<ServerConnection, Consumer<ConnectAnswer>> dials = new HashMap<>();
   private final Map<RoleInstance, Parcel> parcels = new LinkedHashMap<>();
 
@@ -106,7 +106,7 @@ final class ServerBus implements ServerPort {
     this.self = self;
     this.listening = listening;
     this.network = network;
-    this.census = new PeerVersionStats(options.profile().version());
+    this.versionStats = new PeerVersionStats(options.profile().version());
     this.workers = new HandshakeWorkers(context);
     this.flight = new FlightLog(
         context,
@@ -133,7 +133,7 @@ final class ServerBus implements ServerPort {
 
   /** What the peers say of themselves. */
   PeerVersionStats census() {
-    return census;
+    return versionStats;
   }
 
   /** The commands that were refused. */
@@ -228,7 +228,7 @@ final class ServerBus implements ServerPort {
   @Override
   public void promoted(ServerConnection connection) {
     log.connected(connection);
-    if (census.isOutdated(server.table().listLive())) {
+    if (versionStats.isOutdated(server.table().listLive())) {
       log.outdated(options.profile().version());
     }
     flight.note(connection, new FlightEvent.Connected());
@@ -511,12 +511,12 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void note(@Nullable ServerConnection connection, FlightEvent note) {
-    if (note instanceof FlightEvent.Commanded command && !command.isExecuted()) {
+  public void note(@Nullable ServerConnection connection, FlightEvent event) {
+    if (event instanceof FlightEvent.Commanded command && !command.isExecuted()) {
       JfrEvents.refused(command.named(), command.outcome());
       refusals.note(RefusedCommands.What.of(command), reading());
     }
-    flight.note(connection, note);
+    flight.note(connection, event);
   }
 
   private void inTurn(Runnable call) {

@@ -71,7 +71,7 @@ final class ServerConnection {
       ServerOptions options,
       ByteBudget budget,
       Budget published,
-      LocalPauseDetector health) {
+      LocalPauseDetector pauses) {
     this.socket = socket;
     this.observer = observer;
     this.direction = direction;
@@ -82,7 +82,7 @@ final class ServerConnection {
     this.queue = new SendQueue(options.queues(), budget);
     this.credit = new ReceiveCredit(options.queues());
     this.rate = new ReceiveRateLimiter(published);
-    this.activity = new PeerActivity(health);
+    this.activity = new PeerActivity(pauses);
     this.received = new ReceiveBuffer(
         new FrameDecoder(options.profile().protocol().limits()), options.queues());
   }
@@ -113,7 +113,7 @@ final class ServerConnection {
     return number;
   }
 
-  /** It exists from now on. */
+  /** Assigns its number, and records its start. */
   void begun(long drawn) {
     number = drawn;
     observer.note(this, new FlightEvent.Began(direction, remote));
@@ -136,13 +136,13 @@ final class ServerConnection {
     return origin;
   }
 
-  /** The place that it takes; {@code age} is the time for which it has had that. */
-  PeerEvictionPolicy.Place place(boolean isSpared, long age) {
-    return new PeerEvictionPolicy.Place(
+  /** Its slot; {@code age} is how long it has held that. */
+  PeerEvictionPolicy.Slot slot(boolean isSpared, long age) {
+    return new PeerEvictionPolicy.Slot(
         number, origin, age, isSpared, activity.fastestNanos(), activity.servedAt());
   }
 
-  /** Who alone is accepted on it, beyond what its address says; null if anybody is. */
+  /** The only identity that is accepted, beyond the rules for its address; null for any. */
   @Nullable
   PeerId expected() {
     return expected;
@@ -152,7 +152,7 @@ final class ServerConnection {
     expected = peer;
   }
 
-  /** Whether it ends as soon as it is proven who is there. */
+  /** Whether it closes as soon as the peer is authenticated. */
   boolean looks() {
     return looks;
   }
@@ -198,12 +198,12 @@ final class ServerConnection {
     handshake = begun;
   }
 
-  /** Whether the identity of the other end is proven. */
+  /** Whether the peer is authenticated. */
   boolean isProven() {
     return handshake != null && handshake.isProven();
   }
 
-  /** Who is at the other end, as far as that is known: TLS proves it before the handshake does. */
+  /** The peer's identity, if known: TLS authenticates it before the handshake does. */
   @Nullable
   PeerId shown() {
     if (isProven()) {
@@ -234,7 +234,7 @@ final class ServerConnection {
     return facts().token();
   }
 
-  /** Who plays which role for it, under which lease. */
+  /** Its role instances and their leases. */
   ConnectionLeases leases() {
     return leases;
   }
@@ -314,8 +314,8 @@ final class ServerConnection {
    */
   void exchanged(long now, boolean isInternal) {
     long linger = isInternal && facts().direction() == Direction.OUTBOUND
-        ? ConnectionPromoter.SYNC_GUEST_NANOS
-        : ConnectionPromoter.GUEST_NANOS;
+        ? ConnectionPromoter.INTERNAL_IDLE_NANOS
+        : ConnectionPromoter.IDLE_NANOS;
     lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);
     exchangedAt = now;
   }
@@ -334,7 +334,10 @@ final class ServerConnection {
     openedAt = now;
   }
 
-  /** It has got its token: the peer is proven and admitted. Answers how long the handshake took. */
+  /**
+   * Assigns its token once the peer is authenticated and admitted. Returns the handshake's
+   * duration.
+   */
   long named(PeerConnection told, PeerProtocol spoken, long now) {
     facts = told;
     protocol = spoken;
@@ -347,7 +350,7 @@ final class ServerConnection {
     return now - tokenAt;
   }
 
-  /** What was asked on this connection. */
+  /** Its unanswered pings and peer requests. */
   PendingQueries questions() {
     return questions;
   }
@@ -375,9 +378,9 @@ final class ServerConnection {
   }
 
   /**
-   * Whether housekeeping has to wait for a request or a stream. Those of our applications count as
-   * long as they are open; those of the peer only in its first minutes, or a stranger could keep
-   * his place with them.
+   * Whether housekeeping has to wait for a request or a stream. Those of our applications count
+   * while they are open. Those of the peer count only in its first minutes, or an untrusted peer
+   * could hold its slot with them.
    */
   boolean isInUse(long now) {
     return isUsedByUs()

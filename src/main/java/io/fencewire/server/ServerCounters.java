@@ -18,7 +18,7 @@ final class ServerCounters {
     DIALLED,
     /** Host names that were not looked up because too many were being looked up. */
     NAMES_REFUSED,
-    /** Addresses that full nodes named to us and that can't be meant for us. */
+    /** Referrals from full nodes that were dropped because they can't be meant for us. */
     REFERRALS_DROPPED,
     /** Connections that became LIVE. */
     PROMOTED,
@@ -30,31 +30,31 @@ final class ServerCounters {
     SHED,
     /** Times reading was paused because gossip did not keep up. */
     READ_PAUSES,
-    /** Times reading was paused because a peer sent more than its budget has. */
+    /** Times reading was paused because a peer exceeded its rate limit. */
     RATE_PAUSES,
     /** Pongs sent, one for each Ping. */
     PONGS,
     /** Pongs not sent because the control lane was full. */
     PONGS_DROPPED,
-    /** Servers of this node, and connections of theirs, not remembered for lack of room. */
+    /** Siblings, and connections of theirs, that were not tracked because of the limits. */
     SIBLINGS_REFUSED,
-    /** Siblings that prove themselves with another key, and are not listened to. */
+    /** Siblings that have another key, and are ignored. */
     STRANGERS,
     /** Siblings that are gone, their peers being dialled by the others. */
     SIBLINGS_LOST,
-    /** Peers of lost siblings that are left to the refresher for lack of room. */
+    /** Peers of lost siblings that are left to the refresher because of the limit. */
     BEQUESTS_REFUSED,
     /** Requests for blocks or the puzzle that were handed on to an application. */
     REQUESTS_ASKED,
     /** Of those, the ones that no application listened to. */
     REQUESTS_UNHEARD,
-    /** Requests for blocks or the puzzle that were passed over: too many, or none that may be. */
+    /** Requests for blocks or the puzzle that were dropped: too many, or not allowed. */
     REQUESTS_REFUSED,
     /** Requests to peers that were sent. */
     EXCHANGE_REQUESTS_SENT,
     /** Requests of peers that were handed to an application. */
     EXCHANGE_REQUESTS_RECEIVED,
-    /** Answers to requests that a peer can't get, because it does not read. */
+    /** Replies that were dropped because the peer does not read. */
     EXCHANGE_REPLIES_DROPPED,
     /** Streams to peers that were opened. */
     EXCHANGE_STREAMS_OPENED,
@@ -88,28 +88,28 @@ final class ServerCounters {
     origins.add(origin);
   }
 
-  /** Counts what a connection that is over has carried, in bytes. */
+  /** Adds the bytes of a closed connection. */
   void carried(long in, long out) {
     bytesIn += in;
     bytesOut += out;
   }
 
-  /** Bytes that connections have brought which are over. */
+  /** Bytes received on closed connections. */
   long bytesIn() {
     return bytesIn;
   }
 
-  /** Bytes that connections have taken away which are over. */
+  /** Bytes sent on closed connections. */
   long bytesOut() {
     return bytesOut;
   }
 
-  /** From an open socket to a proven identity. */
+  /** From an open socket to an authenticated peer. */
   Histogram handshakes() {
     return handshakes;
   }
 
-  /** From a proven identity to LIVE. */
+  /** From an authenticated peer to LIVE. */
   Histogram preparations() {
     return preparations;
   }

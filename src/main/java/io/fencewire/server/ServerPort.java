@@ -112,7 +112,7 @@ interface ServerPort {
    *
    * @param connection null if a command met none
    */
-  default void note(@Nullable ServerConnection connection, FlightEvent note) {}
+  default void note(@Nullable ServerConnection connection, FlightEvent event) {}
 
   /**
    * Why and how a connection ended.

@@ -13,13 +13,13 @@ import java.util.List;
  */
 final class ServerShutdown {
   private final ConnectionTable table;
-  private final ConnectionCloser closing;
+  private final ConnectionCloser closer;
   private final PeerTakeover takeover;
   private boolean begun;
 
-  ServerShutdown(ConnectionTable table, ConnectionCloser closing, PeerTakeover takeover) {
+  ServerShutdown(ConnectionTable table, ConnectionCloser closer, PeerTakeover takeover) {
     this.table = table;
-    this.closing = closing;
+    this.closer = closer;
     this.takeover = takeover;
   }
 
@@ -29,9 +29,9 @@ final class ServerShutdown {
   }
 
   /**
-   * Closes some of what is LIVE, if there are other JVMs that can take it over.
+   * Closes some LIVE connections, if other JVMs can take them over.
    *
-   * @return what was closed; empty when there is nothing, or nobody, left
+   * @return the closed connections; empty if none is left, or no JVM can take them
    */
   List<PeerConnection> handOver(int most, long now) {
     begun = true;
@@ -54,7 +54,7 @@ final class ServerShutdown {
 
   private void close(Collection<ServerConnection> connections, long now) {
     for (ServerConnection connection : connections) {
-      closing.close(
+      closer.close(
           connection, new ServerPort.Ending(CloseReason.SHUTDOWN, CloseOrigin.COMMAND, ""), now);
     }
   }

@@ -25,32 +25,32 @@ import org.jspecify.annotations.Nullable;
  * alone never closes a connection. A sibling that misses three reports is dropped.
  */
 final class SiblingConnections {
-  /** Siblings at a time; a further one is not remembered until another has fallen silent. */
+  /** The maximum number of siblings; a further one is ignored until another has fallen silent. */
   static final int SIZE_MAX = 64;
 
-  /** Connections of all of them together; further ones are not remembered. */
+  /** The maximum number of connections of all siblings; further ones are not tracked. */
   static final int CONNECTIONS_MAX = 20_000;
 
   private static final int LISTS_MISSED_MAX = 3;
 
   private final long silenceNanos;
-  private final LocalPauseDetector health;
+  private final LocalPauseDetector pauses;
   private final ServerCounters counters;
   private final Map<ServerId, Sibling> known = new LinkedHashMap<>();
   private int connections;
 
-  /** They tell all they hold once per interval. */
-  SiblingConnections(long intervalNanos, LocalPauseDetector health, ServerCounters counters) {
+  /** Each sibling reports all its connections once per interval. */
+  SiblingConnections(long intervalNanos, LocalPauseDetector pauses, ServerCounters counters) {
     this.silenceNanos = LISTS_MISSED_MAX * intervalNanos;
-    this.health = health;
+    this.pauses = pauses;
     this.counters = counters;
   }
 
   /**
-   * Another server of the node was heard of.
+   * Records a message from a sibling.
    *
-   * @param reading its clock when it spoke
-   * @return whether it was unknown: then it may not know what we hold either
+   * @param reading its clock when it sent the message
+   * @return whether it was unknown: then it may not know our connections either
    */
   boolean heard(ServerId server, long reading, long now) {
     boolean unknown = !known.containsKey(server);
@@ -59,7 +59,7 @@ final class SiblingConnections {
       return false;
     }
     Sibling sibling = known.computeIfAbsent(server, first -> new Sibling());
-    sibling.heardAt = health.awake(now);
+    sibling.heardAt = pauses.awake(now);
     sibling.clock.read(reading, now);
     return unknown;
   }
@@ -117,7 +117,7 @@ final class SiblingConnections {
     return all().map(Held::connection);
   }
 
-  /** Where the peers are that have dialled them, as far as they count. */
+  /** The origins of their inbound peers that match the filter. */
   Stream<PeerEvictionPolicy.Origin> origins(Predicate<PeerId> counts) {
     return all()
         .filter(held -> held.connection.direction() == Direction.INBOUND)
@@ -141,13 +141,13 @@ final class SiblingConnections {
   }
 
   /**
-   * Forgets those whose JVM is gone, or that have been silent for too long.
+   * Removes the siblings whose JVM is gone, or that have been silent for too long.
    *
-   * @param jvms the JVMs that are there
-   * @return what they held
+   * @param jvms the JVMs that are present
+   * @return their connections
    */
   List<PeerConnection> takeGone(Set<String> jvms, long now) {
-    long awake = health.awake(now);
+    long awake = pauses.awake(now);
     List<PeerConnection> held = new ArrayList<>();
     known.values().removeIf(sibling -> {
       boolean left = sibling.jvm != null && !jvms.contains(sibling.jvm);
@@ -196,7 +196,7 @@ final class SiblingConnections {
     }
   }
 
-  /** A connection, and where its peer is: that takes a while to find out. */
+  /** A connection with its origin, which is cached because it is slow to compute. */
   private record Held(PeerConnection connection, PeerEvictionPolicy.Origin from) {}
 
   /** What is known of one server. */

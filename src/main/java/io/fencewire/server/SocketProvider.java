@@ -7,16 +7,16 @@ import io.vertx.core.Future;
 /** Accepts and dials the sockets of a server. */
 interface SocketProvider {
   /**
-   * Listens. What happens on each socket, accepted or dialled, is told on this context.
+   * Listens. The events of every socket, accepted or dialled, are delivered on this context.
    *
-   * @return where it listens
+   * @return the listen address
    */
   Future<ListenAddress> listen(Context context, SocketEvents events);
 
-  /** Begins to open a socket; the events say what becomes of it. */
+  /** Starts to open a socket; the events report the result. */
   SocketPort dial(ListenAddress address);
 
-  /** Accepts and opens no more. */
+  /** Stops accepting and dialling. */
   Future<?> close();
 
   /** Sockets that are open. */

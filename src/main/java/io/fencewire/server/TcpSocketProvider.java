@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 final class TcpSocketProvider implements SocketProvider {
   private static final Logger LOG = LoggerFactory.getLogger(TcpSocketProvider.class);
 
-  /** How often it is looked at whether this machine still has its addresses. */
-  private static final long LOOK_MILLIS = 5_000;
+  /** How often the local IP addresses are polled. */
+  private static final long POLL_MILLIS = 5_000;
 
   // The addresses of this machine, for all nodes in this JVM, and when they were read.
   private static Set<String> latest = Set.of();
@@ -46,19 +46,16 @@ final class TcpSocketProvider implements SocketProvider {
   private SocketDialer dialer;
   private @Nullable NetServer bound;
   private WorkerExecutor worker;
-  private long lookTimer;
-  private boolean lookFailed;
+  private long pollTimer;
+  private boolean pollFailed;
 
   private final Set<PeerSocket> open = new HashSet<>();
 
-  // What this machine had at the last look, and what it had at the one before and lacked then.
+  // The addresses at the last poll, and those that had disappeared since the poll before it.
   private Set<String> addresses = Set.of();
   private final Set<String> missing = new HashSet<>();
 
-  /**
-   * The network of one server, which accepts its share of the listener's sockets, or without a
-   * listener none.
-   */
+  /** Accepts one server's share of the listener's sockets; without a listener it only dials. */
   TcpSocketProvider(
       @Nullable PortListener listener, ServerOptions options, SigningIdentity identity) {
     this.listener = listener;
@@ -74,8 +71,8 @@ final class TcpSocketProvider implements SocketProvider {
     timers = new TimerSet<>(vertx, System::nanoTime);
     dialer = new SocketDialer(vertx, options.times().dial(), options.listen());
     worker = vertx.createSharedWorkerExecutor("fencewire-addresses", 1);
-    return look()
-        .transform(looked -> TlsLayer.prepare(
+    return pollAddresses()
+        .transform(polled -> TlsLayer.prepare(
             options.listen(), options.transport(), options.times().flush(), identity, loop))
         .compose(ground -> {
           tls = ground;
@@ -107,7 +104,7 @@ final class TcpSocketProvider implements SocketProvider {
 
   @Override
   public Future<?> close() {
-    context.owner().cancelTimer(lookTimer);
+    context.owner().cancelTimer(pollTimer);
     return Future.join(
             bound == null ? Future.succeededFuture() : bound.close(),
             dialer.close(),
@@ -125,25 +122,27 @@ final class TcpSocketProvider implements SocketProvider {
     return timers.size();
   }
 
-  private Future<?> look() {
-    lookTimer = context.owner().setTimer(LOOK_MILLIS, fired -> look());
+  private Future<?> pollAddresses() {
+    pollTimer = context.owner().setTimer(POLL_MILLIS, fired -> pollAddresses());
     return worker.executeBlocking(TcpSocketProvider::present).onComplete(done -> {
       if (done.succeeded()) {
         found(done.result());
-      } else if (!lookFailed) {
+      } else if (!pollFailed) {
         LOG.warn("Failed to read the local IP addresses: {}", done.cause().toString());
       }
-      lookFailed = done.failed();
+      pollFailed = done.failed();
     });
   }
 
-  /** To read them takes a millisecond, and a JVM may have many nodes: a second later will do. */
+  /**
+   * Reading them takes a millisecond, and a JVM may have many nodes, so they are cached for 1 s.
+   */
   private static synchronized Set<String> present() throws SocketException {
     long now = System.nanoTime();
     if (latest.isEmpty() || now - readAt >= 1_000_000_000L) {
       latest = NetworkInterface.networkInterfaces()
           .flatMap(NetworkInterface::inetAddresses)
-          .map(ip -> ListenAddress.of(ip.getAddress(), 0).ip()) // without the name of its network
+          .map(ip -> ListenAddress.of(ip.getAddress(), 0).ip()) // without its zone
           .collect(Collectors.toUnmodifiableSet());
       readAt = now;
     }
@@ -151,9 +150,8 @@ final class TcpSocketProvider implements SocketProvider {
   }
 
   /**
-   * This machine has these addresses now. Connections from one that it has lost are dead, and
-   * nothing else says so before their peers have been silent for long. One that is back at the next
-   * look was only away for a moment.
+   * Handles the result of a poll. Connections from a lost local address are dead, and otherwise
+   * only the silence timeout would notice. An address that is back at the next poll is not lost.
    */
   void found(Set<String> present) {
     missing.removeAll(present);

@@ -10,13 +10,13 @@ import io.fencewire.peer.ConnectionState;
  */
 record TimeoutHandler(
     ServerOptions.Times times,
-    ConnectionCloser closing,
-    ConnectionPromoter promotion,
+    ConnectionCloser closer,
+    ConnectionPromoter promoter,
     DuplicateConnectionResolver duplicates,
-    MessageReceiver receiving,
+    MessageReceiver receiver,
     ExchangeRouter exchanges,
-    MessageSender sending) {
-  /** Longer than a turn of the event loop. */
+    MessageSender sender) {
+  /** Longer than an event-loop task. */
   private static final long TURN_NANOS = 10_000_000L;
 
   /** The connection's timer has fired. */
@@ -34,8 +34,8 @@ record TimeoutHandler(
 
   private void wake(ServerConnection connection, TimeoutKind timeout, long now) {
     switch (timeout) {
-      case DIAL -> closing.close(connection, CloseReason.DIAL_TIMEOUT, "", now);
-      case HANDSHAKE -> closing.close(connection, CloseReason.HANDSHAKE_TIMEOUT, "", now);
+      case DIAL -> closer.close(connection, CloseReason.DIAL_TIMEOUT, "", now);
+      case HANDSHAKE -> closer.close(connection, CloseReason.HANDSHAKE_TIMEOUT, "", now);
       case YIELD -> duplicates.waited(connection);
       case PREPARE -> late(connection, now);
       case PROBE -> probed(connection, now);
@@ -43,33 +43,33 @@ record TimeoutHandler(
       case SILENCE -> silent(connection, now);
       case READING -> {
         connection.credit().pauseIsOver();
-        receiving.drain(connection, now);
+        receiver.drain(connection, now);
       }
       case RATE -> {
         connection.rate().pauseIsOver();
-        receiving.drain(connection, now);
+        receiver.drain(connection, now);
       }
-      case UNREAD -> sending.touch(connection);
+      case UNREAD -> sender.touch(connection);
       case REQUEST -> exchanges.wake(connection, now);
       case IDLE -> idle(connection, now);
-      case FLUSH -> closing.finish(connection);
+      case FLUSH -> closer.finish(connection);
     }
   }
 
-  /** A guest comes for a request or a stream, and leaves when there is none for a while. */
+  /** Closes an on-demand connection that has had no request or stream for a while. */
   private void idle(ServerConnection connection, long now) {
     boolean busy = connection.isExchanging() || connection.queue().bytes() > 0;
-    long until = busy ? now + ConnectionPromoter.SYNC_GUEST_NANOS : connection.idleAt();
+    long until = busy ? now + ConnectionPromoter.INTERNAL_IDLE_NANOS : connection.idleAt();
     if (until - now > 0) {
       connection.deadlines().set(TimeoutKind.IDLE, until);
     } else {
-      closing.close(connection, CloseReason.ROTATION, "on-demand connection was idle", now);
+      closer.close(connection, CloseReason.ROTATION, "on-demand connection was idle", now);
     }
   }
 
   private void late(ServerConnection connection, long now) {
     if (connection.is(ConnectionState.PREPARING)) {
-      promotion.late(connection, now);
+      promoter.late(connection, now);
     }
   }
 
@@ -83,21 +83,21 @@ record TimeoutHandler(
   private void stalled(ServerConnection connection, long now) {
     long left = times.stall().toNanos() - connection.activity().stalledNanos(now);
     if (isOver(connection, TimeoutKind.STALL, left, now)) {
-      closing.close(connection, CloseReason.STALLED, "", now);
+      closer.close(connection, CloseReason.STALLED, "", now);
     }
   }
 
   private void silent(ServerConnection connection, long now) {
     long left = times.silence().toNanos() - connection.activity().silentNanos(now);
     if (isOver(connection, TimeoutKind.SILENCE, left, now)) {
-      closing.close(connection, CloseReason.SILENT, "", now);
+      closer.close(connection, CloseReason.SILENT, "", now);
     }
   }
 
   /**
-   * Whether the peer's time is over, or makes the connection due for this again. It is over only if
-   * it was before, one turn ago: a pause too short for {@link LocalPauseDetector} to see also has timers
-   * fire before the bytes that waited, and in that turn they are read.
+   * Whether the peer has timed out; otherwise the deadline is set again. A timeout must be seen
+   * twice, one event-loop task apart. A pause too short for {@link LocalPauseDetector} also makes
+   * timers fire before the waiting bytes, which are read in between.
    */
   private static boolean isOver(
       ServerConnection connection, TimeoutKind timeout, long left, long now) {

@@ -19,17 +19,15 @@ final class UnreadBytesTracker {
   private static final long MARK_BYTES = 64 * 1024;
 
   /**
-   * Pings and requests wait behind data. If that takes so much longer than it must, and twice as
-   * long to a distant peer, there is too much of it on the way.
+   * Pings and requests wait behind data. The window is too large if an RTT exceeds twice the lowest
+   * RTT by this much.
    */
   private static final long LATE_NANOS = 100_000_000L;
 
-  /**
-   * Whoever gives no answer for so long is written to all the same: a write that stalls ends it.
-   */
-  static final long PATIENCE_NANOS = 2_000_000_000L;
+  /** Without a pong for this long, writing resumes anyway; the stall timeout then applies. */
+  static final long PONG_TIMEOUT_NANOS = 2_000_000_000L;
 
-  /** Between two such pings. */
+  /** The minimum time between two marker pings. */
   private static final long MARK_NANOS = 10_000_000L;
 
   private long window = WINDOW_MIN;
@@ -40,11 +38,11 @@ final class UnreadBytesTracker {
   private long markedAt;
   private long shortestNanos = Long.MAX_VALUE;
 
-  /** Whether more data may be written now that so many bytes were, in all. */
+  /** Whether more data may be written, given the total bytes sent. */
   boolean hasRoom(long sent, long now) {
     boolean room = sent - read < window;
     filled |= !room;
-    return room || (awaited && now - markedAt >= PATIENCE_NANOS);
+    return room || (awaited && now - markedAt >= PONG_TIMEOUT_NANOS);
   }
 
   /** The ping to write behind these bytes, or null if none is needed yet. */
@@ -60,7 +58,7 @@ final class UnreadBytesTracker {
     return new NoncePing(sent);
   }
 
-  /** A pong has come; answers whether it was for such a ping. */
+  /** Handles a pong, and returns whether it belongs to the marker ping. */
   boolean answered(long nonce, long now) {
     if (!awaited || nonce != marked) {
       return false;

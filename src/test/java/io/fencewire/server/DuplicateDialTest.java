@@ -127,7 +127,7 @@ class DuplicateDialTest {
     a.dial(b);
     ToyServer copy = new ToyServer(network, 3, 1, options(3));
     copy.ip = "10.0.0.3";
-    for (int i = 0; i < DuplicateKeyDetector.MEETINGS - 1; i++) {
+    for (int i = 0; i < DuplicateKeyDetector.COLLISIONS - 1; i++) {
       redial(copy);
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
@@ -142,7 +142,7 @@ class DuplicateDialTest {
   @Test
   void aNodeThatDialsAgainFromItsOwnAddressIsNoTwin() {
     a.dial(b);
-    for (int i = 0; i < 3 * DuplicateKeyDetector.MEETINGS; i++) {
+    for (int i = 0; i < 3 * DuplicateKeyDetector.COLLISIONS; i++) {
       redial(a);
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
@@ -156,7 +156,7 @@ class DuplicateDialTest {
     ToyServer again = new ToyServer(network, 3, 1, options(3));
     again.ip =
         ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
-    for (int i = 0; i < 3 * DuplicateKeyDetector.MEETINGS; i++) {
+    for (int i = 0; i < 3 * DuplicateKeyDetector.COLLISIONS; i++) {
       redial(again);
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.server.PeerEvictionPolicy.Origin;
-import io.fencewire.server.PeerEvictionPolicy.Place;
+import io.fencewire.server.PeerEvictionPolicy.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** Who makes room when all places are taken. */
 class PeerEvictionPolicyTest {
-  private static final long SETTLED = PeerEvictionPolicy.WELCOME_NANOS;
+  private static final long SETTLED = PeerEvictionPolicy.GRACE_NANOS;
 
   private final PeerEvictionPolicy eviction = new PeerEvictionPolicy(7);
-  private final List<Place> taken = new ArrayList<>();
+  private final List<Slot> taken = new ArrayList<>();
   private final List<Origin> elsewhere = new ArrayList<>();
   private long now;
 
@@ -64,11 +64,11 @@ class PeerEvictionPolicyTest {
   @Test
   void whoIsInUseIsSparedWhileAnotherIsAsMuchInTheWayAndNoLonger() {
     take("11.1.0.1", "12.1.0.1");
-    taken.add(new Place(3, origin("12.1.0.1"), 0, true, 0, 0));
+    taken.add(new Slot(3, origin("12.1.0.1"), 0, true, 0, 0));
     assertThat(evictedFor("14.1.0.1")).isEqualTo(taken.get(1));
 
     taken.remove(1);
-    taken.add(new Place(4, origin("12.1.0.1"), 0, true, 0, 0));
+    taken.add(new Slot(4, origin("12.1.0.1"), 0, true, 0, 0));
     assertThat(evictedFor("14.1.0.1")).isEqualTo(taken.get(2));
   }
 
@@ -105,13 +105,13 @@ class PeerEvictionPolicyTest {
   @Test
   void amongEqualsTheFastestAndWhoHasServedUsLastKeepTheirPlaces() {
     take(SETTLED, 1, 2, 3, 4, 5, 6, 7);
-    Place youngest = taken.remove(6);
-    Place before = taken.get(5);
+    Slot youngest = taken.remove(6);
+    Slot before = taken.get(5);
 
-    taken.add(new Place(7, youngest.from(), SETTLED, false, 1, 0));
+    taken.add(new Slot(7, youngest.from(), SETTLED, false, 1, 0));
     assertThat(evictedFor("14.1.0.1")).isEqualTo(before);
 
-    taken.set(6, new Place(7, youngest.from(), SETTLED, false, 20, 1));
+    taken.set(6, new Slot(7, youngest.from(), SETTLED, false, 20, 1));
     assertThat(evictedFor("14.1.0.1")).isEqualTo(before);
   }
 
@@ -129,8 +129,8 @@ class PeerEvictionPolicyTest {
   @Test
   void amongEqualsANetworkHasSomebodyPushedOutOnceInHalfAnHour() {
     take(SETTLED, 1, 2, 3, 4);
-    eviction.madeRoom(origin("14.1.0.1"), now);
-    now += PeerEvictionPolicy.NETWORK_NANOS - 1;
+    eviction.recordEviction(origin("14.1.0.1"), now);
+    now += PeerEvictionPolicy.SUBNET_COOLDOWN_NANOS - 1;
     assertThat(evictedFor("14.1.0.2")).isNull();
     assertThat(evictedFor("15.1.0.2")).isNotNull();
 
@@ -148,7 +148,7 @@ class PeerEvictionPolicyTest {
     take("11.1.0.1", "12.1.0.1", "12.1.0.1", "12.1.0.1");
     assertThat(PeerEvictionPolicy.forHandshake(taken)).isEqualTo(taken.get(1));
 
-    taken.set(1, new Place(2, origin("12.1.0.1"), 0, true, 0, 0));
+    taken.set(1, new Slot(2, origin("12.1.0.1"), 0, true, 0, 0));
     assertThat(PeerEvictionPolicy.forHandshake(taken)).isEqualTo(taken.get(2));
   }
 
@@ -158,7 +158,7 @@ class PeerEvictionPolicyTest {
 
   private void take(long age, String... addresses) {
     for (String address : addresses) {
-      taken.add(new Place(taken.size() + 1, origin(address), age, false, 10, 0));
+      taken.add(new Slot(taken.size() + 1, origin(address), age, false, 10, 0));
     }
   }
 
@@ -171,7 +171,7 @@ class PeerEvictionPolicyTest {
             .toArray(String[]::new));
   }
 
-  private Place evictedFor(String newcomer) {
+  private Slot evictedFor(String newcomer) {
     return eviction.forNewcomer(origin(newcomer), true, taken, elsewhere, now);
   }
 

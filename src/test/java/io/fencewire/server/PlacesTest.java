@@ -51,7 +51,7 @@ class PlacesTest {
       newcomer("12." + i + ".0.1").dial(full);
     }
     ToyServer content = newcomer("13.1.0.1");
-    for (int i = 0; i < AdmissionControl.COMPANY; i++) {
+    for (int i = 0; i < AdmissionControl.ENOUGH_PEERS; i++) {
       content.dial(newcomer("13.2.0.1"));
     }
 

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 class ReceiveRateLimiterTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int BURST =
-      ReceiveRateLimiter.BURST_SECONDS * ReceiveRateLimiter.WORDS_PER_SECOND;
-  private static final int FLOOD = BURST + ReceiveRateLimiter.WORDS_PER_SECOND / 2;
+      ReceiveRateLimiter.BURST_SECONDS * ReceiveRateLimiter.CONTROL_PER_SECOND;
+  private static final int FLOOD = BURST + ReceiveRateLimiter.CONTROL_PER_SECOND / 2;
 
   private final ReceiveRateLimiter rate = new ReceiveRateLimiter(ReceiveRateLimiter.ofAll());
 
@@ -51,7 +51,7 @@ class ReceiveRateLimiterTest {
   void whoKeepsToTheRateIsNeverPausedAndKeepsHisPlace() {
     take(BURST / 2, 0);
     for (int second = 1; second < 1_000; second++) {
-      take(ReceiveRateLimiter.WORDS_PER_SECOND, second * SECOND);
+      take(ReceiveRateLimiter.CONTROL_PER_SECOND, second * SECOND);
       assertThat(rate.isFlood(second * SECOND)).isFalse();
     }
 
@@ -150,7 +150,7 @@ class ReceiveRateLimiterTest {
     ServerConnection flooded = b.only();
 
     for (int second = 0; second < 59; second++) {
-      b.server().received(flooded, pings(3 * ReceiveRateLimiter.WORDS_PER_SECOND), b.now());
+      b.server().received(flooded, pings(3 * ReceiveRateLimiter.CONTROL_PER_SECOND), b.now());
       network.advance(Duration.ofSeconds(1));
     }
     assertThat(flooded.state()).isEqualTo(ConnectionState.LIVE);

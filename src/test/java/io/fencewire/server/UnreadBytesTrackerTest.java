@@ -41,8 +41,8 @@ class UnreadBytesTrackerTest {
     write(UnreadBytesTracker.WINDOW_MIN, 0);
 
     assertThat(unread.hasRoom(sent, 0)).isFalse();
-    assertThat(unread.hasRoom(sent, UnreadBytesTracker.PATIENCE_NANOS - 1)).isFalse();
-    assertThat(unread.hasRoom(sent, UnreadBytesTracker.PATIENCE_NANOS)).isTrue();
+    assertThat(unread.hasRoom(sent, UnreadBytesTracker.PONG_TIMEOUT_NANOS - 1)).isFalse();
+    assertThat(unread.hasRoom(sent, UnreadBytesTracker.PONG_TIMEOUT_NANOS)).isTrue();
   }
 
   @Test

@@ -54,7 +54,7 @@ final class ChallengeHandshake implements Handshake {
     }
   }
 
-  private final HandshakeSettings terms;
+  private final HandshakeSettings settings;
   private final boolean dialled;
   private final ChallengeRequest ourRequest;
   private final long ourResponseNonce;
@@ -65,14 +65,14 @@ final class ChallengeHandshake implements Handshake {
   private List<ListenAddress> others = List.of();
 
   /** One side, which has dialled or not. The nonces must be unpredictable, as a SecureRandom's are. */
-  ChallengeHandshake(HandshakeSettings terms, boolean dialled, RandomGenerator nonces) {
-    this.terms = terms;
+  ChallengeHandshake(HandshakeSettings settings, boolean dialled, RandomGenerator nonces) {
+    this.settings = settings;
     this.dialled = dialled;
     this.ourRequest = new ChallengeRequest(
-        terms.profile().version(),
-        terms.listenPort(),
-        terms.nodeType(),
-        terms.identity().peerId(),
+        settings.profile().version(),
+        settings.listenPort(),
+        settings.nodeType(),
+        settings.identity().peerId(),
         nonces.nextLong());
     this.ourResponseNonce = nonces.nextLong();
     this.phase = dialled ? Phase.EXPECT_RESPONSE : Phase.EXPECT_REQUEST;
@@ -145,7 +145,7 @@ final class ChallengeHandshake implements Handshake {
     if (signature == null) {
       return List.of();
     }
-    NetworkParameters profile = terms.profile();
+    NetworkParameters profile = settings.profile();
     byte[] answer = Frame.encode(new ChallengeResponse(
         profile.genesis(), profile.restrictionsId(), signature, ourResponseNonce));
     return responds ? List.of(answer, Frame.encode(ourRequest)) : List.of(answer);
@@ -153,12 +153,12 @@ final class ChallengeHandshake implements Handshake {
 
   @Override
   public boolean isModest() {
-    return response != null && terms.isModest(response);
+    return response != null && settings.isModest(response);
   }
 
   @Override
   public boolean accepts(long version) {
-    return terms.accepts(version);
+    return settings.accepts(version);
   }
 
   @Override
@@ -193,7 +193,7 @@ final class ChallengeHandshake implements Handshake {
 
   private @Nullable HandshakeComputation onResponse(ChallengeResponse theirs)
       throws HandshakeException {
-    terms.check(theirs, request);
+    settings.check(theirs, request);
     response = theirs;
     if (request == null) {
       become(Phase.EXPECT_REQUEST, "got a response");
@@ -203,9 +203,9 @@ final class ChallengeHandshake implements Handshake {
   }
 
   private HandshakeComputation onRequest(ChallengeRequest theirs) throws HandshakeException {
-    terms.check(theirs);
+    settings.check(theirs);
     if (response != null) {
-      terms.check(response, theirs);
+      settings.check(response, theirs);
     }
     request = theirs;
     return prove(
@@ -226,7 +226,7 @@ final class ChallengeHandshake implements Handshake {
   private HandshakeComputation prove(
       SignatureComputation.@Nullable Claim claim, @Nullable Bytes ours) {
     become(Phase.PROVING, "signatures");
-    return new SignatureComputation(terms.identity(), claim, ours);
+    return new SignatureComputation(settings.identity(), claim, ours);
   }
 
   private SignatureComputation.Claim claim(ChallengeRequest theirs, ChallengeResponse answer) {
@@ -240,7 +240,7 @@ final class ChallengeHandshake implements Handshake {
     return new AuthenticatedPeer(
         theirs.address(),
         theirs.listenPort(),
-        new PeerTraits(theirs.nodeType(), theirs.version(), terms.extensionsWith(answer)),
+        new PeerTraits(theirs.nodeType(), theirs.version(), settings.extensionsWith(answer)),
         ByteBuffer.wrap(Sha256.of(both.toArray())).getLong());
   }
 

@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
  * may run it.
  */
 public interface HandshakeComputation {
-  /** Does it: this takes as long as signatures and the agreement of keys do. */
+  /** Runs the signatures and key agreement; this is slow. */
   Result run();
 
   /**
-   * What came of it.
+   * The result of a computation.
    *
-   * @param failure why the handshake ends with it; null if it goes on
-   * @param product what was made, as a signature of ours; null if nothing was asked for
+   * @param failure why the handshake fails; null if it continues
+   * @param product the output, such as our signature; null if there is none
    */
   record Result(
       @Nullable HandshakeException failure, @Nullable Bytes product) {
-    /** Nothing was wrong, and this was made. */
+    /** A success with this output. */
     static Result of(@Nullable Bytes product) {
       return new Result(null, product);
     }
 
-    /** Something was wrong. */
+    /** A failure of the handshake. */
     static Result failed(HandshakeException failure) {
       return new Result(failure, null);
     }
 
-    /** There was no room to do it, or it could not be done. */
+    /** The computation was rejected for lack of capacity, or could not be run. */
     public static Result undone(String why) {
       return failed(HandshakeException.judged(CloseReason.PENDING_FULL, why));
     }

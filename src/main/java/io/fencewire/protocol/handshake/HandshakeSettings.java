@@ -33,34 +33,36 @@ public record HandshakeSettings(
   /** A peer with an older version is treated as if it had no extensions. */
   static final int EXTENSION_VERSION_MIN = 2;
 
-  /** These terms as a node says them that has peers enough: it wants a free place or none. */
+  /**
+   * These settings for a node with enough peers: it takes a free slot, and asks for no eviction.
+   */
   public HandshakeSettings modestly() {
     return new HandshakeSettings(identity, profile.modestly(), listenPort, nodeType);
   }
 
-  /** How we ping peers without extensions, unless an application tells of more blocks. */
+  /** Our ping for peers without extensions, unless an application reports more blocks. */
   public Ping ping() {
     return profile.ping(nodeType);
   }
 
-  /** Whether a peer wants a free place or none. */
+  /** Whether a peer takes only a free slot, and asks for no eviction. */
   boolean isModest(ChallengeResponse theirs) {
     return profile.protocol().isModest(theirs.genesis());
   }
 
-  /** Checks what a peer says of itself, as far as that costs next to nothing. */
+  /** The cheap checks of a peer's claims. */
   void check(ChallengeRequest theirs) throws HandshakeException {
     check(theirs.address(), theirs.version());
   }
 
-  /** Checks what a peer says of itself in a Noise handshake, where provers are not spared. */
+  /** Checks a peer's claims in a Noise handshake, where provers are not exempt. */
   void check(PeerInfo theirs) throws HandshakeException {
     check(theirs.hint());
     checkNetwork(theirs.genesis());
     checkRestrictions(theirs.restrictionsId());
   }
 
-  /** Checks what a peer says of itself before it has said all. */
+  /** Checks the claims in a peer's plaintext hint. */
   void check(PeerInfo.Hint theirs) throws HandshakeException {
     check(theirs.address(), theirs.version());
   }
@@ -86,8 +88,8 @@ public record HandshakeSettings(
   }
 
   /**
-   * The handshake that a peer which dialled begins instead of the challenge handshake, or null;
-   * what says so is taken out of the stream.
+   * The handshake that an inbound peer starts instead of the challenge handshake, or null. Its
+   * magic bytes are consumed.
    */
   public @Nullable Handshake begunInstead(FrameDecoder stream, RandomGenerator random) {
     boolean noise =
@@ -95,7 +97,7 @@ public record HandshakeSettings(
     return noise ? new NoiseExchange(this, false, random) : null;
   }
 
-  /** What we say of ourselves in a Noise handshake. */
+  /** Our peer info for a Noise handshake. */
   PeerInfo info() {
     PeerInfo.Hint hint =
         new PeerInfo.Hint(profile.version(), listenPort, nodeType, identity.peerId());
@@ -152,7 +154,9 @@ public record HandshakeSettings(
     }
   }
 
-  /** Where provers are spared, restrictions count only once the peer has said that it is none. */
+  /**
+   * Where provers are exempt, restrictions count only once the peer has said that it is no prover.
+   */
   private boolean countsRestrictions(@Nullable ChallengeRequest theirs) {
     return !profile.protocol().sparesProvers()
         || (theirs != null && nodeType != NodeType.PROVER && theirs.nodeType() != NodeType.PROVER);

@@ -35,7 +35,9 @@ public record NetworkParameters(
     @Nullable Bytes firstBlock,
     HandshakeKind opening,
     long version) {
-  /** One where we begin the challenge handshake, and announce what its protocol has. */
+  /**
+   * A network where we start the challenge handshake, and announce its family's default version.
+   */
   public NetworkParameters(
       String network,
       ProtocolFamily protocol,
@@ -75,7 +77,7 @@ public record NetworkParameters(
         network, protocol, genesis, restrictionsId, firstBlock, opening, other);
   }
 
-  /** The same network, as a node names it that has peers enough. */
+  /** The same network, as a node with enough peers announces it. */
   NetworkParameters modestly() {
     Bytes said = protocol.modest(genesis);
     return new NetworkParameters(
@@ -96,8 +98,8 @@ public record NetworkParameters(
   }
 
   /**
-   * How a node of this type pings, which in an Aleo network has to say how far it is, unless it is
-   * a prover, which must not: we have the first block and no other.
+   * The ping of a node of this type. In an Aleo network it advertises blocks, except for a prover,
+   * which must not. We have only the genesis block.
    */
   public Ping ping(NodeType nodeType) {
     BlockLocators locators = null;

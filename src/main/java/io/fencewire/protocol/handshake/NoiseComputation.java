@@ -20,14 +20,14 @@ final class NoiseComputation {
   private static final int ACCEPTED = 0;
   private static final int REJECTED = 1;
 
-  private final HandshakeSettings terms;
+  private final HandshakeSettings settings;
   private final NoiseHandshake noise;
   private PeerInfo.@Nullable Hint hint;
   private @Nullable PeerInfo theirs;
   private @Nullable Bytes theirSignature;
 
-  NoiseComputation(HandshakeSettings terms, NoiseHandshake noise) {
-    this.terms = terms;
+  NoiseComputation(HandshakeSettings settings, NoiseHandshake noise) {
+    this.settings = settings;
     this.noise = noise;
   }
 
@@ -36,49 +36,50 @@ final class NoiseComputation {
     hint = said;
   }
 
-  /** Who the peer says it is, in its hint. */
+  /** The identity that the peer claims in its hint. */
   @Nullable
   PeerId claimed() {
     return hint == null ? null : hint.address();
   }
 
-  /** What the peer has said of itself. */
+  /** The peer's claims. */
   PeerInfo.Hint said() {
     return Objects.requireNonNull(theirs, "no peer info received yet").hint();
   }
 
-  /** The responder's last word to one that it takes on. */
+  /** The responder's verdict that accepts the initiator. */
   byte[] accept(Bytes signature) {
     return noise
         .cipher(false)
         .seal(new ByteWriter(160).u8(ACCEPTED).data(signature).toArray());
   }
 
-  /** The responder's last word to one that it does not take on. */
+  /** The responder's verdict that rejects the initiator. */
   byte[] reject(int code) {
     return noise.cipher(false).seal(new ByteWriter(2).u8(REJECTED).u8(code).toArray());
   }
 
-  /** The responder says who it is, and signs nothing for a stranger. */
+  /** The responder sends its peer info; it signs nothing for an unauthenticated peer. */
   Bytes answer(byte[] message) throws EncodingException {
     noise.read(message);
     ByteWriter out = new ByteWriter(400);
-    terms.info().encode(out);
+    settings.info().encode(out);
     return Bytes.wrap(noise.write(out.toArray()));
   }
 
-  /** The initiator says who it is, and signs. */
+  /** The initiator sends its peer info and its signature. */
   Bytes introduce(byte[] message) throws EncodingException, WireException, HandshakeException {
     theirs = PeerInfo.decode(reader(noise.read(message)));
-    terms.check(theirs);
-    Bytes ours = terms.identity().sign(noise.binding(true));
+    settings.check(theirs);
+    Bytes ours = settings.identity().sign(noise.binding(true));
     ByteWriter out = new ByteWriter(540);
-    terms.info().encode(out);
+    settings.info().encode(out);
     return Bytes.wrap(noise.write(out.data(ours).toArray()));
   }
 
   /** The responder verifies, and then signs. */
-  Bytes judge(byte[] message) throws EncodingException, WireException, HandshakeException {
+  Bytes verifyInitiator(byte[] message)
+      throws EncodingException, WireException, HandshakeException {
     byte[] signed = noise.binding(true);
     ByteReader payload = reader(noise.read(message));
     theirs = PeerInfo.decode(payload);
@@ -87,13 +88,13 @@ final class NoiseComputation {
           CloseReason.PROTOCOL_VIOLATION,
           "peer info " + theirs.hint() + " differs from the earlier hint " + hint);
     }
-    terms.check(theirs);
+    settings.check(theirs);
     verify(theirs, signed, payload.data("signature"));
-    return terms.identity().sign(noise.binding(false));
+    return settings.identity().sign(noise.binding(false));
   }
 
-  /** The initiator hears whether it is taken on, which costs next to nothing. */
-  void hear(byte[] message) throws EncodingException, WireException, HandshakeException {
+  /** The initiator reads the verdict, which is cheap. */
+  void readVerdict(byte[] message) throws EncodingException, WireException, HandshakeException {
     ByteReader verdict = reader(noise.cipher(false).open(message));
     int kind = verdict.u8("verdict");
     if (kind == REJECTED) {
@@ -104,9 +105,9 @@ final class NoiseComputation {
     theirSignature = verdict.data("signature");
   }
 
-  /** The initiator is taken on, and verifies the responder's signature. */
+  /** The accepted initiator verifies the responder's signature. */
   @Nullable
-  Bytes trust() throws HandshakeException {
+  Bytes verifyResponder() throws HandshakeException {
     verify(
         Objects.requireNonNull(theirs),
         noise.binding(false),
@@ -115,7 +116,7 @@ final class NoiseComputation {
   }
 
   private void verify(PeerInfo signer, byte[] signed, Bytes signature) throws HandshakeException {
-    if (!terms.identity().verify(signer.hint().address(), signed, signature)) {
+    if (!settings.identity().verify(signer.hint().address(), signed, signature)) {
       throw HandshakeException.judged(
           CloseReason.INVALID_CHALLENGE_RESPONSE,
           "invalid handshake signature from " + signer.hint().address());

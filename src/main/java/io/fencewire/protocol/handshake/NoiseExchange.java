@@ -49,7 +49,7 @@ final class NoiseExchange implements Handshake {
     void run() throws EncodingException, WireException, HandshakeException;
   }
 
-  private final HandshakeSettings terms;
+  private final HandshakeSettings settings;
   private final boolean dialled;
   private final NoiseHandshake noise;
   private final NoiseComputation steps;
@@ -62,11 +62,11 @@ final class NoiseExchange implements Handshake {
    * One side. The one that was dialled has taken {@link NoiseHandshake#magic} out of the stream.
    * The keys must be unpredictable, as a SecureRandom's are.
    */
-  NoiseExchange(HandshakeSettings terms, boolean dialled, RandomGenerator keys) {
-    this.terms = terms;
+  NoiseExchange(HandshakeSettings settings, boolean dialled, RandomGenerator keys) {
+    this.settings = settings;
     this.dialled = dialled;
     this.noise = dialled ? NoiseHandshake.initiator(keys) : NoiseHandshake.responder(keys);
-    this.steps = new NoiseComputation(terms, noise);
+    this.steps = new NoiseComputation(settings, noise);
     this.phase = dialled ? Phase.EXPECT_INFO : Phase.EXPECT_HINT;
   }
 
@@ -75,7 +75,7 @@ final class NoiseExchange implements Handshake {
     if (!dialled) {
       return List.of();
     }
-    byte[] first = block(noise.write(terms.info().hint().toBytes()));
+    byte[] first = block(noise.write(settings.info().hint().toBytes()));
     return List.of(NoiseHandshake.magic(), first);
   }
 
@@ -92,7 +92,7 @@ final class NoiseExchange implements Handshake {
       beforeProof(() -> look(message));
     } else if (phase == Phase.EXPECT_WELCOME) {
       // a peer that refuses us hangs up at once: off the event loop the reason would come too late
-      beforeProof(() -> steps.hear(message));
+      beforeProof(() -> steps.readVerdict(message));
     }
     proving = true;
     return new Taken(() -> step(message));
@@ -172,13 +172,13 @@ final class NoiseExchange implements Handshake {
 
   @Override
   public boolean accepts(long version) {
-    return terms.accepts(version);
+    return settings.accepts(version);
   }
 
   /** All that can be said against a peer before a key is agreed. */
   private void look(byte[] first) throws EncodingException, WireException, HandshakeException {
     PeerInfo.Hint hint = PeerInfo.Hint.of(NoiseHandshake.clearText(first));
-    terms.check(hint);
+    settings.check(hint);
     steps.hinted(hint);
   }
 
@@ -201,8 +201,8 @@ final class NoiseExchange implements Handshake {
           switch (phase) {
             case EXPECT_HINT -> steps.answer(message);
             case EXPECT_INFO -> steps.introduce(message);
-            case EXPECT_PROOF -> steps.judge(message);
-            case EXPECT_WELCOME -> steps.trust();
+            case EXPECT_PROOF -> steps.verifyInitiator(message);
+            case EXPECT_WELCOME -> steps.verifyResponder();
             case COMPLETE, FAILED -> throw new IllegalStateException("the handshake is " + phase);
           });
     } catch (EncodingException | WireException e) {

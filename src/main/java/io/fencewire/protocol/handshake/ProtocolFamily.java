@@ -7,9 +7,7 @@ import io.fencewire.protocol.wire.WireLimits;
 
 /** A family of networks with the same wire protocol: private or Aleo. */
 public enum ProtocolFamily {
-  /**
-   * Anyone's own network: Ed25519 identities, and messages of our own between nodes that know them.
-   */
+  /** A private network: Ed25519 identities, and extension messages between nodes that know them. */
   PRIVATE(HandshakeSettings.VERSION, WireLimits.PRIVATE),
   /**
    * The networks of snarkOS: identities are Aleo accounts, and the genesis field is the header of
@@ -19,7 +17,7 @@ public enum ProtocolFamily {
   ALEO(AleoNetwork.VERSION, WireLimits.ALEO);
 
   // The genesis field of a private network has a digest of its name, the extension version (u16),
-  // and a 1 if nobody is to make room for the sender. The rest is unused.
+  // and a 1 if no peer should be evicted for the sender. The rest is unused.
   private static final int NETWORK_SIZE = 32;
   private static final int MODEST = NETWORK_SIZE + 2;
 
@@ -66,12 +64,12 @@ public enum ProtocolFamily {
             | Byte.toUnsignedInt(genesis.at(NETWORK_SIZE + 1)) << Byte.SIZE;
   }
 
-  /** Whether a genesis field says that nobody is to make room for its sender. */
+  /** Whether a genesis field says that no peer should be evicted for its sender. */
   boolean isModest(Bytes genesis) {
     return this == PRIVATE && genesis.at(MODEST) == 1;
   }
 
-  /** The same genesis field, saying that. Aleo networks have no word for it. */
+  /** The same genesis field with that flag set. Aleo networks have no such flag. */
   Bytes modest(Bytes genesis) {
     if (this == ALEO) {
       return genesis;
@@ -81,7 +79,7 @@ public enum ProtocolFamily {
     return Bytes.wrap(said);
   }
 
-  /** Whether what is restricted does not matter to a prover, so that its id may be any there. */
+  /** Whether provers are exempt from the check of the restrictions id. */
   boolean sparesProvers() {
     return this == ALEO;
   }

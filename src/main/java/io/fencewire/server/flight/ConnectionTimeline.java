@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record ConnectionTimeline(
     @Nullable ConnectionToken token, @Nullable PeerId peer, List<FlightEntry> entries) {
 
-  /** All tales of a record, in the order in which they begin. */
+  /** All timelines of a record, in the order in which they start. */
   public static Collection<ConnectionTimeline> of(FlightRecord record) {
     Map<ConnectionToken, Long> owners = new HashMap<>();
     for (FlightEntry entry : record.entries()) {
@@ -38,7 +38,7 @@ public record ConnectionTimeline(
     return parts.values().stream().map(ConnectionTimeline::about).toList();
   }
 
-  /** Whether it is about this peer or connection: the beginning of an identity or of a token. */
+  /** Whether its peer's identity or its token starts with this prefix. */
   public boolean isAbout(String who) {
     return (peer != null && peer.toString().startsWith(who))
         || (token != null && token.text().startsWith(who));

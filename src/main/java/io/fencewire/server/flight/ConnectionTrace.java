@@ -25,19 +25,19 @@ final class ConnectionTrace {
   private boolean closeCommanded;
   private long firedLateNanos;
 
-  /** Takes the next entry in. */
+  /** Applies the next entry. */
   void take(FlightEntry entry) {
-    FlightEvent note = entry.note();
-    if (note instanceof Became step) {
+    FlightEvent event = entry.note();
+    if (event instanceof Became step) {
       state = step.to();
       wholeSinceToken |= step.to() == ConnectionState.PREPARING;
-    } else if (note instanceof Leased leased) {
+    } else if (event instanceof Leased leased) {
       leases.put(leased.role(), leased.lease());
-    } else if (note instanceof Ended) {
+    } else if (event instanceof Ended) {
       ended = true;
-    } else if (note instanceof Timed timed && timed.timing() == Timing.FIRED) {
+    } else if (event instanceof Timed timed && timed.timing() == Timing.FIRED) {
       firedLateNanos = entry.at() - timed.due();
-    } else if (note instanceof Commanded command
+    } else if (event instanceof Commanded command
         && command.isExecuted()
         && command.order() == Order.CLOSE) {
       closeCommanded |= command.named().equals(entry.token());
@@ -60,12 +60,12 @@ final class ConnectionTrace {
     return !wholeSinceToken || lease.equals(Lease.NONE) || leases.containsValue(lease);
   }
 
-  /** Whether it was said to be over. */
+  /** Whether its close was announced. */
   boolean isEnded() {
     return ended;
   }
 
-  /** Whether a command to close it, and no other, was carried out. */
+  /** Whether a close command with its own token was executed. */
   boolean isCloseCommanded() {
     return closeCommanded;
   }

@@ -16,36 +16,36 @@ import java.util.Locale;
 public final class EntryFormatter {
   private EntryFormatter() {}
 
-  /** The sentence of an entry, without its time. */
+  /** The text of an entry, without its time. */
   public static String of(FlightEntry entry) {
-    FlightEvent note = entry.note();
-    if (note instanceof Began began) {
+    FlightEvent event = entry.note();
+    if (event instanceof Began began) {
       PeerId relay = began.remote().relay();
       boolean dialled = began.direction() == Direction.OUTBOUND;
       return relay == null
           ? (dialled ? "dialled " : "accepted from ") + began.remote()
           : (dialled ? "dialled through " : "accepted through ") + relay;
     }
-    if (note instanceof Became step) {
+    if (event instanceof Became step) {
       return step.to() + because(step.why());
     }
-    if (note instanceof Leased leased) {
+    if (event instanceof Leased leased) {
       String role = leased.role().word();
       return leased.holder().isEmpty()
           ? "no instance holds it for role " + role
           : leased.holder() + " holds it, under lease " + leased.lease().number();
     }
-    if (note instanceof Prepared prepared) {
+    if (event instanceof Prepared prepared) {
       return prepared.role().word() + " is prepared";
     }
-    if (note instanceof Ended end) {
+    if (event instanceof Ended end) {
       return (end.announced() ? "announced as disconnected: " : "closed before it was live: ")
           + EnumNames.of(end.reason()) + " by " + EnumNames.of(end.origin()) + because(end.why());
     }
-    if (note instanceof Commanded command) {
+    if (event instanceof Commanded command) {
       return command(command);
     }
-    return note instanceof Timed timed ? timer(entry, timed) : "announced as connected";
+    return event instanceof Timed timed ? timer(entry, timed) : "announced as connected";
   }
 
   private static String command(Commanded command) {

@@ -5,9 +5,9 @@ package io.fencewire.server.flight;
  * busy minute can evict the lifecycle entries of authenticated peers.
  */
 public enum FlightCategory {
-  /** Of connections that have no token: who has come, and how far he got. */
+  /** Connections without a token: who connected, and how far the handshake got. */
   APPROACH,
-  /** How connections with a token live: states, leases, announcements, the commands that close. */
+  /** The lifecycle of connections with a token: states, leases, announcements, close commands. */
   LIFE,
   /** Sends, refused commands and timers. */
   TRAFFIC

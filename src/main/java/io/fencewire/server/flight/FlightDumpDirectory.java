@@ -20,7 +20,7 @@ import java.util.Locale;
  * all servers that write there; at the limit the oldest file is deleted.
  */
 public final class FlightDumpDirectory {
-  /** Files that are kept. */
+  /** The maximum number of files. */
   public static final int FILES_MAX = 16;
 
   private static final DateTimeFormatter MOMENT =
@@ -29,20 +29,20 @@ public final class FlightDumpDirectory {
 
   private FlightDumpDirectory() {}
 
-  /** Writes a record; answers the file. */
-  public static Path write(Path folder, FlightRecord record) throws IOException {
-    Files.createDirectories(folder);
+  /** Writes a record, and returns its file. */
+  public static Path write(Path directory, FlightRecord record) throws IOException {
+    Files.createDirectories(directory);
     FlightRecord.Header header = record.header();
     String name = "flight-" + MOMENT.format(Instant.ofEpochMilli(header.wallMillis())) + "-"
         + header.server().substring(0, SERVER_DIGITS) + ".jsonl";
-    makeRoom(folder);
+    deleteOldest(directory);
     return Files.write(
-        folder.resolve(name), FlightFormatter.of(record), UTF_8, StandardOpenOption.CREATE_NEW);
+        directory.resolve(name), FlightFormatter.of(record), UTF_8, StandardOpenOption.CREATE_NEW);
   }
 
-  private static void makeRoom(Path folder) throws IOException {
+  private static void deleteOldest(Path directory) throws IOException {
     List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> listed = Files.newDirectoryStream(folder, "flight-*.jsonl")) {
+    try (DirectoryStream<Path> listed = Files.newDirectoryStream(directory, "flight-*.jsonl")) {
       listed.forEach(files::add);
     }
     Collections.sort(files);

@@ -25,8 +25,8 @@ public record FlightEntry(
     @Nullable PeerId peer,
     FlightEvent note) {
 
-  /** Where it is kept. */
-  FlightCategory lane() {
+  /** The category in which it is retained. */
+  FlightCategory category() {
     if (note instanceof Timed) {
       return FlightCategory.TRAFFIC;
     }

@@ -15,13 +15,13 @@ public sealed interface FlightEvent {
   /** It was dialled or accepted. */
   record Began(Direction direction, ListenAddress remote) implements FlightEvent {}
 
-  /** It has changed its state; PREPARING is where its peer is proven and its token drawn. */
+  /** Its state changed. On entering PREPARING the peer is authenticated and it gets its token. */
   record Became(ConnectionState from, ConnectionState to, String why) implements FlightEvent {}
 
   /**
-   * A role was entrusted with it, in place of whoever was before.
+   * It was assigned to an instance of a role, which replaces the previous one.
    *
-   * @param holder the role's instance, or an empty text if there is none
+   * @param holder the role's instance, or an empty string if there is none
    */
   record Leased(Role role, Lease lease, String holder) implements FlightEvent {}
 
@@ -32,32 +32,32 @@ public sealed interface FlightEvent {
   record Connected() implements FlightEvent {}
 
   /**
-   * It is over for everybody but the server itself.
+   * It is closed for everyone but the server itself.
    *
-   * @param announced whether it had been connected, so that the world is told
+   * @param announced whether it had been connected, so that the disconnect is announced
    */
   record Ended(boolean announced, CloseReason reason, CloseOrigin origin, String why)
       implements FlightEvent {}
 
   /**
-   * A command about a connection came to the fence.
+   * A command for a connection reached the fence.
    *
-   * @param what the message, or the reason of a close, in capitals
-   * @param named the generation that it was meant for
-   * @param lease the right that it named, or {@link Lease#NONE}
-   * @param leftNanos how long its deadline was away; negative if it was over
+   * @param what the message type, or the close reason, in capitals
+   * @param named the token that it was meant for
+   * @param lease the lease that it carried, or {@link Lease#NONE}
+   * @param leftNanos the time to its deadline; negative if it had expired
    */
   record Commanded(
       Order order, String what, ConnectionToken named, Lease lease, long leftNanos, Outcome outcome)
       implements FlightEvent {
-    /** Whether it was carried out. */
+    /** Whether it was executed. */
     public boolean isExecuted() {
       return outcome == Outcome.WRITTEN;
     }
   }
 
   /**
-   * Something about the timer of the connection.
+   * The connection's timer was armed, fired or cancelled.
    *
    * @param due when it is or was to fire, on the server's clock
    */
@@ -75,7 +75,7 @@ public sealed interface FlightEvent {
     YIELD
   }
 
-  /** What can be said of a timer. */
+  /** What happened to a timer. */
   enum Timing {
     ARMED,
     FIRED,

@@ -19,17 +19,17 @@ import java.util.Locale;
 
 /** Formats a flight record as JSON lines: a header with the version, then one line per entry. */
 public final class FlightFormatter {
-  /** The version of the form; its name is what a first line is known by. */
+  /** The key of the format version; it also marks a header line. */
   static final String VERSION_KEY = "flight";
 
   static final int VERSION = 1;
 
-  /** The most letters of a sentence from a peer; the rest is cut off. */
-  private static final int SENTENCE_MAX = 200;
+  /** The maximum characters of a text from a peer; the rest is truncated. */
+  private static final int TEXT_MAX = 200;
 
   private FlightFormatter() {}
 
-  /** The lines of a record, without their ends. */
+  /** The lines of a record, without line terminators. */
   public static List<String> of(FlightRecord record) {
     List<String> lines = new ArrayList<>(record.entries().size() + 1);
     lines.add(header(record.header()).encode());
@@ -39,14 +39,14 @@ public final class FlightFormatter {
 
   private static JsonObject header(Header header) {
     JsonObject dropped = new JsonObject();
-    header.dropped().forEach((lane, count) -> dropped.put(EnumNames.of(lane), count));
+    header.dropped().forEach((category, count) -> dropped.put(EnumNames.of(category), count));
     return new JsonObject()
         .put(VERSION_KEY, VERSION)
         .put("node", header.node())
         .put("server", header.server())
         .put("at", header.at())
         .put("wallMillis", header.wallMillis())
-        .put("why", sentence(header.why()))
+        .put("why", truncate(header.why()))
         .put("dropped", dropped);
   }
 
@@ -75,8 +75,8 @@ public final class FlightFormatter {
         .put("outcome", EnumNames.of(command.outcome()));
   }
 
-  private static JsonObject note(JsonObject json, FlightEvent note) {
-    if (note instanceof Began began) {
+  private static JsonObject note(JsonObject json, FlightEvent event) {
+    if (event instanceof Began began) {
       PeerId relay = began.remote().relay();
       json.put("what", "began").put("direction", EnumNames.of(began.direction()));
       return relay == null
@@ -84,41 +84,41 @@ public final class FlightFormatter {
           : json.put("address", new ListenAddress("0.0.0.0", began.remote().port()).toString())
               .put("through", relay.toString());
     }
-    if (note instanceof Became step) {
+    if (event instanceof Became step) {
       return json.put("what", "became")
           .put("from", EnumNames.of(step.from()))
           .put("to", EnumNames.of(step.to()))
-          .put("why", sentence(step.why()));
+          .put("why", truncate(step.why()));
     }
-    if (note instanceof Leased leased) {
+    if (event instanceof Leased leased) {
       return json.put("what", "leased")
           .put("role", EnumNames.of(leased.role()))
           .put("lease", leased.lease().number())
           .put("holder", leased.holder());
     }
-    if (note instanceof Prepared prepared) {
+    if (event instanceof Prepared prepared) {
       return json.put("what", "prepared")
           .put("role", EnumNames.of(prepared.role()))
           .put("lease", prepared.lease().number());
     }
-    if (note instanceof Timed timed) {
+    if (event instanceof Timed timed) {
       return json.put("what", EnumNames.of(timed.timing())).put("due", timed.due());
     }
-    return end(json, note);
+    return end(json, event);
   }
 
-  private static JsonObject end(JsonObject json, FlightEvent note) {
-    if (note instanceof Ended end) {
+  private static JsonObject end(JsonObject json, FlightEvent event) {
+    if (event instanceof Ended end) {
       return json.put("what", end.announced() ? "disconnected" : "ended")
           .put("reason", EnumNames.of(end.reason()))
           .put("origin", EnumNames.of(end.origin()))
-          .put("why", sentence(end.why()));
+          .put("why", truncate(end.why()));
     }
-    assert note instanceof Connected : note;
+    assert event instanceof Connected : event;
     return json.put("what", "connected");
   }
 
-  private static String sentence(String text) {
-    return text.length() <= SENTENCE_MAX ? text : text.substring(0, SENTENCE_MAX) + "…";
+  private static String truncate(String text) {
+    return text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "…";
   }
 }

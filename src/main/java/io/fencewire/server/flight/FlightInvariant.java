@@ -22,7 +22,7 @@ public enum FlightInvariant {
   OTHER_TOKEN,
   /** A command acts on no connection that is still being prepared. */
   NOT_LIVE,
-  /** Nothing is executed, fired or begun on a connection that is over. */
+  /** No command is executed and no timer is armed or fired on a closed connection. */
   AFTER_THE_END,
   /** A command acts before its deadline. */
   DEADLINE_MISSED,
@@ -36,42 +36,42 @@ public enum FlightInvariant {
   CONNECTED_TWICE,
   /** A connection is announced as connected while it is LIVE, neither before nor after. */
   CONNECTED_NOT_LIVE,
-  /** A connection is said to be over once. */
+  /** The close of a connection is announced once. */
   ENDED_TWICE,
   /** A connection that was LIVE ends only for a permitted reason. */
   WRONGFUL_CLOSE;
 
-  /** All that a record shows to be broken, in its order. */
+  /** All violations in a record, in its order. */
   public static List<InvariantViolation> check(FlightRecord record) {
-    TraceState past =
+    TraceState history =
         new TraceState(record.header().dropped().getOrDefault(FlightCategory.LIFE, 0L) > 0);
-    List<InvariantViolation> breaches = new ArrayList<>();
+    List<InvariantViolation> violations = new ArrayList<>();
     for (FlightEntry entry : record.entries()) {
       for (FlightInvariant invariant : values()) {
-        String wrong = invariant.breach(entry, past);
+        String wrong = invariant.violation(entry, history);
         if (wrong != null) {
-          breaches.add(new InvariantViolation(invariant, entry, wrong));
+          violations.add(new InvariantViolation(invariant, entry, wrong));
         }
       }
-      past.take(entry);
+      history.take(entry);
     }
-    return breaches;
+    return violations;
   }
 
-  /** What is wrong with an entry, after what was before; null if nothing is. */
-  private @Nullable String breach(FlightEntry entry, TraceState past) {
+  /** How an entry violates this invariant, given the entries before it; null if it does not. */
+  private @Nullable String violation(FlightEntry entry, TraceState history) {
     return switch (this) {
       case OTHER_TOKEN -> otherToken(entry);
-      case NOT_LIVE -> notLive(entry, past);
-      case AFTER_THE_END -> afterTheEnd(entry, past);
+      case NOT_LIVE -> notLive(entry, history);
+      case AFTER_THE_END -> afterTheEnd(entry, history);
       case DEADLINE_MISSED -> deadlineMissed(entry);
-      case OLD_LEASE -> oldLease(entry, past);
-      case TOKEN_REUSED -> tokenReused(entry, past);
-      case STATE_BROKEN -> stateBroken(entry, past);
-      case CONNECTED_TWICE -> connectedTwice(entry, past);
-      case CONNECTED_NOT_LIVE -> connectedNotLive(entry, past);
-      case ENDED_TWICE -> endedTwice(entry, past);
-      case WRONGFUL_CLOSE -> wrongfulClose(entry, past);
+      case OLD_LEASE -> oldLease(entry, history);
+      case TOKEN_REUSED -> tokenReused(entry, history);
+      case STATE_BROKEN -> stateBroken(entry, history);
+      case CONNECTED_TWICE -> connectedTwice(entry, history);
+      case CONNECTED_NOT_LIVE -> connectedNotLive(entry, history);
+      case ENDED_TWICE -> endedTwice(entry, history);
+      case WRONGFUL_CLOSE -> wrongfulClose(entry, history);
     };
   }
 
@@ -82,22 +82,22 @@ public enum FlightInvariant {
         : null;
   }
 
-  private static @Nullable String notLive(FlightEntry entry, TraceState past) {
-    ConnectionState state = past.course(entry).state();
+  private static @Nullable String notLive(FlightEntry entry, TraceState history) {
+    ConnectionState state = history.trace(entry).state();
     return executed(entry) != null && state == ConnectionState.PREPARING
         ? "a command was executed while the connection was being prepared"
         : null;
   }
 
-  private static @Nullable String afterTheEnd(FlightEntry entry, TraceState past) {
-    ConnectionTrace course = past.course(entry);
-    boolean over = course.isEnded() || course.isAtLeast(ConnectionState.CLOSING);
+  private static @Nullable String afterTheEnd(FlightEntry entry, TraceState history) {
+    ConnectionTrace trace = history.trace(entry);
+    boolean over = trace.isEnded() || trace.isAtLeast(ConnectionState.CLOSING);
     if (executed(entry) != null && over) {
       return "a command was executed after the close";
     }
     return entry.note() instanceof Timed timed
             && timed.timing() != Timing.CANCELLED
-            && course.isAtLeast(ConnectionState.CLOSED)
+            && trace.isAtLeast(ConnectionState.CLOSED)
         ? "a timer was " + EnumNames.of(timed.timing()) + " after the close"
         : null;
   }
@@ -109,27 +109,27 @@ public enum FlightInvariant {
         : null;
   }
 
-  private static @Nullable String oldLease(FlightEntry entry, TraceState past) {
+  private static @Nullable String oldLease(FlightEntry entry, TraceState history) {
     Commanded command = executed(entry);
-    return command != null && !past.course(entry).honours(command.lease())
+    return command != null && !history.trace(entry).honours(command.lease())
         ? "a command was executed under lease " + command.lease().number() + ", which is stale"
         : null;
   }
 
-  private static @Nullable String tokenReused(FlightEntry entry, TraceState past) {
+  private static @Nullable String tokenReused(FlightEntry entry, TraceState history) {
     ConnectionToken token = entry.token();
     return token != null
-            && past.hasOther(token, entry.connection())
+            && history.hasOther(token, entry.connection())
             && entry.note() instanceof Became
         ? token + " had been given to another connection"
         : null;
   }
 
-  private static @Nullable String stateBroken(FlightEntry entry, TraceState past) {
+  private static @Nullable String stateBroken(FlightEntry entry, TraceState history) {
     if (!(entry.note() instanceof Became step)) {
       return null;
     }
-    ConnectionState known = past.course(entry).state();
+    ConnectionState known = history.trace(entry).state();
     boolean joins = known == null || known == step.from();
     return joins && step.to().compareTo(step.from()) > 0
         ? null
@@ -137,34 +137,34 @@ public enum FlightInvariant {
             + step.from();
   }
 
-  private static @Nullable String connectedTwice(FlightEntry entry, TraceState past) {
+  private static @Nullable String connectedTwice(FlightEntry entry, TraceState history) {
     ConnectionToken token = entry.token();
-    return entry.note() instanceof Connected && token != null && past.wasConnected(token)
+    return entry.note() instanceof Connected && token != null && history.wasConnected(token)
         ? token + " was announced as connected again"
         : null;
   }
 
-  private static @Nullable String connectedNotLive(FlightEntry entry, TraceState past) {
-    ConnectionState state = past.course(entry).state();
+  private static @Nullable String connectedNotLive(FlightEntry entry, TraceState history) {
+    ConnectionState state = history.trace(entry).state();
     return entry.note() instanceof Connected && state != null && state != ConnectionState.LIVE
         ? entry.token() + " was announced as connected while it was " + state
         : null;
   }
 
-  private static @Nullable String endedTwice(FlightEntry entry, TraceState past) {
-    return entry.note() instanceof Ended && past.course(entry).isEnded()
+  private static @Nullable String endedTwice(FlightEntry entry, TraceState history) {
+    return entry.note() instanceof Ended && history.trace(entry).isEnded()
         ? "its close was announced again"
         : null;
   }
 
-  private static @Nullable String wrongfulClose(FlightEntry entry, TraceState past) {
-    if (!(entry.note() instanceof Ended end) || !past.isLifeKnown()) {
+  private static @Nullable String wrongfulClose(FlightEntry entry, TraceState history) {
+    if (!(entry.note() instanceof Ended end) || !history.isLifeKnown()) {
       return null;
     }
-    return WrongfulCloseRules.objection(end, past.course(entry)).orElse(null);
+    return WrongfulCloseRules.objection(end, history.trace(entry)).orElse(null);
   }
 
-  /** The command of an entry, if it was carried out. */
+  /** The command of an entry, if it was executed. */
   private static @Nullable Commanded executed(FlightEntry entry) {
     return entry.note() instanceof Commanded command && command.isExecuted() ? command : null;
   }

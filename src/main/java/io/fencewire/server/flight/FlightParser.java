@@ -62,8 +62,8 @@ final class FlightParser {
       throw new IllegalArgumentException("dropped is missing, or not an object");
     }
     Map<FlightCategory, Long> lanes = new EnumMap<>(FlightCategory.class);
-    for (FlightCategory lane : FlightCategory.values()) {
-      lanes.put(lane, number(dropped, EnumNames.of(lane)));
+    for (FlightCategory category : FlightCategory.values()) {
+      lanes.put(category, number(dropped, EnumNames.of(category)));
     }
     return new Header(
         text(json, "node"),

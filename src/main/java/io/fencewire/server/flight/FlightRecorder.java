@@ -22,8 +22,8 @@ public final class FlightRecorder {
 
   /** An empty one that keeps so many entries of each lane. */
   public FlightRecorder(int entriesMax) {
-    for (FlightCategory lane : FlightCategory.values()) {
-      lanes.put(lane, new Ring(entriesMax));
+    for (FlightCategory category : FlightCategory.values()) {
+      lanes.put(category, new Ring(entriesMax));
     }
   }
 
@@ -33,18 +33,18 @@ public final class FlightRecorder {
       long connection,
       @Nullable ConnectionToken token,
       @Nullable PeerId peer,
-      FlightEvent note) {
-    FlightEntry entry = new FlightEntry(++number, at, connection, token, peer, note);
-    Objects.requireNonNull(lanes.get(entry.lane())).add(entry);
+      FlightEvent event) {
+    FlightEntry entry = new FlightEntry(++number, at, connection, token, peer, event);
+    Objects.requireNonNull(lanes.get(entry.category())).add(entry);
   }
 
   /** What may not happen about the end that was just noted for this connection, if it has. */
   public Optional<String> objection(long connection, FlightEvent.Ended end) {
-    ConnectionTrace course = new ConnectionTrace();
-    if (WrongfulCloseRules.needsCourse(end)) {
-      entries(entry -> entry.connection() == connection).forEach(course::take);
+    ConnectionTrace trace = new ConnectionTrace();
+    if (WrongfulCloseRules.needsTrace(end)) {
+      entries(entry -> entry.connection() == connection).forEach(trace::take);
     }
-    return WrongfulCloseRules.objection(end, course);
+    return WrongfulCloseRules.objection(end, trace);
   }
 
   /** All that is kept, oldest first. */
@@ -68,7 +68,7 @@ public final class FlightRecorder {
   /** How many entries each lane has forgotten. */
   public Map<FlightCategory, Long> dropped() {
     Map<FlightCategory, Long> dropped = new EnumMap<>(FlightCategory.class);
-    lanes.forEach((lane, ring) -> dropped.put(lane, ring.added - ring.size()));
+    lanes.forEach((category, ring) -> dropped.put(category, ring.added - ring.size()));
     return dropped;
   }
 

@@ -10,21 +10,21 @@ import java.util.Set;
 
 /** The state that the invariant checks have built from the entries before the current one. */
 final class TraceState {
-  private final Map<Long, ConnectionTrace> courses = new HashMap<>();
+  private final Map<Long, ConnectionTrace> traces = new HashMap<>();
   private final Map<ConnectionToken, Long> owners = new HashMap<>();
   private final Set<ConnectionToken> connected = new HashSet<>();
-  private final boolean forgotten;
+  private final boolean evicted;
   private boolean lifeKnown;
 
-  /** The past of a record whose lane of lives has forgotten something, or has not. */
-  TraceState(boolean forgotten) {
-    this.forgotten = forgotten;
-    lifeKnown = !forgotten;
+  /** {@code evicted} says whether the record has lost LIFE entries. */
+  TraceState(boolean evicted) {
+    this.evicted = evicted;
+    lifeKnown = !evicted;
   }
 
-  /** The course of the connection that an entry is about. */
-  ConnectionTrace course(FlightEntry entry) {
-    return courses.computeIfAbsent(entry.connection(), first -> new ConnectionTrace());
+  /** The trace of an entry's connection. */
+  ConnectionTrace trace(FlightEntry entry) {
+    return traces.computeIfAbsent(entry.connection(), first -> new ConnectionTrace());
   }
 
   /** Whether another connection had this token. */
@@ -42,12 +42,12 @@ final class TraceState {
     return lifeKnown;
   }
 
-  /** Takes an entry in. */
+  /** Applies an entry. */
   void take(FlightEntry entry) {
     ConnectionToken token = entry.token();
-    // of one that is still on its approach nobody knows what it became, once lives were forgotten
-    if (token != null || !forgotten) {
-      course(entry).take(entry);
+    // once LIFE entries were evicted, the later state of a connection without a token is unknown
+    if (token != null || !evicted) {
+      trace(entry).take(entry);
     }
     if (token == null) {
       return;
@@ -56,8 +56,8 @@ final class TraceState {
     if (entry.note() instanceof Connected) {
       connected.add(token);
     }
-    // a command to close, the state and the end follow each other: the first may be forgotten alone
+    // a command to close, the state and the end follow each other: the first alone may be evicted
     lifeKnown |=
-        entry.lane() == FlightCategory.LIFE && !course(entry).isAtLeast(ConnectionState.CLOSING);
+        entry.category() == FlightCategory.LIFE && !trace(entry).isAtLeast(ConnectionState.CLOSING);
   }
 }

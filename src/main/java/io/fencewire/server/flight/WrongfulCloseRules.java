@@ -13,27 +13,24 @@ import java.util.Set;
  * connection's token, and a timeout needs the peer to be late, not our timer.
  */
 final class WrongfulCloseRules {
-  /**
-   * Later than this a timer fires only if the process stood still; then the peer is looked at
-   * again.
-   */
+  /** A timer fires later than this only after a process pause; the peer is then checked again. */
   private static final long LATE_NANOS = 500_000_000L;
 
-  /** What a server may judge of a LIVE connection by itself. */
-  private static final Set<CloseReason> JUDGED = EnumSet.of(
+  /** The reasons for which a server may close a LIVE connection by itself. */
+  private static final Set<CloseReason> SERVER_REASONS = EnumSet.of(
       CloseReason.PROTOCOL_VIOLATION,
       CloseReason.SILENT,
       CloseReason.STALLED,
       CloseReason.SUPERSEDED,
       CloseReason.EVICTED,
-      CloseReason.ROTATION, // of a guest that has nothing open any more
+      CloseReason.ROTATION, // of an idle on-demand connection
       CloseReason.FLOODING,
       CloseReason.TIE_BREAK,
       CloseReason.NOT_ADMITTED,
       CloseReason.TLS_ON_PLAIN);
 
   /** For these the peer was too late. */
-  private static final Set<CloseReason> LATENESS =
+  private static final Set<CloseReason> TIMEOUTS =
       EnumSet.of(CloseReason.SILENT, CloseReason.STALLED, CloseReason.SUPERSEDED);
 
   /** Commands about a peer or a whole node, which name no generation. */
@@ -43,36 +40,36 @@ final class WrongfulCloseRules {
   private WrongfulCloseRules() {}
 
   /** Whether the answer depends on what happened before. */
-  static boolean needsCourse(Ended end) {
+  static boolean needsTrace(Ended end) {
     return end.announced()
         && (isByCommand(end)
-            || (end.origin() == CloseOrigin.SERVER && LATENESS.contains(end.reason())));
+            || (end.origin() == CloseOrigin.SERVER && TIMEOUTS.contains(end.reason())));
   }
 
-  /** What is wrong with this end of a connection of that course; empty if it is in order. */
-  static Optional<String> objection(Ended end, ConnectionTrace course) {
+  /** Why this close is wrongful, given the connection's trace; empty if it is valid. */
+  static Optional<String> objection(Ended end, ConnectionTrace trace) {
     if (!end.announced()) {
       return Optional.empty();
     }
     return switch (end.origin()) {
       case PEER, SOCKET -> Optional.empty();
       case COMMAND ->
-        isByCommand(end) && !course.isCloseCommanded()
+        isByCommand(end) && !trace.isCloseCommanded()
             ? Optional.of("no close command with its token was executed")
             : Optional.empty();
-      case SERVER -> objectionToJudgement(end, course);
+      case SERVER -> objectionToServerClose(end, trace);
     };
   }
 
-  private static Optional<String> objectionToJudgement(Ended end, ConnectionTrace course) {
-    if (!JUDGED.contains(end.reason())) {
+  private static Optional<String> objectionToServerClose(Ended end, ConnectionTrace trace) {
+    if (!SERVER_REASONS.contains(end.reason())) {
       return Optional.of(
           end.reason() + " is not a valid reason for a server to close a LIVE connection");
     }
-    boolean blamed = LATENESS.contains(end.reason());
-    return blamed && course.firedLateNanos() > LATE_NANOS
+    boolean blamed = TIMEOUTS.contains(end.reason());
+    return blamed && trace.firedLateNanos() > LATE_NANOS
         ? Optional.of("the peer was blamed though our own timer was "
-            + course.firedLateNanos() / 1_000_000 + " ms late")
+            + trace.firedLateNanos() / 1_000_000 + " ms late")
         : Optional.empty();
   }
 

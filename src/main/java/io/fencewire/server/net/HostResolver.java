@@ -16,7 +16,7 @@ import java.util.List;
  * s.
  */
 public final class HostResolver {
-  /** Look-ups at a time; a further one is refused. */
+  /** The maximum of concurrent lookups; a further one is refused. */
   public static final int PENDING_MAX = 64;
 
   private static final String POOL = "fencewire-names";
@@ -47,7 +47,7 @@ public final class HostResolver {
     return workers.executeBlocking(() -> addresses(host), false).onComplete(done -> pending--);
   }
 
-  /** Looks up no more. */
+  /** Closes the worker pool. */
   public Future<Void> close() {
     return workers.close();
   }

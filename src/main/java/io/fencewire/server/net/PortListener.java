@@ -29,12 +29,12 @@ public final class PortListener {
         wanted.port() != 0 ? wanted.port() : -1 - new SecureRandom().nextInt(Integer.MAX_VALUE);
   }
 
-  /** One server more listens; its sockets come on the calling context. */
-  public Future<NetServer> listen(Vertx vertx, Handler<NetSocket> taker) {
+  /** Adds a listening server; its sockets arrive on the calling context. */
+  public Future<NetServer> listen(Vertx vertx, Handler<NetSocket> handler) {
     NetServer listener =
         vertx.createNetServer(new NetServerOptions().setTcpKeepAlive(true).setTcpNoDelay(true));
     return listener
-        .connectHandler(taker)
+        .connectHandler(handler)
         .listen(port, ip)
         .recover(problem -> Future.failedFuture(
             problem instanceof BindException
@@ -43,7 +43,7 @@ public final class PortListener {
                 : problem));
   }
 
-  /** One end of a socket; without the name of its network, which means something here alone. */
+  /** One end of a socket, without its IPv6 zone, which has only local meaning. */
   public static ListenAddress end(SocketAddress end) {
     String ip = end.hostAddress();
     int zone = ip.indexOf('%');

@@ -30,9 +30,9 @@ public final class SocketDialer {
   private final ListenAddress listen;
 
   /** Dials for a node that listens there. */
-  public SocketDialer(Vertx vertx, Duration patience, ListenAddress listen) {
+  public SocketDialer(Vertx vertx, Duration timeout, ListenAddress listen) {
     NetClientOptions options = new NetClientOptions()
-        .setConnectTimeout((int) patience.toMillis())
+        .setConnectTimeout((int) timeout.toMillis())
         .setTcpKeepAlive(true)
         .setReconnectAttempts(0);
     this.listen = listen;
@@ -63,10 +63,7 @@ public final class SocketDialer {
     return problem instanceof SocketException && !(problem instanceof ConnectException);
   }
 
-  /**
-   * A link-local address that names no network of this machine may be on any of them, so each is
-   * tried in turn.
-   */
+  /** A link-local address without a zone may be on any interface, so each is tried in order. */
   private static Future<NetSocket> dial(NetClient client, ListenAddress address) {
     byte[] ip = address.ipBytes();
     if (ip.length == 4 || AddressKind.of(address) != AddressKind.LINK_LOCAL) {
@@ -92,7 +89,10 @@ public final class SocketDialer {
     }
   }
 
-  /** The networks with such addresses: the one of this name or number, or all if it is empty. */
+  /**
+   * The interfaces with link-local addresses: the one with this name or index, or all if it is
+   * empty.
+   */
   private static List<NetworkInterface> links(String zone) {
     try {
       return NetworkInterface.networkInterfaces()
@@ -107,7 +107,7 @@ public final class SocketDialer {
     }
   }
 
-  /** Opens no more. */
+  /** Closes the clients. */
   public Future<Void> close() {
     return near == null
         ? client.close()

@@ -56,7 +56,10 @@ class BlockLocatorsTest {
   @Test
   void checkpointsBeginAtZeroAndSkipNone() {
     refused(recents(20_000, 20_099), List.of(at(10_000)), "checkpoint 0 is 10000; expected 0");
-    refused(recents(20_000, 20_099), List.of(at(0), at(20_000)), "checkpoint 1 is 20000; expected 10000");
+    refused(
+        recents(20_000, 20_099),
+        List.of(at(0), at(20_000)),
+        "checkpoint 1 is 20000; expected 10000");
   }
 
   @Test

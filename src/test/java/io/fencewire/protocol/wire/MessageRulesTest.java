@@ -27,7 +27,8 @@ class MessageRulesTest {
     refused(() -> new ChallengeRequest(1L << 32, 1, NodeType.CLIENT, peer, 0), "4294967296");
     refused(() -> new ChallengeRequest(17, -1, NodeType.CLIENT, peer, 0), "port is -1");
     refused(() -> new ChallengeRequest(17, 65536, NodeType.CLIENT, peer, 0), "port is 65536");
-    refused(() -> new ChallengeResponse(zeros(279), ID, zeros(64), 0), "genesis is 279; expected 280");
+    refused(
+        () -> new ChallengeResponse(zeros(279), ID, zeros(64), 0), "genesis is 279; expected 280");
     refused(() -> new ChallengeResponse(zeros(280), zeros(33), zeros(64), 0), "is 33; expected 32");
     refused(() -> new ChallengeResponse(zeros(280), ID, Bytes.EMPTY, 0), "1 to 128");
     refused(() -> new ChallengeResponse(zeros(280), ID, zeros(129), 0), "1 to 128");
@@ -49,14 +50,18 @@ class MessageRulesTest {
     refused(() -> new BlockResponse(7, 5, Bytes.EMPTY), "expected start < end");
     refused(() -> new BlockResponse(0, 5, Bytes.EMPTY), "start is 0; expected 1 to");
     refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 11), "version is 11; expected 12 to 65535");
-    refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 65_536), "version is 65536; expected 12 to 65535");
+    refused(
+        () -> new BlockResponse(1, 5, Bytes.EMPTY, 65_536),
+        "version is 65536; expected 12 to 65535");
     refused(() -> new PuzzleResponse(zeros(31), zeros(280)), "epoch hash is 31; expected 32");
     refused(() -> new PuzzleResponse(ID, zeros(0)), "header is 0; expected 280");
   }
 
   @Test
   void theItemsHaveTheirRanges() {
-    refused(() -> new UnconfirmedTransaction(zeros(31), Bytes.EMPTY), "transaction id is 31; expected 32");
+    refused(
+        () -> new UnconfirmedTransaction(zeros(31), Bytes.EMPTY),
+        "transaction id is 31; expected 32");
     refused(() -> new Have(List.of()), "number of ranges is 0; expected 1 to 1024");
     refused(() -> new Want(Batches.ranges(1025), true), "1025; expected 1 to 1024");
     refused(() -> new Gone(Batches.ranges(1025)), "1025; expected 1 to 1024");

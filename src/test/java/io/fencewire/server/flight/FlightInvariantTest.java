@@ -73,7 +73,7 @@ class FlightInvariantTest {
 
   private static void forgetLives(Recorded recorded, int count) {
     recorded.entries.stream()
-        .filter(entry -> entry.lane() == FlightCategory.LIFE)
+        .filter(entry -> entry.category() == FlightCategory.LIFE)
         .limit(count)
         .toList()
         .forEach(recorded.entries::remove);

@@ -47,7 +47,7 @@ class FlightRecorderTest {
     notes.forEach(this::live);
 
     assertThat(recorder.entries())
-        .extracting(FlightEntry::lane)
+        .extracting(FlightEntry::category)
         .containsExactly(FlightCategory.LIFE, FlightCategory.LIFE, FlightCategory.TRAFFIC);
   }
 
