@@ -14,48 +14,48 @@ final class NoHandlerCache {
   static final int ADDRESSES_MAX = 256;
 
   /** An unused address is dropped after this many polls. */
-  static final int IDLE_LOOKS_MAX = 60;
+  static final int IDLE_POLLS_MAX = 60;
 
   private final Map<String, Address> asked = new BoundedMap<>(ADDRESSES_MAX, true);
-  private long taken;
+  private long registrations;
 
   private static final class Address {
-    private boolean vacant;
-    private int idleLooks;
+    private boolean noHandler;
+    private int idlePolls;
   }
 
   /** Whether a request to this address can be skipped. A new address has to be polled first. */
-  synchronized boolean isVacant(String address) {
+  synchronized boolean hasNoHandler(String address) {
     Address known = asked.computeIfAbsent(address, first -> new Address());
-    known.idleLooks = 0;
-    return known.vacant;
+    known.idlePolls = 0;
+    return known.noHandler;
   }
 
   /** The addresses to poll now. */
   synchronized List<String> next() {
-    asked.values().removeIf(address -> ++address.idleLooks > IDLE_LOOKS_MAX);
+    asked.values().removeIf(address -> ++address.idlePolls > IDLE_POLLS_MAX);
     return List.copyOf(asked.keySet());
   }
 
   /** How often a consumer has registered; to be read before a poll. */
-  synchronized long taken() {
-    return taken;
+  synchronized long registrations() {
+    return registrations;
   }
 
   /** Records a poll's result. It may have missed a consumer that registered meanwhile. */
-  synchronized void found(String address, boolean vacant, long takenBefore) {
+  synchronized void found(String address, boolean noHandler, long registrationsBefore) {
     Address known = asked.get(address);
-    if (known != null && (!vacant || taken == takenBefore)) {
-      known.vacant = vacant;
+    if (known != null && (!noHandler || registrations == registrationsBefore)) {
+      known.noHandler = noHandler;
     }
   }
 
   /** A consumer has registered. */
-  synchronized void take(String address) {
-    taken++;
+  synchronized void consumerRegistered(String address) {
+    registrations++;
     Address known = asked.get(address);
     if (known != null) {
-      known.vacant = false;
+      known.noHandler = false;
     }
   }
 }

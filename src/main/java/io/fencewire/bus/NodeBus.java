@@ -64,18 +64,18 @@ public final class NodeBus {
 
   private final Vertx vertx;
   private final BusAddresses addresses;
-  private final PendingRemoteCalls departures;
+  private final PendingRemoteCalls remoteCalls;
   private final DeliveryOptions here;
   private final DeliveryOptions records;
   private final DeliveryOptions json;
-  private final RecordFilter gate = new RecordFilter();
+  private final RecordFilter filter = new RecordFilter();
   private volatile Set<String> members = Set.of();
 
   /** The bus of the node with this name. */
   public NodeBus(Vertx vertx, String node) {
     this.vertx = vertx;
     this.addresses = new BusAddresses(node);
-    this.departures = new PendingRemoteCalls(vertx, this::members);
+    this.remoteCalls = new PendingRemoteCalls(vertx, this::members);
     boolean alone = !vertx.isClustered();
     this.here = new DeliveryOptions().setCodecName(BusCodec.NAME).setLocalOnly(true);
     this.records = new DeliveryOptions().setCodecName(BusCodec.NAME).setLocalOnly(alone);
@@ -182,13 +182,13 @@ public final class NodeBus {
   public Future<Judgement> judge(Judge question, long timeoutMillis) {
     String validator = addresses.validator(question.topic());
     String inJson = addresses.jsonValidator(question.topic());
-    return askUnlessVacant(
+    return askUnlessNoHandler(
             validator,
             options -> ask(validator, question, options.setSendTimeout(timeoutMillis), Judged.class)
                 .map(Judged::judgement),
             records)
         .recover(problem -> isAbsence(problem)
-            ? askUnlessVacant(
+            ? askUnlessNoHandler(
                 inJson,
                 options -> askInJson(
                     inJson, question, options.setSendTimeout(timeoutMillis), JsonMapper::judgement),
@@ -229,13 +229,13 @@ public final class NodeBus {
         });
   }
 
-  private <T> Future<T> askUnlessVacant(
+  private <T> Future<T> askUnlessNoHandler(
       String address, Function<DeliveryOptions, Future<T>> question, DeliveryOptions options) {
     return question
         .apply(new DeliveryOptions(options).setLocalOnly(true))
         .recover(problem -> vertx.isClustered()
                 && isAbsence(problem)
-                && !RegistrationRepair.of(vertx).isVacant(address)
+                && !RegistrationRepair.of(vertx).hasNoHandler(address)
             ? question.apply(new DeliveryOptions(options))
             : Future.failedFuture(problem));
   }
@@ -378,11 +378,11 @@ public final class NodeBus {
 
   private <T> Future<T> unlessItLeaves(String jvm, Supplier<Future<T>> question) {
     Promise<T> promise = VertxInternals.promise(vertx.getOrCreateContext());
-    departures.watch(jvm, promise);
+    remoteCalls.watch(jvm, promise);
     // A reply that arrives after its JVM was taken for gone is dropped.
     question
         .get()
-        .onComplete(given -> departures.answered(jvm, promise))
+        .onComplete(given -> remoteCalls.answered(jvm, promise))
         .onSuccess(promise::tryComplete)
         .onFailure(promise::tryFail);
     return promise.future();
@@ -423,7 +423,7 @@ public final class NodeBus {
     return vertx
         .eventBus()
         .request(address, record, options)
-        .map(reply -> gate.open(reply, address, answer));
+        .map(reply -> filter.open(reply, address, answer));
   }
 
   /**
@@ -438,7 +438,7 @@ public final class NodeBus {
   public <T extends BusRecord> MessageConsumer<T> listen(
       String address, Class<T> type, Handler<Message<T>> handler) {
     Handler<Message<T>> guarded = message -> {
-      if (gate.admits(message, type)) {
+      if (filter.admits(message, type)) {
         handler.handle(message);
       }
     };
@@ -469,7 +469,7 @@ public final class NodeBus {
     MessageConsumer<BusRecord> consumer = listen(address, message -> {
       if (message.body() instanceof Knock knock) {
         answer(message, knock);
-      } else if (gate.admits(message, type)) {
+      } else if (filter.admits(message, type)) {
         handler.handle((Message<T>) (Message<?>) message);
       }
     });
@@ -488,7 +488,7 @@ public final class NodeBus {
 
   private <T> MessageConsumer<T> consume(String address, Handler<Message<T>> handler) {
     return vertx.isClustered()
-        ? RegistrationRepair.of(vertx).keep(listen(vertx, address, handler))
+        ? RegistrationRepair.of(vertx).watch(listen(vertx, address, handler))
         : listen(vertx, address, handler);
   }
 
@@ -595,7 +595,7 @@ public final class NodeBus {
 
   /** Messages and replies that were refused because they carried no record of ours. */
   public long refusedCount() {
-    return gate.refusedCount();
+    return filter.refusedCount();
   }
 
   /** Replies to a message. */

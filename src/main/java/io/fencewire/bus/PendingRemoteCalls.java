@@ -15,12 +15,12 @@ import java.util.function.Supplier;
  * here it fails as soon as the cluster knows. Thread-safe.
  */
 final class PendingRemoteCalls {
-  private static final long LOOK_MILLIS = 200;
+  private static final long POLL_MILLIS = 200;
 
   private final Vertx vertx;
   private final Supplier<Set<String>> members;
-  private final Map<String, Set<Promise<?>>> underWay = new HashMap<>();
-  private boolean looking;
+  private final Map<String, Set<Promise<?>>> inFlight = new HashMap<>();
+  private boolean isPolling;
 
   /** Creates an empty set; {@code members} supplies the current JVMs. */
   PendingRemoteCalls(Vertx vertx, Supplier<Set<String>> members) {
@@ -30,34 +30,34 @@ final class PendingRemoteCalls {
 
   /** Fails the promise if that JVM leaves before it replies. */
   synchronized void watch(String jvm, Promise<?> answer) {
-    underWay.computeIfAbsent(jvm, any -> new LinkedHashSet<>()).add(answer);
-    if (!looking) {
-      looking = true;
-      vertx.setTimer(LOOK_MILLIS, fired -> look());
+    inFlight.computeIfAbsent(jvm, any -> new LinkedHashSet<>()).add(answer);
+    if (!isPolling) {
+      isPolling = true;
+      vertx.setTimer(POLL_MILLIS, fired -> poll());
     }
   }
 
   /** The reply has arrived. */
   synchronized void answered(String jvm, Promise<?> answer) {
-    Set<Promise<?>> answers = underWay.get(jvm);
+    Set<Promise<?>> answers = inFlight.get(jvm);
     if (answers != null && answers.remove(answer) && answers.isEmpty()) {
-      underWay.remove(jvm);
+      inFlight.remove(jvm);
     }
   }
 
-  private void look() {
+  private void poll() {
     Set<String> present = members.get();
     Set<Promise<?>> lost = new LinkedHashSet<>();
     synchronized (this) {
-      underWay.forEach((jvm, answers) -> {
+      inFlight.forEach((jvm, answers) -> {
         if (!present.contains(jvm)) {
           lost.addAll(answers);
         }
       });
-      underWay.keySet().retainAll(present);
-      looking = !underWay.isEmpty();
-      if (looking) {
-        vertx.setTimer(LOOK_MILLIS, fired -> look());
+      inFlight.keySet().retainAll(present);
+      isPolling = !inFlight.isEmpty();
+      if (isPolling) {
+        vertx.setTimer(POLL_MILLIS, fired -> poll());
       }
     }
     lost.forEach(answer -> answer.tryFail(

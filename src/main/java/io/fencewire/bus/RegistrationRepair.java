@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RegistrationRepair implements Shareable {
   /** The poll interval. A lost registration is restored within it. */
-  static final long LOOK_MILLIS = 1_000;
+  static final long POLL_MILLIS = 1_000;
 
   /** The polls after a membership change at which the other JVMs are made to reload. */
   static final Set<Integer> REMINDERS = Set.of(2, 5, 10, 18);
@@ -47,13 +47,13 @@ final class RegistrationRepair implements Shareable {
   private final Vertx vertx;
   private final ClusterManager cluster;
   private final Context context;
-  private final NoHandlerCache vacancies = new NoHandlerCache();
+  private final NoHandlerCache noHandlers = new NoHandlerCache();
   private final Set<MessageConsumer<?>> consumers = new LinkedHashSet<>();
 
   // Only used on the context: the last members, the polls since they changed, the addresses with an
   // entry of ours, and those that this poll has found lost.
   private Set<String> members = Set.of();
-  private int looksSince;
+  private int pollsSince;
   private final Set<String> putBack = new HashSet<>();
   private final Set<String> lost = new TreeSet<>();
 
@@ -62,7 +62,7 @@ final class RegistrationRepair implements Shareable {
     this.cluster = VertxInternals.clusterManager(vertx);
     this.context = VertxInternals.createEventLoopContext(vertx);
     // On its own context it keeps running when the caller is undeployed.
-    context.runOnContext(turn -> lookLater(keep(hearWhoListens())));
+    context.runOnContext(turn -> pollLater(watch(listenForNewConsumers())));
   }
 
   /** The instance of this JVM, which must be clustered. */
@@ -74,7 +74,7 @@ final class RegistrationRepair implements Shareable {
   }
 
   /** Watches this consumer's entry until it is unregistered. */
-  synchronized <T> MessageConsumer<T> keep(MessageConsumer<T> consumer) {
+  synchronized <T> MessageConsumer<T> watch(MessageConsumer<T> consumer) {
     consumers.add(consumer);
     return consumer;
   }
@@ -85,75 +85,75 @@ final class RegistrationRepair implements Shareable {
   }
 
   /** Whether the address is known to have no consumer in another JVM. */
-  boolean isVacant(String address) {
-    return vacancies.isVacant(address);
+  boolean hasNoHandler(String address) {
+    return noHandlers.hasNoHandler(address);
   }
 
-  private MessageConsumer<String> hearWhoListens() {
+  private MessageConsumer<String> listenForNewConsumers() {
     return NodeBus.listen(vertx, address(cluster.getNodeId()), message -> {
-      vacancies.take(message.body());
+      noHandlers.consumerRegistered(message.body());
       message.reply(null);
     });
   }
 
-  private void lookLater(MessageConsumer<?> ear) {
+  private void pollLater(MessageConsumer<?> notices) {
     VertxInternals.setTimer(
         context,
-        LOOK_MILLIS,
-        fired -> look(ear.completion().succeeded()).onComplete(looked -> {
+        POLL_MILLIS,
+        fired -> poll(notices.completion().succeeded()).onComplete(polled -> {
           if (!lost.isEmpty()) {
             LOG.warn("Restored lost event-bus registrations: {}", lost);
             lost.clear();
           }
-          lookLater(ear);
+          pollLater(notices);
         }));
   }
 
   /** Only a JVM that is notified of new consumers may cache that there is none. */
-  private Future<?> look(boolean hears) {
+  private Future<?> poll(boolean isNotified) {
     try {
       Set<String> now = Set.copyOf(cluster.getNodes());
-      looksSince = now.equals(members) ? looksSince + 1 : 0;
+      pollsSince = now.equals(members) ? pollsSince + 1 : 0;
       members = now;
     } catch (IllegalStateException thisOneIsLeaving) {
       return Future.failedFuture(thisOneIsLeaving);
     }
-    boolean reminds = REMINDERS.contains(looksSince);
+    boolean reminds = REMINDERS.contains(pollsSince);
     Set<String> listening = listening();
     Set<String> all = new LinkedHashSet<>(listening);
     all.addAll(putBack);
-    return lookForThisJvm()
-        .transform(looked -> look(all.iterator(), listening, reminds))
-        .transform(
-            looked -> lookForOthers((hears ? vacancies.next() : List.<String>of()).iterator()));
+    return pollNodeInfo()
+        .transform(polled -> poll(all.iterator(), listening, reminds))
+        .transform(polled ->
+            pollRemoteConsumers((isNotified ? noHandlers.next() : List.<String>of()).iterator()));
   }
 
-  private Future<Void> lookForOthers(Iterator<String> addresses) {
+  private Future<Void> pollRemoteConsumers(Iterator<String> addresses) {
     if (!addresses.hasNext()) {
       return Future.succeededFuture();
     }
     String address = addresses.next();
-    long taken = vacancies.taken();
+    long registrations = noHandlers.registrations();
     Promise<List<RegistrationInfo>> found = VertxInternals.promise(context);
     cluster.getRegistrations(address, found);
     return found
         .future()
-        .onSuccess(entries -> vacancies.found(
+        .onSuccess(entries -> noHandlers.found(
             address,
             entries.stream().allMatch(entry -> entry.nodeId().equals(cluster.getNodeId())),
-            taken))
-        .transform(looked -> lookForOthers(addresses));
+            registrations))
+        .transform(polled -> pollRemoteConsumers(addresses));
   }
 
   /** Sequential: while the cluster does not reply, each check would hold a Vert.x worker. */
-  private Future<Void> look(Iterator<String> addresses, Set<String> listening, boolean reminds) {
+  private Future<Void> poll(Iterator<String> addresses, Set<String> listening, boolean reminds) {
     if (!addresses.hasNext()) {
       return Future.succeededFuture();
     }
     String address = addresses.next();
-    return look(address, listening.contains(address), reminds)
+    return poll(address, listening.contains(address), reminds)
         .onFailure(problem -> LOG.debug("the check of {} failed, and is retried", address, problem))
-        .transform(looked -> look(addresses, listening, reminds));
+        .transform(polled -> poll(addresses, listening, reminds));
   }
 
   /** The addresses whose registration has completed. */
@@ -168,7 +168,7 @@ final class RegistrationRepair implements Shareable {
     return addresses;
   }
 
-  private Future<Void> look(String address, boolean listening, boolean reminds) {
+  private Future<Void> poll(String address, boolean listening, boolean reminds) {
     Promise<List<RegistrationInfo>> found = VertxInternals.promise(context);
     cluster.getRegistrations(address, found);
     return found.future().compose(entries -> {
@@ -197,7 +197,7 @@ final class RegistrationRepair implements Shareable {
   }
 
   /** This JVM's node info is kept in such a map, too. */
-  private Future<Void> lookForThisJvm() {
+  private Future<Void> pollNodeInfo() {
     Promise<NodeInfo> found = VertxInternals.promise(context);
     cluster.getNodeInfo(cluster.getNodeId(), found);
     return found.future().<Void>mapEmpty().recover(problem -> {

@@ -26,7 +26,7 @@ public final class RoleAnnouncer {
   private final NodeBus bus;
   private final RoleInstance instance;
   private final LongSupplier nanoTime;
-  private final Handler<Message<BusRecord>> hear;
+  private final Handler<Message<BusRecord>> handler;
 
   @SuppressWarnings("NullAway.Init") // set by begin()
   private MessageConsumer<BusRecord> own;
@@ -40,14 +40,14 @@ public final class RoleAnnouncer {
   /**
    * Creates an instance that is not registered yet.
    *
-   * @param hear receives all messages to the instance or to its role
+   * @param handler receives all messages to the instance or to its role
    */
-  public RoleAnnouncer(Vertx vertx, NodeBus bus, Start start, Handler<Message<BusRecord>> hear) {
+  public RoleAnnouncer(Vertx vertx, NodeBus bus, Start start, Handler<Message<BusRecord>> handler) {
     this.vertx = vertx;
     this.bus = bus;
     this.instance = new RoleInstance(start.role, start.id, bus.jvm());
     this.nanoTime = start.nanoTime;
-    this.hear = hear;
+    this.handler = handler;
   }
 
   /**
@@ -96,7 +96,7 @@ public final class RoleAnnouncer {
     } else if (message.body() instanceof AskInstance) {
       NodeBus.answer(message, new RoleAnswer.Here(instance, nanoTime.getAsLong()));
     } else {
-      hear.handle(message);
+      handler.handle(message);
     }
   }
 }

@@ -49,7 +49,7 @@ public final class ServerClient {
 
   private final NodeBus bus;
   private final LongSupplier nanoTime;
-  private final Map<ServerId, Line> lines = new BoundedMap<>(SERVERS_MAX);
+  private final Map<ServerId, ServerState> states = new BoundedMap<>(SERVERS_MAX);
   private long unknown;
   private long refused;
 
@@ -66,22 +66,22 @@ public final class ServerClient {
    *     server is stale
    */
   public boolean heard(RoleMessage message) {
-    Line line = line(message.serverId());
+    ServerState state = stateOf(message.serverId());
     if (message instanceof Snapshot snapshot) {
-      line.runsIn(snapshot.jvm());
+      state.runsIn(snapshot.jvm());
     }
-    return line.heard(message.reading());
+    return state.heard(message.reading());
   }
 
   /** Whether this server was heard of, so that deadlines in its clock can be given. */
   public boolean knows(ServerId server) {
-    Line line = lines.get(server);
-    return line != null && line.clock.isKnown();
+    ServerState state = states.get(server);
+    return state != null && state.clock.isKnown();
   }
 
   /** The servers that were heard of; some of them may be gone. */
   public List<ServerId> servers() {
-    return lines.keySet().stream().filter(this::knows).toList();
+    return states.keySet().stream().filter(this::knows).toList();
   }
 
   /** Writes a message to one connection. */
@@ -155,10 +155,10 @@ public final class ServerClient {
    */
   public void write(
       ServerId server, List<ServerCommand.Write> writes, Map<ConnectionToken, Long> taken) {
-    Line line = lines.get(server);
-    if (line != null && line.clock.isKnown()) {
-      long deadline = line.clock.at(nanoTime.getAsLong()) + DEADLINE_NANOS;
-      bus.tell(line.listener, new ServerCommand.Writes(writes, taken, deadline));
+    ServerState state = states.get(server);
+    if (state != null && state.clock.isKnown()) {
+      long deadline = state.clock.at(nanoTime.getAsLong()) + DEADLINE_NANOS;
+      bus.tell(state.listener, new ServerCommand.Writes(writes, taken, deadline));
     }
   }
 
@@ -180,7 +180,7 @@ public final class ServerClient {
 
   /** Requests a server's snapshot; the server need not be known. */
   public Future<Inspection> inspect(ServerId server) {
-    return line(server).inspect();
+    return stateOf(server).inspect();
   }
 
   /**
@@ -212,21 +212,21 @@ public final class ServerClient {
   /** A server that was never heard of has no connection of ours: all about it is stale. */
   private <T extends ServerAnswer> Future<T> command(
       ServerId server, LongFunction<ServerCommand> command, Kind<T> kind) {
-    Line line = lines.get(server);
-    if (line == null || !line.clock.isKnown()) {
+    ServerState state = states.get(server);
+    if (state == null || !state.clock.isKnown()) {
       return Future.succeededFuture(kind.substitute.of(Outcome.STALE, nanoTime.getAsLong()));
     }
-    return line.command(command, kind);
+    return state.command(command, kind);
   }
 
-  private Line line(ServerId server) {
-    Line known = lines.get(server);
+  private ServerState stateOf(ServerId server) {
+    ServerState known = states.get(server);
     if (known != null) {
       return known;
     }
-    Line line = new Line(server);
-    lines.put(server, line);
-    return line;
+    ServerState state = new ServerState(server);
+    states.put(server, state);
+    return state;
   }
 
   /** Makes a local reply when the server gave none. */
@@ -238,7 +238,7 @@ public final class ServerClient {
   private record Kind<T>(Class<T> type, long millis, Substitute<T> substitute) {}
 
   /** The state for one server. */
-  private final class Line {
+  private final class ServerState {
     private final ServerId server;
     private NodeBus.RemoteListener listener;
     private final ServerClock clock = new ServerClock();
@@ -247,7 +247,7 @@ public final class ServerClient {
     private boolean hasSpoken;
     private long latest;
 
-    private Line(ServerId server) {
+    private ServerState(ServerId server) {
       this.server = server;
       this.listener = new NodeBus.RemoteListener(bus.jvm(), bus.addresses().server(server));
     }
@@ -270,7 +270,7 @@ public final class ServerClient {
         LongFunction<ServerCommand> command, Kind<T> kind) {
       long now = nanoTime.getAsLong();
       boolean isRequest = kind.type == Replied.class;
-      if (!takesOff(isRequest)) {
+      if (!tryAcquire(isRequest)) {
         return Future.succeededFuture(kind.substitute.of(Outcome.FULL, clock.at(now)));
       }
       return bus.ask(
@@ -278,7 +278,7 @@ public final class ServerClient {
           .transform(answer -> {
             long then = nanoTime.getAsLong();
             boolean gone = answer.failed() && wasGone(answer.cause());
-            landed(isRequest, answer.succeeded() || gone);
+            release(isRequest, answer.succeeded() || gone);
             if (answer.succeeded()) {
               clock.read(answer.result().reading(), then);
               return Future.succeededFuture(answer.result());
@@ -296,27 +296,27 @@ public final class ServerClient {
     }
 
     private Future<Inspection> inspect() {
-      if (!takesOff(false)) {
+      if (!tryAcquire(false)) {
         return Future.succeededFuture(new Inspection(Outcome.FULL, null));
       }
       return bus.ask(listener, new ServerCommand.Inspect(), ANSWER_MILLIS, Snapshot.class)
           .transform(answer -> {
             boolean gone = answer.failed() && NodeBus.isAbsence(answer.cause());
-            landed(false, answer.succeeded() || gone);
+            release(false, answer.succeeded() || gone);
             if (answer.succeeded()) {
               clock.read(answer.result().reading(), nanoTime.getAsLong());
               runsIn(answer.result().jvm());
               return Future.succeededFuture(new Inspection(Outcome.WRITTEN, answer.result()));
             }
             if (gone) {
-              lines.remove(server, this);
+              states.remove(server, this);
             }
             Outcome outcome = gone ? Outcome.STALE : Outcome.UNKNOWN;
             return Future.succeededFuture(new Inspection(outcome, null));
           });
     }
 
-    private boolean takesOff(boolean isRequest) {
+    private boolean tryAcquire(boolean isRequest) {
       if ((isRequest ? requests : inFlight) >= IN_FLIGHT_MAX) {
         refused++;
         return false;
@@ -325,9 +325,9 @@ public final class ServerClient {
       return true;
     }
 
-    private void landed(boolean isRequest, boolean fateIsKnown) {
+    private void release(boolean isRequest, boolean isOutcomeKnown) {
       count(isRequest, -1);
-      if (!fateIsKnown) {
+      if (!isOutcomeKnown) {
         unknown++;
       }
     }

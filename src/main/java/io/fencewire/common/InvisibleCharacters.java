@@ -32,11 +32,11 @@ public final class InvisibleCharacters {
   /** A string in quotes, with invisible characters escaped. */
   public static String quoted(String text) {
     StringBuilder shown = new StringBuilder("'");
-    text.codePoints().forEach(letter -> {
-      if (isInvisible(letter)) {
-        shown.append(String.format(Locale.ROOT, "\\u%04x", letter));
+    text.codePoints().forEach(codePoint -> {
+      if (isInvisible(codePoint)) {
+        shown.append(String.format(Locale.ROOT, "\\u%04x", codePoint));
       } else {
-        shown.appendCodePoint(letter);
+        shown.appendCodePoint(codePoint);
       }
     });
     return shown.append('\'').toString();
@@ -61,14 +61,14 @@ public final class InvisibleCharacters {
       return invisible;
     }
     if (!text.equals(text.strip())) {
-      return first(" ", letter -> true);
+      return first(" ", codePoint -> true);
     }
     if (QUOTED.matcher(text).matches()) {
       return "quotes around it";
     }
     return Normalizer.isNormalized(text, Normalizer.Form.NFC)
         ? ""
-        : first(text, letter -> Character.getType(letter) == Character.NON_SPACING_MARK);
+        : first(text, codePoint -> Character.getType(codePoint) == Character.NON_SPACING_MARK);
   }
 
   /**
@@ -77,27 +77,27 @@ public final class InvisibleCharacters {
    */
   public static String hint(String text) {
     String unmeant = unmeant(text);
-    String found = unmeant.isEmpty() ? first(text, letter -> letter > '~') : unmeant;
+    String found = unmeant.isEmpty() ? first(text, codePoint -> codePoint > '~') : unmeant;
     return found.isEmpty() ? "" : "; it has " + found;
   }
 
   private static String first(String text, IntPredicate odd) {
     return text.codePoints()
         .filter(odd)
-        .mapToObj(
-            letter -> String.format(Locale.ROOT, "U+%04X (%s)", letter, Character.getName(letter)))
+        .mapToObj(codePoint ->
+            String.format(Locale.ROOT, "U+%04X (%s)", codePoint, Character.getName(codePoint)))
         .findFirst()
         .orElse("");
   }
 
-  private static boolean isInvisible(int letter) {
-    return switch (Character.getType(letter)) {
+  private static boolean isInvisible(int codePoint) {
+    return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
           Character.FORMAT,
           Character.LINE_SEPARATOR,
           Character.PARAGRAPH_SEPARATOR -> true;
-      case Character.SPACE_SEPARATOR -> letter != ' ';
-      default -> BLANKS.indexOf(letter) >= 0;
+      case Character.SPACE_SEPARATOR -> codePoint != ' ';
+      default -> BLANKS.indexOf(codePoint) >= 0;
     };
   }
 }

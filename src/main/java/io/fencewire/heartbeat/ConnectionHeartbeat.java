@@ -41,7 +41,7 @@ public final class ConnectionHeartbeat {
 
   private final PeerConnection connection;
   private final Lease lease;
-  private final PingJitter pace;
+  private final PingJitter jitter;
   private final HeartbeatPort port;
   private final EnumCounters<HeartbeatCounter> counts;
 
@@ -62,12 +62,12 @@ public final class ConnectionHeartbeat {
   ConnectionHeartbeat(
       PeerConnection connection,
       Lease lease,
-      PingJitter pace,
+      PingJitter jitter,
       HeartbeatPort port,
       EnumCounters<HeartbeatCounter> counts) {
     this.connection = connection;
     this.lease = lease;
-    this.pace = pace;
+    this.jitter = jitter;
     this.port = port;
     this.counts = counts;
   }
@@ -100,7 +100,7 @@ public final class ConnectionHeartbeat {
     if (state == State.PREPARED) {
       become(State.RESTING, now, "promoted");
       pingedAt = now;
-      armIn(pace.firstDelayNanos(connection), now);
+      armIn(jitter.firstDelayNanos(connection), now);
     }
   }
 
@@ -114,10 +114,10 @@ public final class ConnectionHeartbeat {
       return;
     }
     giveUpLast();
-    nonce = pace.nonce();
+    nonce = jitter.nonce();
     become(State.ASKED, now, "due");
     pingedAt = now;
-    armIn(pace.nextDelayNanos(), now);
+    armIn(jitter.nextDelayNanos(), now);
     counts.add(HeartbeatCounter.PINGS);
     port.ping(new PingCommand(token(), lease, nonce));
   }
@@ -128,7 +128,7 @@ public final class ConnectionHeartbeat {
    */
   void pinged(long now) {
     if (now - pingedAt >= PingJitter.ECHO_NANOS) {
-      hasten(now + pace.answerDelayNanos(), PingJitter.ANSWERS_NANOS);
+      hasten(now + jitter.answerDelayNanos(), PingJitter.ANSWERS_NANOS);
     }
   }
 

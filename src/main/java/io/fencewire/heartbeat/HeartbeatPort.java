@@ -15,7 +15,7 @@ public interface HeartbeatPort {
   void disarm(ConnectionToken token);
 
   /** Asks the server to ping; the outcome goes to {@link HeartbeatRegistry#answered}. */
-  void ping(PingCommand order);
+  void ping(PingCommand command);
 
   /** Reports a new round-trip time. */
   void measured(ConnectionToken token, Rtt rtt);

@@ -24,14 +24,14 @@ public final class HeartbeatRegistry {
   /** How many generations are held at the most; further ones are refused until some have ended. */
   public static final int GENERATIONS_MAX = 65_536;
 
-  private final PingJitter pace;
+  private final PingJitter jitter;
   private final HeartbeatPort port;
   private final EnumCounters<HeartbeatCounter> counts = new EnumCounters<>(HeartbeatCounter.class);
   private final Map<ConnectionToken, ConnectionHeartbeat> heartbeats = new LinkedHashMap<>();
 
   /** Creates an empty registry. */
   public HeartbeatRegistry(HeartbeatOptions options, RandomGenerator random, HeartbeatPort port) {
-    this.pace = new PingJitter(options, random);
+    this.jitter = new PingJitter(options, random);
     this.port = port;
   }
 
@@ -52,7 +52,7 @@ public final class HeartbeatRegistry {
       counts.add(HeartbeatCounter.GENERATIONS_REFUSED);
       return false;
     }
-    heartbeats.put(token, new ConnectionHeartbeat(connection, lease, pace, port, counts));
+    heartbeats.put(token, new ConnectionHeartbeat(connection, lease, jitter, port, counts));
     return true;
   }
 
@@ -80,12 +80,12 @@ public final class HeartbeatRegistry {
   /**
    * How a ping ended, with the server's clock at its answer. Never touches another lease's state.
    */
-  public void answered(PingCommand order, Outcome outcome, long reading, long now) {
-    ConnectionHeartbeat heartbeat = heartbeats.get(order.token());
-    if (heartbeat != null && heartbeat.lease().equals(order.lease())) {
-      heartbeat.answered(order.nonce(), outcome, reading, now);
+  public void answered(PingCommand command, Outcome outcome, long reading, long now) {
+    ConnectionHeartbeat heartbeat = heartbeats.get(command.token());
+    if (heartbeat != null && heartbeat.lease().equals(command.lease())) {
+      heartbeat.answered(command.nonce(), outcome, reading, now);
       if (heartbeat.isEnded()) {
-        heartbeats.remove(order.token());
+        heartbeats.remove(command.token());
       }
     }
   }

@@ -52,7 +52,7 @@ public final class HeartbeatVerticle extends VerticleBase {
   private ServerClient client;
 
   @SuppressWarnings("NullAway.Init")
-  private RoleAnnouncer presence;
+  private RoleAnnouncer announcer;
 
   /** The heartbeat of the node with this name. */
   public HeartbeatVerticle(String node, HeartbeatOptions options) {
@@ -74,14 +74,14 @@ public final class HeartbeatVerticle extends VerticleBase {
     timers = new TimerSet<>(vertx, nanoTime);
     client = new ServerClient(bus, nanoTime);
     var start = new RoleAnnouncer.Start(Role.HEARTBEAT, random.nextLong(), nanoTime);
-    presence = new RoleAnnouncer(vertx, bus, start, this::receive);
-    return presence.begin();
+    announcer = new RoleAnnouncer(vertx, bus, start, this::receive);
+    return announcer.begin();
   }
 
   @Override
   public Future<?> stop() {
     timers.disarmAll();
-    return presence.end();
+    return announcer.end();
   }
 
   private void receive(Message<BusRecord> message) {
@@ -146,11 +146,11 @@ public final class HeartbeatVerticle extends VerticleBase {
     }
 
     @Override
-    public void ping(PingCommand order) {
-      client.ping(order.token(), order.lease(), order.nonce()).onSuccess(answer -> {
+    public void ping(PingCommand command) {
+      client.ping(command.token(), command.lease(), command.nonce()).onSuccess(answer -> {
         // a refusal made on this side is known at once, and the port promises a later turn
         context.runOnContext(later ->
-            heartbeats.answered(order, answer.outcome(), answer.reading(), nanoTime.getAsLong()));
+            heartbeats.answered(command, answer.outcome(), answer.reading(), nanoTime.getAsLong()));
       });
     }
 

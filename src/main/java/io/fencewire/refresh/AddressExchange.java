@@ -33,7 +33,7 @@ final class AddressExchange {
   static final int DOUBLINGS_MAX = 6;
 
   /** How long a request waits for a snapshot that shows its peer. */
-  static final long QUESTION_NANOS = 5_000_000_000L;
+  static final long REQUEST_NANOS = 5_000_000_000L;
 
   /** Pending requests; further ones are dropped. */
   static final int QUESTIONS_MAX = 1_024;
@@ -87,7 +87,7 @@ final class AddressExchange {
     questions.entrySet().removeIf(question -> {
       Optional<Peer> asker = peers.find(question.getKey());
       asker.ifPresent(peer -> given.add(new Answer(peer.token(), addressesFor(peer, now))));
-      boolean late = asker.isEmpty() && now - question.getValue() >= QUESTION_NANOS;
+      boolean late = asker.isEmpty() && now - question.getValue() >= REQUEST_NANOS;
       unanswered += late ? 1 : 0;
       return late || asker.isPresent();
     });

@@ -40,13 +40,13 @@ final class DialBackoff {
   /** Whether the address may be dialled now. */
   boolean isOver(DialTarget address, long now) {
     Wait wait = waits.get(address);
-    return wait == null || (wait.isOver(now) && now - wait.restUntil >= 0);
+    return wait == null || (wait.isOver(now) && now - wait.cooldownUntil >= 0);
   }
 
-  /** Whether the address may not be dialled now, and {@link #rest} is the only cause. */
-  boolean isOnlyResting(DialTarget address, long now) {
+  /** Whether the address may not be dialled now, and {@link #coolDown} is the only cause. */
+  boolean isOnlyInCooldown(DialTarget address, long now) {
     Wait wait = waits.get(address);
-    return wait != null && wait.isOver(now) && now - wait.restUntil < 0;
+    return wait != null && wait.isOver(now) && now - wait.cooldownUntil < 0;
   }
 
   /** Whether a node without any peer may dial the address now. */
@@ -56,9 +56,9 @@ final class DialBackoff {
   }
 
   /** The remaining cooldown; not positive if it has ended. */
-  long restNanos(DialTarget address, long now) {
+  long cooldownNanos(DialTarget address, long now) {
     Wait wait = waits.get(address);
-    return wait == null ? 0 : wait.restUntil - now;
+    return wait == null ? 0 : wait.cooldownUntil - now;
   }
 
   /** A dial failed, or a connection broke. */
@@ -110,8 +110,8 @@ final class DialBackoff {
   }
 
   /** Starts a cooldown of exactly this length. */
-  void rest(DialTarget address, long nanos, long now) {
-    touch(address, now).restUntil = now + nanos;
+  void coolDown(DialTarget address, long nanos, long now) {
+    touch(address, now).cooldownUntil = now + nanos;
   }
 
   /** A connection has lasted: the next failure counts as the first. */
@@ -155,12 +155,12 @@ final class DialBackoff {
     private int refusals;
     private long until;
     private long untilWithoutPeers;
-    private long restUntil;
+    private long cooldownUntil;
 
     private Wait(long now) {
       until = now;
       untilWithoutPeers = now;
-      restUntil = now;
+      cooldownUntil = now;
     }
 
     private boolean isOver(long now) {

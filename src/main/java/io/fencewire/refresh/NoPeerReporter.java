@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NoPeerReporter {
   /** A node should have a peer this long after its first chance to dial, or its last peer. */
-  static final long PATIENCE_NANOS = 10_000_000_000L;
+  static final long TIMEOUT_NANOS = 10_000_000_000L;
 
   private static final int TOLD_MAX = 3;
 
@@ -47,7 +47,7 @@ final class NoPeerReporter {
     }
     // A node that dials no peer, and whose inbound peers have left, is healthy.
     boolean isWell = peers > 0 || (hadPeers && failures.isEmpty());
-    if (told || isWell || now - start < PATIENCE_NANOS) {
+    if (told || isWell || now - start < TIMEOUT_NANOS) {
       return null;
     }
     told = true;

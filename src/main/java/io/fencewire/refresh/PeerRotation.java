@@ -75,7 +75,7 @@ final class PeerRotation {
     this.nextAt = now + random.nextLong(options.interval().toNanos());
   }
 
-  boolean isUnderWay() {
+  boolean isRunning() {
     return phase != Phase.WAITING;
   }
 

@@ -50,7 +50,7 @@ final class PeerSelector {
    * How often a node with enough peers probes an address of its book. So it knows reachable peers
    * before it needs them. Rotations that are as frequent replace the probes.
    */
-  static final long LOOK_NANOS = 120_000_000_000L;
+  static final long PROBE_NANOS = 120_000_000_000L;
 
   /** How many of the dialled peers are dialled first after a restart: those that lasted longest. */
   static final int ANCHORS = 3;
@@ -62,11 +62,11 @@ final class PeerSelector {
   private static final long AGAIN_NANOS = 60_000_000_000L;
 
   /** The cooldown after a deliberate close is two rotation intervals, but at most this. */
-  private static final long REST_NANOS = 600_000_000_000L;
+  private static final long COOLDOWN_NANOS = 600_000_000_000L;
 
   private final RefreshOptions options;
   private final RandomGenerator random;
-  private final long restNanos;
+  private final long cooldownNanos;
 
   private final AddressRules rules;
   private final AddressBook book = new AddressBook();
@@ -75,14 +75,14 @@ final class PeerSelector {
   private final PendingDials dials = new PendingDials();
   private final AddressExchange exchange;
   private final PeerRotation rotation;
-  private final NoPeerReporter isolation = new NoPeerReporter();
+  private final NoPeerReporter noPeerReporter = new NoPeerReporter();
   private final List<DialTarget> dialsNow = new ArrayList<>();
   private final List<Close> closesNow = new ArrayList<>();
   private List<DialTarget> bootstrap;
   private int missing;
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private long candidateAt;
-  private long lookedAt;
+  private long probedAt;
   private long dialFailures;
   private long failuresBefore; // when nobody was missing
 
@@ -94,7 +94,7 @@ final class PeerSelector {
   PeerSelector(RefreshOptions options, RandomGenerator random, Consumer<String> log, long now) {
     this.options = options;
     this.random = random;
-    this.restNanos = Math.min(REST_NANOS, 2 * options.interval().toNanos());
+    this.cooldownNanos = Math.min(COOLDOWN_NANOS, 2 * options.interval().toNanos());
     this.rules = new AddressRules(options);
     this.backoff = new DialBackoff(random);
     this.exchange = new AddressExchange(book, rules, peers, random);
@@ -102,7 +102,7 @@ final class PeerSelector {
     this.bootstrap = options.bootstrap();
     this.missing = options.dialled();
     this.candidateAt = now;
-    this.lookedAt = now;
+    this.probedAt = now;
   }
 
   /** Adds addresses to those of the configuration, instead of what was found before. */
@@ -121,14 +121,14 @@ final class PeerSelector {
   /** Whether no peer is missing, so that ticks can be less frequent. */
   boolean isSettled() {
     return missing <= 0
-        && !rotation.isUnderWay()
+        && !rotation.isRunning()
         && options.trusted().stream().allMatch(this::isConnected);
   }
 
   /** Why the node has no peer, if it is time to say so; null most of the time. */
   @Nullable
-  String explainIsolation(long now) {
-    return options.dialled() == 0 ? null : isolation.explain(peers.size(), now);
+  String explainNoPeer(long now) {
+    return options.dialled() == 0 ? null : noPeerReporter.explain(peers.size(), now);
   }
 
   /** Loads a saved book, as far as the current rules allow its addresses. */
@@ -161,7 +161,7 @@ final class PeerSelector {
     boolean asks = knowsTooFew && !options.trustedOnly();
     return new Actions(
         dialsNow,
-        looks(now),
+        probes(now),
         closesNow,
         asks ? exchange.ask(now) : List.of(),
         exchange.answers(now));
@@ -171,22 +171,22 @@ final class PeerSelector {
    * What to do now, in any order.
    *
    * @param dials addresses and host names to dial; each must be answered by {@link PeerSelector#dialed}
-   * @param looks addresses to dial only to see who is there; each must be answered by {@link
-   *     PeerSelector#looked}
+   * @param probes addresses to dial only to see who is there; each must be answered by {@link
+   *     PeerSelector#probed}
    * @param closes connections to close
    * @param asks connections on which to ask for addresses
    * @param answers addresses for peers that have asked
    */
   record Actions(
       List<DialTarget> dials,
-      List<ListenAddress> looks,
+      List<ListenAddress> probes,
       List<Close> closes,
       List<ConnectionToken> asks,
       List<Answer> answers) {
     /** Keeps copies. */
     Actions {
       dials = List.copyOf(dials);
-      looks = List.copyOf(looks);
+      probes = List.copyOf(probes);
       closes = List.copyOf(closes);
       asks = List.copyOf(asks);
       answers = List.copyOf(answers);
@@ -256,7 +256,7 @@ final class PeerSelector {
       List<DialTarget> found = new ArrayList<>(fromBook(1, now));
       found.addAll(found.isEmpty() ? fromBootstrap(1, now) : List.of());
       lacksReplacement |= found.isEmpty();
-      return dials.hasRoom() ? found.stream().findFirst() : Optional.empty();
+      return dials.hasCapacity() ? found.stream().findFirst() : Optional.empty();
     }
 
     @Override
@@ -272,7 +272,7 @@ final class PeerSelector {
       closesNow.add(new Close(victim.token(), CloseReason.ROTATION));
       peers
           .addressesOf(victim.id())
-          .forEach(address -> leaveAlone(address, RedialPolicy.AFTER_REST, now));
+          .forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
     }
 
     @Override
@@ -338,7 +338,7 @@ final class PeerSelector {
     int expected = peers.size() + dials.unseen(peers);
     int fewest = Math.min(PEERS_MIN, options.dialled());
     if (chosen.isEmpty() && expected < fewest) {
-      chosen.addAll(longestRested(fewest - expected, now));
+      chosen.addAll(shortestCooldown(fewest - expected, now));
     }
     if (chosen.isEmpty() && expected == 0) {
       chosen.addAll(lastResort(now));
@@ -369,12 +369,12 @@ final class PeerSelector {
   }
 
   /** Half of them were reached before: they may be gone. */
-  private List<ListenAddress> looks(long now) {
-    boolean isTime = now - lookedAt >= LOOK_NANOS && options.interval().toNanos() > LOOK_NANOS;
+  private List<ListenAddress> probes(long now) {
+    boolean isTime = now - probedAt >= PROBE_NANOS && options.interval().toNanos() > PROBE_NANOS;
     if (!isTime || missing > 0 || options.trustedOnly()) {
       return List.of();
     }
-    lookedAt = now;
+    probedAt = now;
     return book.draw(1, address -> !book.isFresh(address, now) && mayDialNow(address, now), random);
   }
 
@@ -389,16 +389,16 @@ final class PeerSelector {
   }
 
   /** Peers that were closed on purpose, with the shortest remaining cooldown: better than none. */
-  private List<ListenAddress> longestRested(int count, long now) {
+  private List<ListenAddress> shortestCooldown(int count, long now) {
     return book
         .draw(
             book.size(),
             address -> isFree(address)
                 && !peers.isConnected(address)
-                && backoff.isOnlyResting(address, now),
+                && backoff.isOnlyInCooldown(address, now),
             random)
         .stream()
-        .sorted(Comparator.comparingLong(address -> backoff.restNanos(address, now)))
+        .sorted(Comparator.comparingLong(address -> backoff.cooldownNanos(address, now)))
         .limit(count)
         .toList();
   }
@@ -422,7 +422,7 @@ final class PeerSelector {
   }
 
   private void dial(DialTarget address) {
-    if (dials.hasRoom()) {
+    if (dials.hasCapacity()) {
       dials.begin(address);
       dialsNow.add(address);
     }
@@ -459,21 +459,21 @@ final class PeerSelector {
     if (answer.refusal() == CloseReason.SURPLUS) {
       dials.refused(now);
     }
-    isolation.failed(address, answer.refusal(), answer.detail());
+    noPeerReporter.failed(address, answer.refusal(), answer.detail());
     refused(address, answer.refusal(), now);
   }
 
   private void refused(DialTarget address, CloseReason refusal, long now) {
     RedialPolicy policy = RedialPolicy.after(refusal);
-    leaveAlone(address, policy, now);
+    backOff(address, policy, now);
     switch (policy) {
       case BACK_OFF, AFTER_BAN, RARELY -> countFailure(address);
-      case NEVER, SOON, AT_ONCE, AFTER_REST -> {} // the peer is well
+      case NEVER, SOON, AT_ONCE, AFTER_COOLDOWN -> {} // the peer is well
     }
   }
 
   /** A probe has ended. */
-  void looked(ListenAddress address, ConnectAnswer answer, long now) {
+  void probed(ListenAddress address, ConnectAnswer answer, long now) {
     if (answer.peer() != null) {
       peers.met(address, answer.peer());
     }
@@ -500,11 +500,11 @@ final class PeerSelector {
       if (lasted) {
         backoff.reset(address, now);
       }
-      leaveAlone(address, policy, now);
+      backOff(address, policy, now);
     }
   }
 
-  private void leaveAlone(DialTarget address, RedialPolicy policy, long now) {
+  private void backOff(DialTarget address, RedialPolicy policy, long now) {
     switch (policy) {
       case NEVER -> {
         if (address instanceof ListenAddress listener) {
@@ -516,7 +516,7 @@ final class PeerSelector {
       }
       case SOON -> backoff.refused(address, AGAIN_NANOS, now);
       case AT_ONCE -> backoff.broken(address, now);
-      case AFTER_REST -> backoff.rest(address, restNanos, now);
+      case AFTER_COOLDOWN -> backoff.coolDown(address, cooldownNanos, now);
       case RARELY -> backoff.notAdmitted(address, now);
       case AFTER_BAN -> backoff.banned(address, now);
       case BACK_OFF -> backoff.failed(address, now);

@@ -66,7 +66,7 @@ final class PendingDials {
   }
 
   /** Whether another one may begin. */
-  boolean hasRoom() {
+  boolean hasCapacity() {
     return dials.size() < IN_FLIGHT_MAX;
   }
 

@@ -13,7 +13,7 @@ enum RedialPolicy {
   /** A working connection closed without a reason: that does not count as a failure. */
   AT_ONCE,
   /** One side closed on purpose, so that both find other peers. */
-  AFTER_REST,
+  AFTER_COOLDOWN,
   /** One side does not admit the other. Only an operator can change that. */
   RARELY,
   /** One side has banned the other, and does not say until when: each time wait longer. */
@@ -41,7 +41,7 @@ enum RedialPolicy {
           TOO_MANY_ATTEMPTS,
           LOOKED,
           SHUTDOWN -> SOON;
-      case ROTATION, REQUESTED -> AFTER_REST;
+      case ROTATION, REQUESTED -> AFTER_COOLDOWN;
       case NOT_ADMITTED -> RARELY;
       case BANNED -> AFTER_BAN;
       case EXCEEDED_FORK_RANGE,

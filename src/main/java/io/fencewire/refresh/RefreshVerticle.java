@@ -59,7 +59,7 @@ public final class RefreshVerticle extends VerticleBase {
   private final Supplier<Future<List<DialTarget>>> discovery;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
-  private final PeerSelector refresh;
+  private final PeerSelector selector;
   private final ServerRegistry servers = new ServerRegistry();
 
   // Made in start(), which runs before anything else can.
@@ -76,7 +76,7 @@ public final class RefreshVerticle extends VerticleBase {
   private AddressBookSaver saver;
 
   @SuppressWarnings("NullAway.Init")
-  private RoleAnnouncer presence;
+  private RoleAnnouncer announcer;
 
   // Null where Vert.x is not clustered: then there is no other refresher.
   private @Nullable RefresherFailover failover;
@@ -119,7 +119,7 @@ public final class RefreshVerticle extends VerticleBase {
     this.discovery = discovery;
     this.random = random;
     this.nanoTime = nanoTime;
-    this.refresh = new PeerSelector(
+    this.selector = new PeerSelector(
         options, random, line -> LOG.debug("{}: {}", node, line), nanoTime.getAsLong());
     this.discoveredAt = nanoTime.getAsLong() - DISCOVERY_NANOS;
   }
@@ -130,29 +130,29 @@ public final class RefreshVerticle extends VerticleBase {
     client = new ServerClient(bus, nanoTime);
     timers = new TimerSet<>(vertx, nanoTime);
     AddressBookFile file = options.book() == null ? null : new AddressBookFile(options.book());
-    saver = new AddressBookSaver(vertx, refresh.book(), file, nanoTime.getAsLong());
+    saver = new AddressBookSaver(vertx, selector.book(), file, nanoTime.getAsLong());
     return saver.load().compose(saved -> {
-      refresh.load(saved, nanoTime.getAsLong());
+      selector.load(saved, nanoTime.getAsLong());
       var start = new RoleAnnouncer.Start(Role.REFRESH, random.nextLong(), nanoTime);
-      presence = new RoleAnnouncer(vertx, bus, start, this::hear);
+      announcer = new RoleAnnouncer(vertx, bus, start, this::hear);
       if (!vertx.isClustered()) {
         return begin();
       }
       failover =
-          new RefresherFailover(vertx, bus, presence.instance(), nanoTime, new ThisRefresher());
+          new RefresherFailover(vertx, bus, announcer.instance(), nanoTime, new ThisRefresher());
       return failover.begin().mapEmpty();
     });
   }
 
   private Future<Void> begin() {
-    return presence.begin().<Void>mapEmpty().onSuccess(registered -> armTick(NextTick.LATER));
+    return announcer.begin().<Void>mapEmpty().onSuccess(registered -> armTick(NextTick.LATER));
   }
 
   @Override
   public Future<?> stop() {
     stopTicks();
     Future<?> left = failover == null ? Future.succeededFuture() : failover.end();
-    return Future.join(left, presence.end()).eventually(() -> saver.close(nanoTime.getAsLong()));
+    return Future.join(left, announcer.end()).eventually(() -> saver.close(nanoTime.getAsLong()));
   }
 
   // Input from the bus.
@@ -167,21 +167,21 @@ public final class RefreshVerticle extends VerticleBase {
       }
     }
     if (record instanceof RoleMessage.Ended ended) {
-      refresh.ended(ended.token(), ended.reason(), now);
+      selector.ended(ended.token(), ended.reason(), now);
       tickSoon();
     } else if (record instanceof RoleMessage.Promoted) {
       tickSoon();
     } else if (record instanceof RoleMessage.Received received) {
       if (received.message() instanceof AddressRequest) {
-        refresh.exchange().peerAsked(received.token(), now);
+        selector.exchange().peerAsked(received.token(), now);
       } else if (received.message() instanceof AddressResponse response) {
-        refresh.exchange().peerTold(received.token(), response.addresses(), now);
+        selector.exchange().peerTold(received.token(), response.addresses(), now);
       }
       tickSoon();
     } else if (record instanceof RoleQuestion.AskStats) {
       NodeBus.answer(message, stats());
     } else if (record instanceof RoleQuestion.AskBook) {
-      NodeBus.answer(message, new RoleAnswer.BookAnswer(refresh.book().saved(now)));
+      NodeBus.answer(message, new RoleAnswer.BookAnswer(selector.book().saved(now)));
     }
   }
 
@@ -196,7 +196,7 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private void armTick(NextTick next) {
-    long most = refresh.isSettled() ? SETTLED_PERIOD_NANOS : PERIOD_NANOS_MAX;
+    long most = selector.isSettled() ? SETTLED_PERIOD_NANOS : PERIOD_NANOS_MAX;
     long period = Math.min(most, options.interval().toNanos() / 4);
     long jittered = period * 3 / 4 + random.nextLong(period / 2 + 1);
     long now = nanoTime.getAsLong();
@@ -222,8 +222,8 @@ public final class RefreshVerticle extends VerticleBase {
       armTick(nextTick == NextTick.SOON_AFTER_THIS ? NextTick.SOON : NextTick.LATER);
       // If one server were missing, its connections would look as if they had ended.
       if (answers.succeeded() && !snapshots.isEmpty()) {
-        act(refresh.tick(snapshots, askedAt));
-        explainIsolation();
+        act(selector.tick(snapshots, askedAt));
+        explainNoPeer();
         discover(askedAt);
       }
       saver.saveIfDue(nanoTime.getAsLong());
@@ -255,7 +255,7 @@ public final class RefreshVerticle extends VerticleBase {
               answer -> LOG.debug("{}: close of {}: {}", node, close.token(), answer.outcome()));
     }
     actions.dials().forEach(this::dial);
-    actions.looks().forEach(this::look);
+    actions.probes().forEach(this::probe);
     actions.asks().forEach(token -> client.send(token, Lease.NONE, new AddressRequest()));
     actions
         .answers()
@@ -263,22 +263,22 @@ public final class RefreshVerticle extends VerticleBase {
             client.send(answer.token(), Lease.NONE, new AddressResponse(answer.addresses())));
   }
 
-  private void explainIsolation() {
-    String why = refresh.explainIsolation(nanoTime.getAsLong());
+  private void explainNoPeer() {
+    String why = selector.explainNoPeer(nanoTime.getAsLong());
     if (why != null) {
       LOG.warn("{}: {}", node, why);
     }
   }
 
   private void discover(long now) {
-    if (!refresh.isShort() || now - discoveredAt < DISCOVERY_NANOS) {
+    if (!selector.isShort() || now - discoveredAt < DISCOVERY_NANOS) {
       return;
     }
     discoveredAt = now;
     discovery
         .get()
         .onSuccess(found -> {
-          refresh.discovered(found);
+          selector.discovered(found);
           tickSoon();
         })
         .onFailure(
@@ -293,21 +293,21 @@ public final class RefreshVerticle extends VerticleBase {
             Future.succeededFuture(ConnectAnswer.undone(Outcome.UNKNOWN, nanoTime.getAsLong())))
         .onSuccess(answer -> {
           LOG.debug("{}: dialled {}: {}", node, target, answer);
-          refresh.dialed(target, answer, nanoTime.getAsLong());
+          selector.dialed(target, answer, nanoTime.getAsLong());
           tickSoon();
         });
   }
 
-  private void look(ListenAddress address) {
+  private void probe(ListenAddress address) {
     servers
         .takeLeastLoaded()
         .ifPresent(server -> client
             .look(server, address)
-            .onSuccess(answer -> refresh.looked(address, answer, nanoTime.getAsLong())));
+            .onSuccess(answer -> selector.probed(address, answer, nanoTime.getAsLong())));
   }
 
   private RoleStats stats() {
-    Map<String, Long> counters = refresh.counters();
+    Map<String, Long> counters = selector.counters();
     counters.put("book_write_failures", saver.writeFailureCount());
     counters.put("servers_refused", servers.refusedCount());
     counters.put("unknown", client.unknownCount());
@@ -315,10 +315,10 @@ public final class RefreshVerticle extends VerticleBase {
     counters.put("refused", client.refusedCount());
     Map<String, Long> gauges = Map.of(
         "timers", 0L,
-        "book", (long) refresh.book().size(),
+        "book", (long) selector.book().size(),
         "servers", (long) servers.size(),
-        "dialable", (long) refresh.dialable(),
-        "dialing", (long) refresh.dialing());
+        "dialable", (long) selector.dialable(),
+        "dialing", (long) selector.dialing());
     return new RoleStats(gauges, Map.copyOf(counters));
   }
 
@@ -338,7 +338,7 @@ public final class RefreshVerticle extends VerticleBase {
     public void standBy() {
       LOG.info("{}: another JVM is now the leader for peer selection", node);
       stopTicks();
-      presence
+      announcer
           .end()
           .onFailure(problem -> LOG.warn(
               "{}: the refresher failed to unregister from the event bus: {}",
@@ -349,13 +349,13 @@ public final class RefreshVerticle extends VerticleBase {
     @Override
     public void load(List<KnownAddress> addresses) {
       long now = nanoTime.getAsLong();
-      refresh.load(addresses, now);
+      selector.load(addresses, now);
       saver.saveIfDue(now); // after a restart of all JVMs this one may be the first to lead
     }
 
     @Override
     public List<KnownAddress> addresses() {
-      return refresh.book().saved(nanoTime.getAsLong());
+      return selector.book().saved(nanoTime.getAsLong());
     }
   }
 }

@@ -10,36 +10,36 @@ class NoHandlerCacheTest {
 
   @Test
   void anAddressIsVacantOnceALookHasFoundNobody() {
-    assertThat(vacancies.isVacant("a")).isFalse();
+    assertThat(vacancies.hasNoHandler("a")).isFalse();
     look("a", false);
-    assertThat(vacancies.isVacant("a")).isFalse();
+    assertThat(vacancies.hasNoHandler("a")).isFalse();
     look("a", true);
-    assertThat(vacancies.isVacant("a")).isTrue();
+    assertThat(vacancies.hasNoHandler("a")).isTrue();
   }
 
   @Test
   void whoBeginsToListenIsAskedAtOnce() {
-    vacancies.isVacant("a");
+    vacancies.hasNoHandler("a");
     look("a", true);
 
-    vacancies.take("a");
+    vacancies.consumerRegistered("a");
 
-    assertThat(vacancies.isVacant("a")).isFalse();
+    assertThat(vacancies.hasNoHandler("a")).isFalse();
   }
 
   @Test
   void whoBeginsToListenDuringALookIsNotOverlooked() {
-    vacancies.isVacant("a");
-    long taken = vacancies.taken();
-    vacancies.take("a");
-    vacancies.found("a", true, taken);
-    assertThat(vacancies.isVacant("a")).isFalse();
+    vacancies.hasNoHandler("a");
+    long registrations = vacancies.registrations();
+    vacancies.consumerRegistered("a");
+    vacancies.found("a", true, registrations);
+    assertThat(vacancies.hasNoHandler("a")).isFalse();
   }
 
   @Test
   void whereNobodyAsksAnyMoreNobodyLooks() {
-    vacancies.isVacant("a");
-    for (int i = 0; i < NoHandlerCache.IDLE_LOOKS_MAX; i++) {
+    vacancies.hasNoHandler("a");
+    for (int i = 0; i < NoHandlerCache.IDLE_POLLS_MAX; i++) {
       assertThat(vacancies.next()).containsExactly("a");
     }
     assertThat(vacancies.next()).isEmpty();
@@ -47,17 +47,17 @@ class NoHandlerCacheTest {
 
   @Test
   void whatIsAskedOftenStaysHoweverManyOthersThereAre() {
-    vacancies.isVacant("often");
+    vacancies.hasNoHandler("often");
     look("often", true);
     for (int i = 0; i < 2 * NoHandlerCache.ADDRESSES_MAX; i++) {
-      vacancies.isVacant("once " + i);
-      assertThat(vacancies.isVacant("often")).isTrue();
+      vacancies.hasNoHandler("once " + i);
+      assertThat(vacancies.hasNoHandler("often")).isTrue();
     }
     assertThat(vacancies.next()).hasSize(NoHandlerCache.ADDRESSES_MAX);
   }
 
-  private void look(String address, boolean vacant) {
+  private void look(String address, boolean noHandler) {
     assertThat(vacancies.next()).contains(address);
-    vacancies.found(address, vacant, vacancies.taken());
+    vacancies.found(address, noHandler, vacancies.registrations());
   }
 }

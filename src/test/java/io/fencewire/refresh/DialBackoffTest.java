@@ -66,21 +66,21 @@ class DialBackoffTest {
 
   @Test
   void aRestLastsExactlyAsLongAsItIsSaid() {
-    backoff.rest(PEER, 5 * SECOND, start);
+    backoff.coolDown(PEER, 5 * SECOND, start);
     assertThat(backoff.isOver(PEER, start + 5 * SECOND - 1)).isFalse();
-    assertThat(backoff.isOnlyResting(PEER, start + 5 * SECOND - 1)).isTrue();
-    assertThat(backoff.restNanos(PEER, start + SECOND)).isEqualTo(4 * SECOND);
+    assertThat(backoff.isOnlyInCooldown(PEER, start + 5 * SECOND - 1)).isTrue();
+    assertThat(backoff.cooldownNanos(PEER, start + SECOND)).isEqualTo(4 * SECOND);
     assertThat(backoff.isOver(PEER, start + 5 * SECOND)).isTrue();
-    assertThat(backoff.isOnlyResting(PEER, start + 5 * SECOND)).isFalse();
+    assertThat(backoff.isOnlyInCooldown(PEER, start + 5 * SECOND)).isFalse();
   }
 
   @Test
   void aFailureWithinARestIsNoLongerOnlyARest() {
-    backoff.rest(PEER, 600 * SECOND, start);
+    backoff.coolDown(PEER, 600 * SECOND, start);
     for (int i = 0; i < 30; i++) {
       backoff.failed(PEER, start);
     }
-    assertThat(backoff.isOnlyResting(PEER, start + SECOND)).isFalse();
+    assertThat(backoff.isOnlyInCooldown(PEER, start + SECOND)).isFalse();
   }
 
   @Test
@@ -120,7 +120,7 @@ class DialBackoffTest {
 
   @Test
   void aResetDoesNotCutARestShort() {
-    backoff.rest(PEER, 5 * SECOND, start);
+    backoff.coolDown(PEER, 5 * SECOND, start);
     backoff.reset(PEER, start + SECOND);
     assertThat(backoff.isOver(PEER, start + 2 * SECOND)).isFalse();
   }
@@ -128,11 +128,11 @@ class DialBackoffTest {
   @Test
   void itIsBoundedAndForgetsWhatChangedLongestAgo() {
     ListenAddress first = new ListenAddress("9.9.9.9", 1);
-    backoff.rest(first, 100 * SECOND, start);
-    backoff.rest(PEER, 100 * SECOND, start);
-    backoff.rest(first, 100 * SECOND, start);
+    backoff.coolDown(first, 100 * SECOND, start);
+    backoff.coolDown(PEER, 100 * SECOND, start);
+    backoff.coolDown(first, 100 * SECOND, start);
     for (int port = 2; port <= DialBackoff.SIZE_MAX; port++) {
-      backoff.rest(new ListenAddress("9.9.9.9", port), 100 * SECOND, start);
+      backoff.coolDown(new ListenAddress("9.9.9.9", port), 100 * SECOND, start);
     }
     assertThat(backoff.forgottenCount()).isEqualTo(1);
     assertThat(backoff.isOver(PEER, start)).isTrue();

@@ -124,7 +124,7 @@ final class Eclipse {
     PeerSelector.Actions plan = refresh.tick(List.of(snapshot(held)), now);
     plan.closes().forEach(close -> dialled.remove(close.token()));
     plan.dials().forEach(target -> dial((ListenAddress) target));
-    plan.looks().forEach(address -> refresh.looked(address, seen(address), now));
+    plan.probes().forEach(address -> refresh.probed(address, seen(address), now));
     plan.asks().forEach(this::ask);
   }
 

@@ -29,11 +29,11 @@ class NoPeerReporterTest {
   @Test
   void itIsSaidOnceAndInTimeAfterTheFirstChanceToDial() {
     assertThat(isolation.explain(0, 100)).isNull();
-    assertThat(isolation.explain(0, 100 + NoPeerReporter.PATIENCE_NANOS - 1)).isNull();
-    assertThat(isolation.explain(0, 100 + NoPeerReporter.PATIENCE_NANOS))
+    assertThat(isolation.explain(0, 100 + NoPeerReporter.TIMEOUT_NANOS - 1)).isNull();
+    assertThat(isolation.explain(0, 100 + NoPeerReporter.TIMEOUT_NANOS))
         .isEqualTo("no peer yet, and no address to dial: set one in peers.bootstrap, or let others"
             + " dial this node");
-    assertThat(isolation.explain(0, 2 * NoPeerReporter.PATIENCE_NANOS)).isNull();
+    assertThat(isolation.explain(0, 2 * NoPeerReporter.TIMEOUT_NANOS)).isNull();
   }
 
   @Test
@@ -41,22 +41,22 @@ class NoPeerReporterTest {
     DialTarget peer = DialTarget.parse("peer.example.org:4130");
     isolation.failed(peer, CloseReason.DIAL_FAILED, "long ago");
     for (long lost = 1; lost < 3; lost++) {
-      long now = lost * 10 * NoPeerReporter.PATIENCE_NANOS;
+      long now = lost * 10 * NoPeerReporter.TIMEOUT_NANOS;
       assertThat(isolation.explain(1, now)).isNull();
       isolation.failed(peer, CloseReason.DIAL_TIMEOUT, "");
-      assertThat(isolation.explain(0, now + NoPeerReporter.PATIENCE_NANOS - 1)).isNull();
-      assertThat(isolation.explain(0, now + NoPeerReporter.PATIENCE_NANOS))
+      assertThat(isolation.explain(0, now + NoPeerReporter.TIMEOUT_NANOS - 1)).isNull();
+      assertThat(isolation.explain(0, now + NoPeerReporter.TIMEOUT_NANOS))
           .isEqualTo(
               "no peer any more. peer.example.org:4130: connect timed out; the peer may be down,"
                   + " or behind a firewall");
-      assertThat(isolation.explain(0, now + 2 * NoPeerReporter.PATIENCE_NANOS)).isNull();
+      assertThat(isolation.explain(0, now + 2 * NoPeerReporter.TIMEOUT_NANOS)).isNull();
     }
   }
 
   @Test
   void whoseGuestsHaveLeftIsNotIsolated() {
     assertThat(isolation.explain(1, 1)).isNull();
-    assertThat(isolation.explain(0, 2 * NoPeerReporter.PATIENCE_NANOS)).isNull();
+    assertThat(isolation.explain(0, 2 * NoPeerReporter.TIMEOUT_NANOS)).isNull();
   }
 
   @Test
@@ -76,7 +76,7 @@ class NoPeerReporterTest {
   void largePacketsGetLost() {
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse("192.0.2.7:4130"), CloseReason.HANDSHAKE_TIMEOUT, "");
-    assertThat(isolation.explain(0, NoPeerReporter.PATIENCE_NANOS))
+    assertThat(isolation.explain(0, NoPeerReporter.TIMEOUT_NANOS))
         .startsWith(NO_PEER + "192.0.2.7:4130: it accepts connections and does not finish the")
         .endsWith("the path drops large packets: try a smaller MTU");
   }
@@ -100,7 +100,7 @@ class NoPeerReporterTest {
   void anotherNodeWithItsKeyIsThereAlready() {
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse("peer.example.org:4130"), CloseReason.ALREADY_CONNECTED, "");
-    assertThat(isolation.explain(0, NoPeerReporter.PATIENCE_NANOS))
+    assertThat(isolation.explain(0, NoPeerReporter.TIMEOUT_NANOS))
         .isEqualTo(
             NO_PEER + "peer.example.org:4130: a node with our key is already connected there:"
                 + " another JVM of this node, or a node that needs a key of its own");
@@ -110,7 +110,7 @@ class NoPeerReporterTest {
   void nobodyIsAdmitted() {
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse("peer.example.org:4130"), CloseReason.NOT_ADMITTED, "");
-    assertThat(isolation.explain(0, NoPeerReporter.PATIENCE_NANOS))
+    assertThat(isolation.explain(0, NoPeerReporter.TIMEOUT_NANOS))
         .isEqualTo(NO_PEER + "peer.example.org:4130: only listed or trusted peers are admitted");
   }
 
@@ -124,6 +124,6 @@ class NoPeerReporterTest {
     DialException problem = (DialException) failure(node.network().connect(address));
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse(address), problem.reason(), problem.getMessage());
-    return String.valueOf(isolation.explain(0, NoPeerReporter.PATIENCE_NANOS));
+    return String.valueOf(isolation.explain(0, NoPeerReporter.TIMEOUT_NANOS));
   }
 }

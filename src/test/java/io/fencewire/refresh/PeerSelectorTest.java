@@ -232,16 +232,16 @@ class PeerSelectorTest {
     stage = new Stage(Stage.options(1, Duration.ofDays(300)), 1);
     stage.know(5);
     stage.live(1);
-    assertThat(stage.tickAfter(119).looks()).isEmpty();
+    assertThat(stage.tickAfter(119).probes()).isEmpty();
     PeerSelector.Actions plan = stage.tickAfter(1);
-    assertThat(plan.looks()).containsExactly(address(5));
+    assertThat(plan.probes()).containsExactly(address(5));
     assertThat(plan.dials()).isEmpty();
 
-    stage.refresh.looked(
+    stage.refresh.probed(
         address(5), ConnectAnswer.refused(id(5), CloseReason.LOOKED, "", 0), stage.now);
     assertThat(stage.refresh.book().isFresh(address(5), stage.now)).isTrue();
-    assertThat(stage.tickAfter(120).looks()).as("it was seen within the hour").isEmpty();
-    assertThat(stage.tickAfter(3600).looks()).containsExactly(address(5));
+    assertThat(stage.tickAfter(120).probes()).as("it was seen within the hour").isEmpty();
+    assertThat(stage.tickAfter(3600).probes()).containsExactly(address(5));
   }
 
   @Test
@@ -249,7 +249,7 @@ class PeerSelectorTest {
     stage.live(1);
     stage.tick();
     stage.know(5);
-    stage.refresh.looked(
+    stage.refresh.probed(
         address(5), ConnectAnswer.refused(null, CloseReason.DIAL_FAILED, "", 0), stage.now);
     assertThat(stage.refresh.book().isFresh(address(5), stage.now)).isFalse();
     assertThat(stage.tick().dials()).as("it is left alone for a while").isEmpty();
@@ -260,7 +260,7 @@ class PeerSelectorTest {
     stage = new Stage(Stage.options(2, Duration.ofMinutes(30)), 1);
     stage.live(1);
     stage.know(5);
-    assertThat(stage.tickAfter(200).looks()).isEmpty();
+    assertThat(stage.tickAfter(200).probes()).isEmpty();
   }
 
   @Test
