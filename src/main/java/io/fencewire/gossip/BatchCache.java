@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchCache {
   private final long bytesMax;
-  private final ItemFormat form;
+  private final ItemFormat format;
   private final LogRegistry logs;
-  private final JoinTracker joining;
-  private final TopicUsageTracker interest;
+  private final JoinTracker joinTracker;
+  private final TopicUsageTracker usage;
   private final GossipPort port;
   private final LocalStore store;
   private final Predicate<String> isSubscribed;
-  private final GossipCounters tally;
+  private final GossipCounters counters;
   private final Set<LogState> advanced = new LinkedHashSet<>();
 
   // The ring holds the newest batches without holes. Older ones that eviction has spared are kept
@@ -50,25 +50,25 @@ final class BatchCache {
   /** Creates an empty cache. */
   BatchCache(
       long bytesMax,
-      ItemFormat form,
+      ItemFormat format,
       LogRegistry logs,
-      JoinTracker joining,
-      TopicUsageTracker interest,
+      JoinTracker joinTracker,
+      TopicUsageTracker usage,
       GossipPort port,
       LocalStore store,
       Predicate<String> isSubscribed,
-      GossipCounters tally) {
+      GossipCounters counters) {
     this.store = store;
     this.isSubscribed = isSubscribed;
     this.bytesMax = bytesMax;
-    this.form = form;
+    this.format = format;
     this.logs = logs;
-    this.joining = joining;
-    this.interest = interest;
+    this.joinTracker = joinTracker;
+    this.usage = usage;
     this.port = port;
-    this.tally = tally;
-    for (RetentionClass row : List.of(RetentionClass.WANTED, RetentionClass.OTHERS)) {
-      spared.put(row, new TreeMap<>());
+    this.counters = counters;
+    for (RetentionClass retention : List.of(RetentionClass.WANTED, RetentionClass.OTHERS)) {
+      spared.put(retention, new TreeMap<>());
     }
   }
 
@@ -79,13 +79,13 @@ final class BatchCache {
    */
   void accept(LogState log, Batch batch, List<GossipLink> holders, CachedBatch.Use use, long now) {
     CachedBatch entry = hold(log, batch, holders, use, now, now);
-    joining.accepted(entry);
+    joinTracker.accepted(entry);
     advanced(log);
-    tally.accepted(batch, use);
+    counters.accepted(batch, use);
     port.accepted(batch);
     entry.setOrder(store.addLive(
         batch,
-        interest.row(log.topic(), now),
+        usage.retention(log.topic(), now),
         log.introducer() == null || isSubscribed.test(log.topic())));
   }
 
@@ -109,11 +109,11 @@ final class BatchCache {
       CachedBatch.Use use,
       long acceptedAt,
       long now) {
-    RetentionClass row = interest.row(log.topic(), now) == RetentionClass.OTHERS
+    RetentionClass retention = usage.retention(log.topic(), now) == RetentionClass.OTHERS
         ? RetentionClass.OTHERS
         : RetentionClass.WANTED;
     CachedBatch entry =
-        new CachedBatch(log, batch, end, acceptedAt, holders, use, form.items(batch), row);
+        new CachedBatch(log, batch, end, acceptedAt, holders, use, format.items(batch), retention);
     add(entry);
     log.accept(entry, acceptedAt);
     logs.accepted(log);
@@ -126,19 +126,20 @@ final class BatchCache {
     }
     ring[index(end++)] = entry;
     size++;
-    bytes[slot(entry.row())] += entry.cost();
+    bytes[slot(entry.retention())] += entry.cost();
     while (bytes() > bytesMax && size > 1) {
-      RetentionClass row = RetentionClass.tooLarge(bytes[slot(RetentionClass.OTHERS)], bytesMax);
-      if (row == entry.row() && bytes[slot(row)] == entry.cost()) {
+      RetentionClass retention =
+          RetentionClass.tooLarge(bytes[slot(RetentionClass.OTHERS)], bytesMax);
+      if (retention == entry.retention() && bytes[slot(retention)] == entry.cost()) {
         break; // its log does not know it yet, so it can't be evicted
       }
-      drop(oldest(row));
-      tally.add(GossipCounter.EXPIRED);
+      drop(oldest(retention));
+      counters.add(GossipCounter.EXPIRED);
     }
   }
 
-  private static int slot(RetentionClass row) {
-    return row == RetentionClass.WANTED ? 0 : 1;
+  private static int slot(RetentionClass retention) {
+    return retention == RetentionClass.WANTED ? 0 : 1;
   }
 
   /** Drops the batches that are too old for their retention class. */
@@ -150,7 +151,7 @@ final class BatchCache {
       long keepNanos = TimeUnit.MILLISECONDS.toNanos(keepMillis);
       CachedBatch next = from(expiredUpTo.getOrDefault(keepMillis, 0L));
       while (next != null && now - next.acceptedAt() > keepNanos) {
-        if (options.keepMillis(interest.row(next.log().topic(), now)) == keepMillis) {
+        if (options.keepMillis(usage.retention(next.log().topic(), now)) == keepMillis) {
           remove(next);
         }
         expiredUpTo.put(keepMillis, next.position() + 1);
@@ -169,9 +170,9 @@ final class BatchCache {
     while (begin <= entry.position()) {
       CachedBatch next = Objects.requireNonNull(ring[index(begin)]);
       ring[index(begin++)] = null;
-      rowOf(next.row()).put(next.position(), next);
+      sparedOf(next.retention()).put(next.position(), next);
     }
-    rowOf(entry.row()).remove(entry.position());
+    sparedOf(entry.retention()).remove(entry.position());
     drop(entry);
   }
 
@@ -180,11 +181,11 @@ final class BatchCache {
     for (LogState log : topic) {
       CachedBatch entry = log.heldFrom(0);
       while (entry != null) {
-        if (entry.row() == RetentionClass.OTHERS) {
+        if (entry.retention() == RetentionClass.OTHERS) {
           bytes[slot(RetentionClass.OTHERS)] -= entry.cost();
           bytes[slot(RetentionClass.WANTED)] += entry.cost();
-          if (rowOf(RetentionClass.OTHERS).remove(entry.position()) != null) {
-            rowOf(RetentionClass.WANTED).put(entry.position(), entry);
+          if (sparedOf(RetentionClass.OTHERS).remove(entry.position()) != null) {
+            sparedOf(RetentionClass.WANTED).put(entry.position(), entry);
           }
           entry.isWanted();
         }
@@ -193,8 +194,8 @@ final class BatchCache {
     }
   }
 
-  private NavigableMap<Long, CachedBatch> rowOf(RetentionClass row) {
-    return spared.computeIfAbsent(row, none -> new TreeMap<>());
+  private NavigableMap<Long, CachedBatch> sparedOf(RetentionClass retention) {
+    return spared.computeIfAbsent(retention, none -> new TreeMap<>());
   }
 
   /** Marks a log as readable: a batch was accepted, refused or given up. */
@@ -223,16 +224,16 @@ final class BatchCache {
     if (position >= begin) {
       return position < end ? ring[index(position)] : null;
     }
-    CachedBatch wanted = rowOf(RetentionClass.WANTED).get(position);
-    return wanted != null ? wanted : rowOf(RetentionClass.OTHERS).get(position);
+    CachedBatch wanted = sparedOf(RetentionClass.WANTED).get(position);
+    return wanted != null ? wanted : sparedOf(RetentionClass.OTHERS).get(position);
   }
 
   /** The first batch from a position on; null if there is none. */
   @Nullable
   CachedBatch from(long position) {
     if (position < begin) {
-      Map.Entry<Long, CachedBatch> wanted = rowOf(RetentionClass.WANTED).ceilingEntry(position);
-      Map.Entry<Long, CachedBatch> other = rowOf(RetentionClass.OTHERS).ceilingEntry(position);
+      Map.Entry<Long, CachedBatch> wanted = sparedOf(RetentionClass.WANTED).ceilingEntry(position);
+      Map.Entry<Long, CachedBatch> other = sparedOf(RetentionClass.OTHERS).ceilingEntry(position);
       Map.Entry<Long, CachedBatch> first =
           wanted == null || (other != null && other.getKey() < wanted.getKey()) ? other : wanted;
       if (first != null) {
@@ -249,8 +250,8 @@ final class BatchCache {
       position--;
     }
     if (position == begin) {
-      for (Map.Entry<RetentionClass, TreeMap<Long, CachedBatch>> row : spared.entrySet()) {
-        for (CachedBatch entry : row.getValue().descendingMap().values()) {
+      for (Map.Entry<RetentionClass, TreeMap<Long, CachedBatch>> retention : spared.entrySet()) {
+        for (CachedBatch entry : retention.getValue().descendingMap().values()) {
           if (entry.acceptedAt() - time < 0) {
             break;
           }
@@ -287,17 +288,17 @@ final class BatchCache {
   }
 
   /** Takes the oldest batch of a retention class; those before it in the ring are spared. */
-  private CachedBatch oldest(RetentionClass row) {
-    Map.Entry<Long, CachedBatch> first = rowOf(row).pollFirstEntry();
+  private CachedBatch oldest(RetentionClass retention) {
+    Map.Entry<Long, CachedBatch> first = sparedOf(retention).pollFirstEntry();
     CachedBatch entry = first == null ? null : first.getValue();
     while (entry == null) {
       CachedBatch next = ring[index(begin)];
       assert next != null : "nothing at " + begin;
       ring[index(begin++)] = null;
-      if (next.row() == row) {
+      if (next.retention() == retention) {
         entry = next;
       } else {
-        rowOf(next.row()).put(next.position(), next);
+        sparedOf(next.retention()).put(next.position(), next);
       }
     }
     return entry;
@@ -305,7 +306,7 @@ final class BatchCache {
 
   private void drop(CachedBatch oldest) {
     size--;
-    bytes[slot(oldest.row())] -= oldest.cost();
+    bytes[slot(oldest.retention())] -= oldest.cost();
     oldest.log().drop(oldest);
     store.evict(oldest.log().id(), oldest.number());
     if (!oldest.log().isHeld()) {

@@ -15,28 +15,28 @@ final class BatchValidator {
   private static final int FETCHED_MAX = 4_096;
 
   private final GossipPort port;
-  private final GossipCounters tally;
+  private final GossipCounters counters;
 
   // The verdicts on fetched batches, by signature. Gossip may bring the same batch a moment later.
   private final Map<Bytes, ValidationResult> fetched = new BoundedMap<>(FETCHED_MAX);
 
-  BatchValidator(GossipPort port, GossipCounters tally) {
+  BatchValidator(GossipPort port, GossipCounters counters) {
     this.port = port;
-    this.tally = tally;
+    this.counters = counters;
   }
 
   /** Checks the author's signature. */
   void verify(Batch batch, GossipPort.Answer<Boolean> answer) {
     port.verify(batch, (isSigned, now) -> {
       if (!isSigned) {
-        tally.add(GossipCounter.FORGED);
+        counters.add(GossipCounter.FORGED);
       }
       answer.take(isSigned, now);
     });
   }
 
   /** Asks the validator about a correctly signed batch. A timeout is retried once. */
-  void judge(
+  void validate(
       Batch batch, @Nullable PeerId from, GossipPort.Answer<ValidationResult> answer, long now) {
     ValidationResult known = fetched.isEmpty() ? null : fetched.get(batch.signature());
     if (known != null) {
@@ -45,11 +45,11 @@ final class BatchValidator {
     }
     Judge question =
         new Judge(batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
-    port.judge(question, (ruling, then) -> {
-      if (ruling == ValidationResult.EXPIRED) {
-        port.judge(question, answer);
+    port.validate(question, (result, then) -> {
+      if (result == ValidationResult.EXPIRED) {
+        port.validate(question, answer);
       } else {
-        answer.take(ruling, then);
+        answer.take(result, then);
       }
     });
   }
@@ -57,29 +57,29 @@ final class BatchValidator {
   /**
    * Both steps for a fetched batch.
    *
-   * @param isJudged whether another JVM of this node has accepted it
+   * @param isValidated whether another JVM of this node has accepted it
    */
-  void validateFetched(Batch batch, PeerId from, boolean isJudged, Consumer<Validity> result) {
+  void validateFetched(Batch batch, PeerId from, boolean isValidated, Consumer<Validity> listener) {
     verify(batch, (isSigned, now) -> {
-      if (!isSigned || isJudged) {
-        result.accept(isSigned ? Validity.ACCEPTED : Validity.FORGED);
+      if (!isSigned || isValidated) {
+        listener.accept(isSigned ? Validity.ACCEPTED : Validity.FORGED);
         return;
       }
-      judge(
+      validate(
           batch,
           from,
-          (ruling, then) -> {
-            if (ruling == ValidationResult.REJECT || ruling == ValidationResult.IGNORE) {
-              tally.add(
-                  ruling == ValidationResult.REJECT
+          (result, then) -> {
+            if (result == ValidationResult.REJECT || result == ValidationResult.IGNORE) {
+              counters.add(
+                  result == ValidationResult.REJECT
                       ? GossipCounter.REJECTED
                       : GossipCounter.IGNORED);
             }
-            if (ruling != ValidationResult.EXPIRED) {
-              fetched.put(batch.signature(), ruling);
+            if (result != ValidationResult.EXPIRED) {
+              fetched.put(batch.signature(), result);
             }
-            result.accept(
-                switch (ruling) {
+            listener.accept(
+                switch (result) {
                   case ACCEPT, UNJUDGED -> Validity.ACCEPTED;
                   case IGNORE, REJECT -> Validity.REFUSED;
                   case EXPIRED -> Validity.TIMED_OUT;

@@ -32,7 +32,7 @@ final class BatchWriter {
   private final boolean signs;
   private long start;
   private final long firstTopic;
-  private final Map<String, Pen> pens = new HashMap<>();
+  private final Map<String, LogTail> tails = new HashMap<>();
   private long waitingBytes;
   private int waiting;
   private boolean hasSibling;
@@ -59,14 +59,14 @@ final class BatchWriter {
   }
 
   /** The end of one log, and the publishes queued for it. */
-  private static final class Pen {
+  private static final class LogTail {
     private LogId log;
     private final ArrayDeque<Draft> drafts = new ArrayDeque<>();
     private long batches;
     private long messages;
     private long time = Long.MIN_VALUE;
 
-    private Pen(LogId log) {
+    private LogTail(LogId log) {
       this.log = log;
     }
   }
@@ -76,26 +76,26 @@ final class BatchWriter {
     private final Publish command;
     private final long time;
     private final Consumer<Published> answer;
-    private final ValidationResult[] rulings;
+    private final ValidationResult[] results;
     private int open;
 
     private Draft(Publish command, long time, Consumer<Published> answer) {
       this.command = command;
       this.time = time;
       this.answer = answer;
-      this.rulings = new ValidationResult[command.messages().size()];
-      this.open = rulings.length;
+      this.results = new ValidationResult[command.messages().size()];
+      this.open = results.length;
     }
 
     /** Records the validation result of one message. */
-    void judged(int index, ValidationResult ruling) {
-      rulings[index] = ruling;
+    void validated(int index, ValidationResult result) {
+      results[index] = result;
       open--;
     }
 
     private boolean isGood(int index) {
-      return rulings[index] == ValidationResult.ACCEPT
-          || rulings[index] == ValidationResult.UNJUDGED;
+      return results[index] == ValidationResult.ACCEPT
+          || results[index] == ValidationResult.UNJUDGED;
     }
 
     private long size() {
@@ -140,26 +140,27 @@ final class BatchWriter {
 
   private void raiseStart(long number) {
     start = number;
-    for (Pen pen : pens.values()) {
-      pen.log = new LogId(self, RunNumbers.of(start, pen.log.run())); // keeps the bits of the topic
-      pen.batches = 0;
-      pen.messages = 0;
-      pen.time = Long.MIN_VALUE;
+    for (LogTail tail : tails.values()) {
+      tail.log =
+          new LogId(self, RunNumbers.of(start, tail.log.run())); // keeps the bits of the topic
+      tail.batches = 0;
+      tail.messages = 0;
+      tail.time = Long.MIN_VALUE;
     }
   }
 
-  private Pen pen(String topic) {
-    Pen known = pens.get(topic);
+  private LogTail tail(String topic) {
+    LogTail known = tails.get(topic);
     if (known == null) {
-      known = new Pen(new LogId(self, RunNumbers.of(start, firstTopic + pens.size())));
-      pens.put(topic, known);
+      known = new LogTail(new LogId(self, RunNumbers.of(start, firstTopic + tails.size())));
+      tails.put(topic, known);
     }
     return known;
   }
 
   /** Our log of a topic. */
   LogId log(String topic) {
-    return pen(topic).log;
+    return tail(topic).log;
   }
 
   /** Queues a publish; null if the queue is full. */
@@ -171,7 +172,7 @@ final class BatchWriter {
     }
     waitingBytes += draft.size();
     waiting++;
-    pen(command.topic()).drafts.add(draft);
+    tail(command.topic()).drafts.add(draft);
     return draft;
   }
 
@@ -182,44 +183,44 @@ final class BatchWriter {
 
   /** Writes the next draft of this topic; empty if there is none, or it is not validated yet. */
   List<Batch> next(String topic, long now) {
-    Pen pen = pen(topic);
+    LogTail tail = tail(topic);
     List<Batch> batches = List.of();
-    while (batches.isEmpty() && !pen.drafts.isEmpty() && pen.drafts.peek().open == 0) {
-      Draft draft = pen.drafts.remove();
+    while (batches.isEmpty() && !tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
+      Draft draft = tail.drafts.remove();
       waitingBytes -= draft.size();
       waiting--;
       if (now - draft.command.deadline() <= 0) { // else the caller was told that it failed
-        batches = write(topic, pen, draft);
+        batches = write(topic, tail, draft);
       }
     }
     return batches;
   }
 
-  private List<Batch> write(String topic, Pen pen, Draft draft) {
-    if (signs && hasSibling && draft.time < pen.time && start < RunNumbers.START_MAX) {
+  private List<Batch> write(String topic, LogTail tail, Draft draft) {
+    if (signs && hasSibling && draft.time < tail.time && start < RunNumbers.START_MAX) {
       raiseStart(start + 1);
     }
-    pen.time = draft.time;
+    tail.time = draft.time;
     List<Bytes> good = new ArrayList<>();
     List<Long> numbers = new ArrayList<>();
     String problem = "";
-    for (int i = 0; i < draft.rulings.length; i++) {
+    for (int i = 0; i < draft.results.length; i++) {
       if (draft.isGood(i)) {
         good.add(draft.command.messages().get(i));
-        numbers.add(pen.messages + good.size());
+        numbers.add(tail.messages + good.size());
       } else {
         numbers.add(0L);
-        problem = "publish on topic '" + topic + "' failed validation: " + draft.rulings[i];
+        problem = "publish on topic '" + topic + "' failed validation: " + draft.results[i];
       }
     }
     List<Batch> batches = write(topic, good, draft.time);
-    draft.answer.accept(new Published(pen.log, numbers, problem, null));
+    draft.answer.accept(new Published(tail.log, numbers, problem, null));
     return batches;
   }
 
   /** Writes messages in as few batches as possible, because each costs one signature. */
   List<Batch> write(String topic, List<Bytes> messages, long time) {
-    Pen pen = pen(topic);
+    LogTail tail = tail(topic);
     List<Batch> batches = new ArrayList<>();
     int togetherMax = signs ? Batch.MESSAGES_MAX : 1;
     int from = 0;
@@ -233,8 +234,8 @@ final class BatchWriter {
       }
       List<Bytes> part = messages.subList(from, to);
       batches.add(Batch.signed(
-          network, pen.log, ++pen.batches, pen.messages + 1, time, topic, part, signer));
-      pen.messages += part.size();
+          network, tail.log, ++tail.batches, tail.messages + 1, time, topic, part, signer));
+      tail.messages += part.size();
       from = to;
     }
     return batches;

@@ -25,7 +25,7 @@ final class CachedBatch {
   private final Use use;
   private final List<WireMessage> items;
   private final int cost;
-  private RetentionClass row;
+  private RetentionClass retention;
   private long order;
   private Batch passed;
   private boolean handedOver;
@@ -55,7 +55,7 @@ final class CachedBatch {
    * Creates an entry.
    *
    * @param items what peers without extensions are sent for it; of most topics nothing
-   * @param row the retention class whose quota it uses
+   * @param retention the retention class whose quota it uses
    */
   CachedBatch(
       LogState log,
@@ -65,8 +65,8 @@ final class CachedBatch {
       List<GossipLink> holders,
       Use use,
       List<WireMessage> items,
-      RetentionClass row) {
-    this.row = row;
+      RetentionClass retention) {
+    this.retention = retention;
     this.log = log;
     this.batch = batch;
     this.position = position;
@@ -110,13 +110,13 @@ final class CachedBatch {
     return new StoredBatch(batch, (now - publishedAt()) / 1_000_000, order);
   }
 
-  RetentionClass row() {
-    return row;
+  RetentionClass retention() {
+    return retention;
   }
 
   /** Its topic has come into use. */
   void isWanted() {
-    row = RetentionClass.WANTED;
+    retention = RetentionClass.WANTED;
   }
 
   /** Its size in the cache, in bytes. */

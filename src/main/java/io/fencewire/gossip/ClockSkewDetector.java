@@ -14,17 +14,17 @@ final class ClockSkewDetector {
   /** One warning in this interval. If our own clock is wrong, all authors would cause one. */
   private static final long PAUSE_MILLIS = 600_000;
 
-  private @Nullable Long toldAt;
+  private @Nullable Long warnedAt;
 
   /** A warning about the author of a batch that has just arrived; usually null. */
   @Nullable
   String compare(Batch batch, long wallMillis) {
     long ahead = batch.time() + batch.age() - wallMillis;
-    boolean isTold = toldAt != null && Math.abs(wallMillis - toldAt) < PAUSE_MILLIS;
-    if (ahead < TOLERATED_MILLIS || isTold) {
+    boolean hasWarned = warnedAt != null && Math.abs(wallMillis - warnedAt) < PAUSE_MILLIS;
+    if (ahead < TOLERATED_MILLIS || hasWarned) {
       return null;
     }
-    toldAt = wallMillis;
+    warnedAt = wallMillis;
     return "the clock of " + batch.log().author() + " is " + ahead / 1_000
         + " s ahead of this machine's; synchronize the clocks, because the later timestamp wins in tables";
   }

@@ -39,38 +39,38 @@ final class ControlQueue {
   /** How many sent messages are kept for a retry. */
   private static final int REMEMBERED_MAX = 64;
 
-  private final Set<LogState> untold = new LinkedHashSet<>();
-  private long untoldSince;
-  private @Nullable Long tellAt;
+  private final Set<LogState> unannounced = new LinkedHashSet<>();
+  private long unannouncedSince;
+  private @Nullable Long announceAt;
   private boolean urgent;
 
-  private final Map<Long, WireMessage> handed = new BoundedMap<>(REMEMBERED_MAX);
-  private final ArrayDeque<WireMessage> unsaid = new ArrayDeque<>();
+  private final Map<Long, WireMessage> sent = new BoundedMap<>(REMEMBERED_MAX);
+  private final ArrayDeque<WireMessage> retries = new ArrayDeque<>();
   private long count;
 
   /** Announces this log immediately. */
   void tell(LogState log, long now) {
-    untold.add(log);
+    unannounced.add(log);
     urgent = true;
-    tellAt = now;
+    announceAt = now;
   }
 
   /** Announces this log when it is idle, or after the announcement interval. */
   void tellLater(LogState log, long now) {
-    if (untold.isEmpty()) {
-      untoldSince = now;
+    if (unannounced.isEmpty()) {
+      unannouncedSince = now;
     }
-    untold.add(log);
+    unannounced.add(log);
     if (!urgent) {
-      long latest = untoldSince + FLOWING_NANOS;
-      tellAt = latest - now < ANNOUNCE_NANOS ? latest : now + ANNOUNCE_NANOS;
+      long latest = unannouncedSince + FLOWING_NANOS;
+      announceAt = latest - now < ANNOUNCE_NANOS ? latest : now + ANNOUNCE_NANOS;
     }
   }
 
   /** When the next announcement is due; null if there is none. */
   @Nullable
   Long deadline() {
-    return tellAt;
+    return announceAt;
   }
 
   /**
@@ -79,14 +79,14 @@ final class ControlQueue {
    * @param isKnown whether the other end knows of these already
    */
   void turn(Predicate<LogRange> isKnown, Consumer<WireMessage> hand, long now) {
-    while (!unsaid.isEmpty()) {
-      hand.accept(unsaid.remove());
+    while (!retries.isEmpty()) {
+      hand.accept(retries.remove());
     }
-    if (tellAt == null || now - tellAt < 0) {
+    if (announceAt == null || now - announceAt < 0) {
       return;
     }
     List<LogRange> ranges = new ArrayList<>();
-    Iterator<LogState> next = untold.iterator();
+    Iterator<LogState> next = unannounced.iterator();
     while (next.hasNext() && ranges.size() < RANGES_MAX * HAVES_MAX) {
       for (LogRange range : next.next().ranges(RANGES_PER_LOG)) {
         if (!isKnown.test(range)) {
@@ -98,22 +98,22 @@ final class ControlQueue {
     for (int from = 0; from < ranges.size(); from += RANGES_MAX) {
       hand.accept(new Have(ranges.subList(from, Math.min(from + RANGES_MAX, ranges.size()))));
     }
-    urgent = !untold.isEmpty();
-    tellAt = urgent ? Long.valueOf(now + PAUSE_NANOS) : null;
+    urgent = !unannounced.isEmpty();
+    announceAt = urgent ? Long.valueOf(now + PAUSE_NANOS) : null;
   }
 
   /** Assigns an id to an outgoing message. It is negative, unlike a cache position. */
   long name(WireMessage message) {
     long name = -2 - count++;
-    handed.put(name, message);
+    sent.put(name, message);
     return name;
   }
 
   /** Queues the message with this id for a retry: the server's queue was full. */
   void refused(long name) {
-    WireMessage message = handed.remove(name);
+    WireMessage message = sent.remove(name);
     if (message != null) {
-      unsaid.add(message);
+      retries.add(message);
     }
   }
 }

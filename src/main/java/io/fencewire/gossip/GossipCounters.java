@@ -28,12 +28,12 @@ final class GossipCounters {
     }
   }
 
-  Map<String, Long> byWord() {
-    Map<String, Long> byWord = new LinkedHashMap<>();
+  Map<String, Long> byName() {
+    Map<String, Long> byName = new LinkedHashMap<>();
     for (GossipCounter count : GossipCounter.values()) {
-      byWord.put(EnumNames.of(count), counts[count.ordinal()]);
+      byName.put(EnumNames.of(count), counts[count.ordinal()]);
     }
-    return byWord;
+    return byName;
   }
 
   TopicCounters topics() {

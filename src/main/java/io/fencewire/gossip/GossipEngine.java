@@ -75,18 +75,18 @@ final class GossipEngine {
   private static final int SERVERS_MAX = 64;
 
   private final GossipPort port;
-  private final BatchWriter author;
-  private final GossipCounters tally = new GossipCounters();
+  private final BatchWriter writer;
+  private final GossipCounters counters = new GossipCounters();
   private final LogRegistry logs = new LogRegistry();
-  private final JoinTracker joining = new JoinTracker();
-  private final TopicUsageTracker interest;
-  private final BatchCache journal;
+  private final JoinTracker joinTracker = new JoinTracker();
+  private final TopicUsageTracker usage;
+  private final BatchCache cache;
   private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
   private final Map<RoleInstance, GossipLink> instances = new LinkedHashMap<>();
   private final Set<GossipLink> links = new LinkedHashSet<>();
   private final Map<ServerId, Long> listedAt = new BoundedMap<>(SERVERS_MAX, true);
   private final ItemDeduplicator items;
-  private final ValidationPipeline judging;
+  private final ValidationPipeline validation;
   private final SourceSelector sources;
   private final RepairScheduler repair;
   private final PublishPipeline publishing;
@@ -105,37 +105,38 @@ final class GossipEngine {
    */
   GossipEngine(
       GossipOptions options,
-      BatchWriter author,
+      BatchWriter writer,
       GossipPort port,
       Function<GossipView, ReplicationEngine> engine,
       long wall,
       long now) {
-    ItemFormat form = options.form();
+    ItemFormat format = options.form();
     this.port = port;
-    this.author = author;
-    this.interest = new TopicUsageTracker(this::comesIntoUse);
+    this.writer = writer;
+    this.usage = new TopicUsageTracker(this::comesIntoUse);
     this.turnAt = now;
-    this.validator = new BatchValidator(port, tally);
+    this.validator = new BatchValidator(port, counters);
     this.replication = engine.apply(new View());
-    this.journal = new BatchCache(
+    this.cache = new BatchCache(
         options.journalBytes(),
-        form,
+        format,
         logs,
-        joining,
-        interest,
+        joinTracker,
+        usage,
         port,
         replication.store(),
         this::isSubscribed,
-        tally);
-    this.items = new ItemDeduplicator(form);
-    this.judging = new ValidationPipeline(form, validator, logs, journal, items, tally);
+        counters);
+    this.items = new ItemDeduplicator(format);
+    this.validation = new ValidationPipeline(format, validator, logs, cache, items, counters);
     this.sources = new SourceSelector(links);
-    this.repair = new RepairScheduler(new Lacking(), links, tally);
+    this.repair = new RepairScheduler(new Lacking(), links, counters);
     this.publishing =
-        new PublishPipeline(form, author, port, logs, journal, items, links, interest, tally);
-    this.plain = new PlainItemRelay(form, author.self(), port, items, publishing, tally, wall, now);
+        new PublishPipeline(format, writer, port, logs, cache, items, links, usage, counters);
+    this.plain =
+        new PlainItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
     this.subscriptions =
-        new SubscriptionRegistry(logs, journal, repair, joining, interest, port, replication);
+        new SubscriptionRegistry(logs, cache, repair, joinTracker, usage, port, replication);
   }
 
   private boolean isSubscribed(String topic) {
@@ -148,11 +149,11 @@ final class GossipEngine {
 
   /** Sets the storage rules. To be called before any batch is added. */
   void configure(StorageRules rules) {
-    interest.configure(rules);
+    usage.configure(rules);
   }
 
   private void comesIntoUse(String topic) {
-    journal.wants(logs.of(topic));
+    cache.wants(logs.of(topic));
     port.use(topic);
     replication.retained();
   }
@@ -163,19 +164,19 @@ final class GossipEngine {
    * @param used when topics were last in use, in milliseconds since 1970
    */
   void restore(RecoveredBatches before, Map<String, Long> used, long wall, long now) {
-    used.forEach((topic, at) -> interest.wasUsed(topic, past(at, wall, now)));
+    used.forEach((topic, at) -> usage.wasUsed(topic, past(at, wall, now)));
     List<Map.Entry<LogId, LogInventory.Part>> known =
         new ArrayList<>(before.known().logs().entrySet());
     Collections.reverse(known); // so that the newest are forgotten last
     known.forEach(log -> logs.restore(log.getKey(), log.getValue(), now));
-    known.forEach(log -> author.observe(log.getKey()));
+    known.forEach(log -> writer.observe(log.getKey()));
     long last = Long.MIN_VALUE;
     for (JournalRecord stored : before.newest()) {
       LogState log = logs.get(stored.batch().log());
       if (log != null && log.held(stored.batch().number()) == null) {
         long at = past(stored.time(), wall, now);
         last = last == Long.MIN_VALUE || at - last > 0 ? at : last; // clocks may have been set back
-        journal.restore(log, stored, items.use(stored.batch()), last, now);
+        cache.restore(log, stored, items.use(stored.batch()), last, now);
       }
     }
   }
@@ -190,11 +191,11 @@ final class GossipEngine {
     turnAt = now;
     replication.setTime(now);
     event.run();
-    judging.turn();
+    validation.turn();
     publishing.turn(instances.size(), now);
     sources.turn(now);
     links.forEach(link -> link.turn(now));
-    subscriptions.turn(journal.takeAdvanced(), now);
+    subscriptions.turn(cache.takeAdvanced(), now);
     replication.run();
   }
 
@@ -205,7 +206,7 @@ final class GossipEngine {
     parting = false;
     peers
         .computeIfAbsent(
-            connection.token(), token -> new GossipLink(connection, port, journal, tally))
+            connection.token(), token -> new GossipLink(connection, port, cache, counters))
         .renew(lease);
   }
 
@@ -219,18 +220,18 @@ final class GossipEngine {
 
   private void begin(GossipLink link, long now) {
     if (link.isOurs()) {
-      author.sawSibling();
+      writer.sawSibling();
     }
     links.add(link);
     publishing.met(now);
-    joining.met(now);
-    link.begin(link.isPlain() ? journal.since(now - RECENT_NANOS) : journal.end(), now);
+    joinTracker.met(now);
+    link.begin(link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
     if (link.isPlain()) {
       link.wantsUnheard(); // it can't ask
     } else {
       link.tell(logs.held(), now);
     }
-    replication.connected(link.replica(author.self()), author.signs() && !link.isPlain());
+    replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
   }
 
   /** A connection has closed. */
@@ -244,7 +245,7 @@ final class GossipEngine {
   private void end(GossipLink link, long now) {
     link.end();
     if (links.remove(link)) {
-      replication.disconnected(link.replica(author.self()));
+      replication.disconnected(link.replica(writer.self()));
     }
     repair.left(link, now);
     sources.left(link, logs.all(), now);
@@ -283,7 +284,7 @@ final class GossipEngine {
   /** Another gossip instance of this node has joined. */
   void met(RoleInstance instance, long now) {
     if (!instances.containsKey(instance)) {
-      GossipLink link = new GossipLink(instance, port, journal, tally);
+      GossipLink link = new GossipLink(instance, port, cache, counters);
       instances.put(instance, link);
       begin(link, now);
     }
@@ -317,12 +318,12 @@ final class GossipEngine {
   void refused(Refused what, long now) {
     GossipLink link = peers.get(what.token());
     if (link != null) {
-      tally.add(GossipCounter.REFUSED);
+      counters.add(GossipCounter.REFUSED);
       long position = what.position();
       if (position < 0) {
         link.refusedWord(position, what.isForGood(), now);
       } else {
-        link.refused(what.size(), journal.at(position), what.isForGood(), now);
+        link.refused(what.size(), cache.at(position), what.isForGood(), now);
       }
     }
   }
@@ -337,7 +338,7 @@ final class GossipEngine {
   void received(ConnectionToken token, WireMessage message, long total, long now) {
     GossipLink link = peers.get(token);
     if (link == null) {
-      tally.add(
+      counters.add(
           GossipCounter.STRANGERS); // the next snapshot names it, and Have tells what was missed
     } else {
       link.brought(total);
@@ -373,8 +374,8 @@ final class GossipEngine {
   }
 
   private void came(GossipLink link, Batch batch, long now) {
-    tally.add(GossipCounter.RECEIVED);
-    boolean isCopy = judging.came(link, batch, new Arrived(), now);
+    counters.add(GossipCounter.RECEIVED);
+    boolean isCopy = validation.came(link, batch, new Arrived(), now);
     if (isCopy) {
       link.brought(batch.log(), batch.number());
       sources.second(logs.get(batch.log()), link, batch);
@@ -386,7 +387,7 @@ final class GossipEngine {
     @Override
     public void isNew(GossipLink link, Batch batch, LogState log, long now) {
       link.brought(batch.log(), batch.number());
-      author.observe(batch.log());
+      writer.observe(batch.log());
       boolean begins = log.seen() == 0;
       if (batch.number() > log.settled() + 1) { // it may be ahead of a backlog
         long offset = Math.max(repair.resumedAt(log.id()), offset(log.id()));
@@ -411,7 +412,7 @@ final class GossipEngine {
   private void announced(GossipLink link, LogRange range, long now) {
     LogState log = logs.get(range.log());
     link.has(range);
-    joining.named(link, range, now);
+    joinTracker.named(link, range, now);
     if (log != null && log.isMuted()) {
       return;
     }
@@ -434,9 +435,9 @@ final class GossipEngine {
     CachedBatch first = log == null ? null : log.heldFrom(range.from());
     long seen = log == null || log.seen() == 0 ? Long.MAX_VALUE : log.seen();
     long last = Math.min(range.to(), first == null ? seen : first.number() - 1);
-    Long judged = judging.firstJudged(range.log(), range.from());
-    if (judged != null) { // this one may still come
-      last = Math.min(last, judged - 1);
+    Long pending = validation.firstValidating(range.log(), range.from());
+    if (pending != null) { // this one may still come
+      last = Math.min(last, pending - 1);
     }
     if (last >= range.from()) {
       link.hand(new Gone(List.of(new LogRange(range.log(), range.from(), last))));
@@ -444,7 +445,7 @@ final class GossipEngine {
   }
 
   private boolean isThere(@Nullable LogState log, LogId id, long number) {
-    return (log != null && log.isSettled(number)) || judging.isJudged(id, number);
+    return (log != null && log.isSettled(number)) || validation.isJudged(id, number);
   }
 
   /** See {@link RepairScheduler.Missing#offset}. */
@@ -475,7 +476,7 @@ final class GossipEngine {
 
     @Override
     public boolean isJudged(LogId id, long from) {
-      return judging.firstJudged(id, from) != null;
+      return validation.firstValidating(id, from) != null;
     }
 
     @Override
@@ -514,7 +515,7 @@ final class GossipEngine {
         return 0;
       }
       log.trimBacklog();
-      journal.advanced(log);
+      cache.advanced(log);
       long lostCount = 0;
       LogRange lost = of(id, 1, log.seen()); // except what is being validated
       while (lost != null) {
@@ -540,7 +541,7 @@ final class GossipEngine {
     @Override
     public long fetchingFrom(LogId id, long number) {
       return Math.min(
-          Objects.requireNonNullElse(judging.firstJudged(id, number), RangeSet.NONE),
+          Objects.requireNonNullElse(validation.firstValidating(id, number), RangeSet.NONE),
           repair.firstOffered(id, number));
     }
 
@@ -548,20 +549,21 @@ final class GossipEngine {
     public boolean isPending(LogId id, long number) {
       LogState log = logs.get(id);
       return (log == null || !log.isSettled(number))
-          && (repair.isSearching(id) || judging.isJudged(id, number));
+          && (repair.isSearching(id) || validation.isJudged(id, number));
     }
 
     @Override
     public boolean awaitsEarlierRun(LogId id) {
       LogState log = logs.get(id);
       LogState before = log == null ? null : logs.before(log);
-      return joining.isGathering(turnAt)
+      return joinTracker.isGathering(turnAt)
           || (log != null && before != null && repair.isAwaited(before, log, turnAt));
     }
 
     @Override
     public boolean isCatchingUp(long ageMillis) {
-      return joining.isGathering(turnAt) || repair.hasBegunBy(turnAt - (ageMillis - 1) * 1_000_000);
+      return joinTracker.isGathering(turnAt)
+          || repair.hasBegunBy(turnAt - (ageMillis - 1) * 1_000_000);
     }
 
     @Override
@@ -579,19 +581,19 @@ final class GossipEngine {
 
     @Override
     public RetentionClass retentionClass(String topic) {
-      return interest.row(topic, turnAt);
+      return usage.retention(topic, turnAt);
     }
 
     @Override
     public void use(String topic) {
-      interest.use(topic, turnAt);
+      usage.use(topic, turnAt);
     }
 
     @Override
     public void validate(Batch batch, PeerId from, Consumer<Validity> result) {
-      validator.validateFetched(batch, from, from.equals(author.self()), validity -> {
+      validator.validateFetched(batch, from, from.equals(writer.self()), validity -> {
         if (validity != Validity.FORGED) {
-          author.observe(batch.log());
+          writer.observe(batch.log());
         }
         result.accept(validity);
       });
@@ -647,14 +649,14 @@ final class GossipEngine {
 
   /** Drops the messages of a topic from memory. */
   void forget(String topic) {
-    journal.forget(topic);
+    cache.forget(topic);
     subscriptions.forget(topic);
     replication.forget(topic);
   }
 
   /** Drops the messages that are too old from memory. */
   void expire(JournalOptions retention, long now) {
-    journal.expire(retention, now);
+    cache.expire(retention, now);
   }
 
   // Time.
@@ -687,7 +689,7 @@ final class GossipEngine {
 
   /** The start number of the logs that this instance writes. */
   long startNumber() {
-    return author.start();
+    return writer.start();
   }
 
   /** How many of our batches and queued publishes were not sent to any peer yet. */
@@ -717,12 +719,12 @@ final class GossipEngine {
     Map<String, Long> gauges = new LinkedHashMap<>();
     gauges.put("connections", (long) peers.size());
     gauges.put("instances", (long) instances.size());
-    gauges.put("journal", (long) journal.size());
-    gauges.put("journal_bytes", journal.bytes());
-    gauges.put("journal_wanted_bytes", journal.wantedBytes());
+    gauges.put("journal", (long) cache.size());
+    gauges.put("journal_bytes", cache.bytes());
+    gauges.put("journal_wanted_bytes", cache.wantedBytes());
     gauges.put("logs", (long) logs.size());
     gauges.put("missing", (long) repair.size());
-    gauges.put("pending", (long) judging.size() + items.pending());
+    gauges.put("pending", (long) validation.size() + items.pending());
     gauges.put("subscriptions", (long) subscriptions.size() + replication.cursors());
     gauges.put("cursors", (long) replication.cursors());
     gauges.put("cursors_waiting", replication.waitingCursors());
@@ -732,13 +734,13 @@ final class GossipEngine {
   }
 
   TopicCounters topics() {
-    return tally.topics();
+    return counters.topics();
   }
 
   /** The counters, by name. */
   Map<String, Long> counters() {
-    Map<String, Long> counters = tally.byWord();
-    counters.put("unreplicated_evicted", replication.copies().lostCount());
-    return counters;
+    Map<String, Long> named = counters.byName();
+    named.put("unreplicated_evicted", replication.copies().lostCount());
+    return named;
   }
 }

@@ -22,7 +22,7 @@ interface GossipPort {
   void verify(Batch batch, Answer<Boolean> answer);
 
   /** Asks the validator of this topic. */
-  void judge(Judge question, Answer<ValidationResult> answer);
+  void validate(Judge question, Answer<ValidationResult> answer);
 
   /** Delivers to a subscriber in the given JVM. */
   void deliver(String jvm, Delivery delivery);

@@ -84,8 +84,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
-  private final ClockSkewDetector clocks = new ClockSkewDetector();
-  private final Histogram judging = new Histogram("judging");
+  private final ClockSkewDetector clockSkew = new ClockSkewDetector();
+  private final Histogram validationTimes = new Histogram("judging");
   private final Map<ServerId, Outgoing> outgoing = new LinkedHashMap<>();
 
   @SuppressWarnings("NullAway.Init") // set by start(), before anything is heard
@@ -95,7 +95,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private ServerClient servers;
 
   @SuppressWarnings("NullAway.Init")
-  private RoleAnnouncer presence;
+  private RoleAnnouncer announcer;
 
   @SuppressWarnings("NullAway.Init")
   private SiblingLinks siblings;
@@ -227,13 +227,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     timer = new TimerSet<>(vertx, nanoTime);
     workers = vertx.createSharedWorkerExecutor("fencewire-signatures", THREADS);
     Batch.Signer signer = options.signs() ? identity::sign : null;
-    BatchWriter author =
+    BatchWriter writer =
         new BatchWriter(options.network(), identity.peerId(), signer, start, random);
     long instance = random.nextLong();
     adapter = new ReplicationAdapter(vertx, bus, journal, failures, wallMillis, this::inTurn);
     gossip = new GossipEngine(
         options,
-        author,
+        writer,
         this,
         view -> new ReplicationEngine(
             identity.peerId(), instance | 1, givePerSecond, view, adapter, nanoTime.getAsLong()),
@@ -243,13 +243,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       gossip.configure(journal.options().rules());
       gossip.replication().open(journal, inventory);
       gossip.replication().copies().open(copies == null ? null : copies.unwrap());
-      inventory.logs().forEach(log -> author.observe(log.log()));
+      inventory.logs().forEach(log -> writer.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
     gossip.restore(before, lastUses(), wallMillis.getAsLong(), nanoTime.getAsLong());
     linger = new LingerTimer(context, node, options, gossip, nanoTime, this::inTurn);
-    var presenceStart = new RoleAnnouncer.Start(Role.GOSSIP, instance, nanoTime);
-    presence = new RoleAnnouncer(vertx, bus, presenceStart, message -> {
+    var announcerStart = new RoleAnnouncer.Start(Role.GOSSIP, instance, nanoTime);
+    announcer = new RoleAnnouncer(vertx, bus, announcerStart, message -> {
       long now = nanoTime.getAsLong();
       turn(
           () -> {
@@ -260,7 +260,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           },
           now);
     });
-    siblings = new SiblingLinks(bus, presence.instance(), gossip);
+    siblings = new SiblingLinks(bus, announcer.instance(), gossip);
     if (journal != null && journal.options().keepMillisMin() != Long.MAX_VALUE) {
       JournalOptions retention = journal.options();
       vertx.setPeriodic(journal.options().expiryIntervalMillis(), due -> {
@@ -275,7 +275,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       });
     }
     return (others == null ? Future.succeededFuture() : others.completion())
-        .compose(listening -> presence.begin());
+        .compose(listening -> announcer.begin());
   }
 
   @Override
@@ -286,7 +286,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       ended = true;
       timer.disarmAll();
       return Future.join(
-          presence.end(),
+          announcer.end(),
           workers.close(),
           adapter.whenSaved(),
           others == null ? Future.succeededFuture() : others.unregister());
@@ -338,7 +338,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       gossip.publish(
           command,
           wallMillis.getAsLong(),
-          published -> NodeBus.answer(message, published.writtenBy(presence.instance(), isStored)));
+          published ->
+              NodeBus.answer(message, published.writtenBy(announcer.instance(), isStored)));
       return null;
     }
     if (record instanceof HistoryMessage.AskKept asked) {
@@ -377,7 +378,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
             problem);
       }
       gossip.subscribe(asked, now);
-      return new RoleAnswer.Here(presence.instance(), now);
+      return new RoleAnswer.Here(announcer.instance(), now);
     }
     if (record instanceof Took took) {
       if (!gossip.taken(took, now)) {
@@ -409,7 +410,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         }
         NodeBus.answer(
             message,
-            isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(presence.instance(), now));
+            isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(announcer.instance(), now));
       });
       return null;
     }
@@ -481,11 +482,11 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   @Override
-  public void judge(Judge question, Answer<ValidationResult> answer) {
+  public void validate(Judge question, Answer<ValidationResult> answer) {
     long asked = nanoTime.getAsLong();
     bus.judge(question, options.validate().toMillis()).onComplete(done -> {
-      judging.add(nanoTime.getAsLong() - asked);
-      later(answer, ruling(done, question.topic()));
+      validationTimes.add(nanoTime.getAsLong() - asked);
+      later(answer, toResult(done, question.topic()));
     });
   }
 
@@ -502,7 +503,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   @Override
   public void accepted(Batch batch) {
-    String wrong = clocks.compare(batch, wallMillis.getAsLong());
+    String wrong = clockSkew.compare(batch, wallMillis.getAsLong());
     if (wrong != null) {
       LOG.warn("{}: {}", node, wrong);
     }
@@ -545,7 +546,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   /** Maps a validator's reply, or its failure, to a result. */
-  private ValidationResult ruling(AsyncResult<Judgement> answer, String topic) {
+  private ValidationResult toResult(AsyncResult<Judgement> answer, String topic) {
     if (answer.succeeded()) {
       return switch (answer.result()) {
         case ACCEPT -> ValidationResult.ACCEPT;
@@ -556,7 +557,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     if (answer.cause() instanceof ReplyException failure) {
       return switch (failure.failureType()) {
         case NO_HANDLERS ->
-          options.form().needsJudgement(topic)
+          options.form().needsValidation(topic)
               ? ValidationResult.UNJUDGED
               : ValidationResult.ACCEPT;
         case TIMEOUT -> ValidationResult.EXPIRED;
@@ -598,7 +599,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     gauges.put("disk_failing", disk == null || disk.trouble().isEmpty() ? 0L : 1L);
     counters.put("disk_dropped", disk == null ? 0 : disk.dropped());
     counters.put("disk_damaged_bytes", disk == null ? 0 : disk.damaged());
-    judging.into(counters);
+    validationTimes.into(counters);
     counters.put("unknown", servers.unknownCount());
     counters.put("bus_refused", bus.refusedCount());
     counters.put("refused_in_flight", servers.refusedCount());

@@ -16,15 +16,15 @@ final class ItemDeduplicator {
   /** Items that are remembered; the oldest is evicted first. */
   static final int KNOWN_MAX = 131_072;
 
-  private final ItemFormat form;
+  private final ItemFormat format;
 
   // The links that have sent an item that no author has vouched for. With an empty list, the item
   // may have been forwarded.
   private final Map<ItemKey, List<GossipLink>> known = new BoundedMap<>(KNOWN_MAX);
   private final Map<ItemKey, List<GossipLink>> candidates = new HashMap<>();
 
-  ItemDeduplicator(ItemFormat form) {
-    this.form = form;
+  ItemDeduplicator(ItemFormat format) {
+    this.format = format;
   }
 
   /**
@@ -32,13 +32,13 @@ final class ItemDeduplicator {
    * for it, and peers may get it from then on.
    */
   CachedBatch.Use use(Batch batch) {
-    if (!form.isItem(batch.topic())) {
+    if (!format.isItem(batch.topic())) {
       return CachedBatch.Use.ALL;
     }
     boolean news = false;
     boolean vouched = false;
     for (Bytes body : batch.messages()) {
-      List<GossipLink> senders = known.put(form.published(batch.topic(), body).key(), List.of());
+      List<GossipLink> senders = known.put(format.published(batch.topic(), body).key(), List.of());
       news |= senders == null;
       vouched |= senders != null && !senders.isEmpty();
     }
@@ -52,10 +52,10 @@ final class ItemDeduplicator {
    * The links that have sent this batch's item, and so don't need it, if it is not validated yet.
    */
   List<GossipLink> senders(Batch batch) {
-    if (!form.isItem(batch.topic()) || batch.count() > 1) {
+    if (!format.isItem(batch.topic()) || batch.count() > 1) {
       return List.of();
     }
-    ItemKey key = form.published(batch.topic(), batch.messages().get(0)).key();
+    ItemKey key = format.published(batch.topic(), batch.messages().get(0)).key();
     return candidates.getOrDefault(key, known.getOrDefault(key, List.of()));
   }
 
@@ -82,11 +82,11 @@ final class ItemDeduplicator {
   }
 
   /** Records the validation result; returns the links that have sent the item. */
-  List<GossipLink> decided(ItemKey key, ValidationResult ruling) {
+  List<GossipLink> decided(ItemKey key, ValidationResult result) {
     List<GossipLink> holders = candidates.remove(key);
     List<GossipLink> senders = holders == null ? List.of() : holders;
-    if (ruling != ValidationResult.IGNORE && ruling != ValidationResult.EXPIRED) {
-      known.putIfAbsent(key, ruling == ValidationResult.UNJUDGED ? senders : List.of());
+    if (result != ValidationResult.IGNORE && result != ValidationResult.EXPIRED) {
+      known.putIfAbsent(key, result == ValidationResult.UNJUDGED ? senders : List.of());
     }
     return senders;
   }

@@ -34,7 +34,7 @@ public enum ItemFormat {
     }
 
     @Override
-    boolean needsJudgement(String topic) {
+    boolean needsValidation(String topic) {
       return false;
     }
 
@@ -49,15 +49,15 @@ public enum ItemFormat {
     PlainItem received(WireMessage message) {
       if (message instanceof UnconfirmedTransaction one) {
         Bytes body = one.transaction();
-        boolean genuine = one.id().equals(TopicMessage.transactionId(body));
+        boolean hasValidId = one.id().equals(TopicMessage.transactionId(body));
         ItemKey key = ItemKey.of(TopicMessage.TRANSACTIONS, body);
-        return new PlainItem(TopicMessage.TRANSACTIONS, key, body, message, genuine);
+        return new PlainItem(TopicMessage.TRANSACTIONS, key, body, message, hasValidId);
       }
       if (message instanceof UnconfirmedSolution one) {
         Bytes body = one.solution();
-        boolean genuine = one.id() == TopicMessage.solutionId(body);
+        boolean hasValidId = one.id() == TopicMessage.solutionId(body);
         ItemKey key = ItemKey.of(TopicMessage.SOLUTIONS, body);
-        return new PlainItem(TopicMessage.SOLUTIONS, key, body, message, genuine);
+        return new PlainItem(TopicMessage.SOLUTIONS, key, body, message, hasValidId);
       }
       return null;
     }
@@ -84,7 +84,7 @@ public enum ItemFormat {
     }
 
     @Override
-    boolean needsJudgement(String topic) {
+    boolean needsValidation(String topic) {
       return isItem(topic);
     }
 
@@ -116,7 +116,7 @@ public enum ItemFormat {
   abstract String problem(String topic, List<Bytes> messages);
 
   /** Whether messages of this topic may be forwarded only after validation. */
-  abstract boolean needsJudgement(String topic);
+  abstract boolean needsValidation(String topic);
 
   /** An item that an application of this node publishes. */
   abstract PlainItem published(String topic, Bytes body);

@@ -8,7 +8,7 @@ import io.fencewire.protocol.wire.WireMessage;
  *
  * @param body what applications see
  * @param message how it travels
- * @param genuine whether the id declared in the message is that of the body; true where no node can
+ * @param hasValidId whether the id declared in the message is that of the body; true where no node can
  *     tell
  */
-record PlainItem(String topic, ItemKey key, Bytes body, WireMessage message, boolean genuine) {}
+record PlainItem(String topic, ItemKey key, Bytes body, WireMessage message, boolean hasValidId) {}

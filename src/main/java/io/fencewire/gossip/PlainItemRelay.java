@@ -11,12 +11,12 @@ import java.util.List;
  * items belong to no log. So valid ones are written into one of ours, and forwarded from there.
  */
 final class PlainItemRelay {
-  private final ItemFormat form;
+  private final ItemFormat format;
   private final PeerId self;
   private final GossipPort port;
   private final ItemDeduplicator items;
   private final PublishPipeline publishing;
-  private final GossipCounters tally;
+  private final GossipCounters counters;
   private final long startedAt;
   private final long startedAtWall;
 
@@ -26,59 +26,60 @@ final class PlainItemRelay {
    * @param wall the wall clock, in milliseconds since 1970
    */
   PlainItemRelay(
-      ItemFormat form,
+      ItemFormat format,
       PeerId self,
       GossipPort port,
       ItemDeduplicator items,
       PublishPipeline publishing,
-      GossipCounters tally,
+      GossipCounters counters,
       long wall,
       long now) {
-    this.form = form;
+    this.format = format;
     this.self = self;
     this.port = port;
     this.items = items;
     this.publishing = publishing;
-    this.tally = tally;
+    this.counters = counters;
     this.startedAtWall = wall;
     this.startedAt = now;
   }
 
   /** Handles a message that is no batch and no control message. */
   void came(GossipLink link, WireMessage message) {
-    PlainItem item = form.received(message);
-    tally.add(GossipCounter.RECEIVED);
+    PlainItem item = format.received(message);
+    counters.add(GossipCounter.RECEIVED);
     if (item == null) {
-      tally.add(GossipCounter.UNFIT);
-    } else if (!item.genuine()) {
-      tally.add(GossipCounter.FORGED);
+      counters.add(GossipCounter.UNFIT);
+    } else if (!item.hasValidId()) {
+      counters.add(GossipCounter.FORGED);
     } else if (items.isKnown(item.key())) {
-      tally.add(GossipCounter.DUPLICATES);
+      counters.add(GossipCounter.DUPLICATES);
       items.alsoFrom(item.key(), link);
     } else {
       items.propose(item.key(), link);
       link.judging(item.body().size());
       LogId nobody = new LogId(link.peer() == null ? self : link.peer(), 0);
       Judge question = new Judge(item.topic(), List.of(item.body()), nobody, 1, 0, link.peer());
-      port.judge(question, (ruling, then) -> decide(item, ruling, then));
+      port.validate(question, (result, then) -> decide(item, result, then));
     }
   }
 
-  private void decide(PlainItem item, ValidationResult ruling, long now) {
+  private void decide(PlainItem item, ValidationResult result, long now) {
     boolean known = items.isSettled(item.key()); // it has come in another node's log meanwhile
-    boolean good = ruling == ValidationResult.ACCEPT || ruling == ValidationResult.UNJUDGED;
+    boolean good = result == ValidationResult.ACCEPT || result == ValidationResult.UNJUDGED;
     boolean fits = !good || publishing.mayRelay(now); // else it may come again, or by another node
-    List<GossipLink> holders = items.decided(item.key(), fits ? ruling : ValidationResult.IGNORE);
+    List<GossipLink> holders = items.decided(item.key(), fits ? result : ValidationResult.IGNORE);
     holders.stream().limit(1).forEach(first -> first.judging(-item.body().size()));
     if (known) {
-      tally.add(GossipCounter.DUPLICATES);
+      counters.add(GossipCounter.DUPLICATES);
     } else if (good && fits) {
       CachedBatch.Use use =
-          ruling == ValidationResult.ACCEPT ? CachedBatch.Use.ALL : CachedBatch.Use.SUBSCRIBERS;
+          result == ValidationResult.ACCEPT ? CachedBatch.Use.ALL : CachedBatch.Use.SUBSCRIBERS;
       long time = startedAtWall + (now - startedAt) / 1_000_000; // the item has none
       publishing.relay(item, holders, use, time, now);
     } else {
-      tally.add(ruling == ValidationResult.REJECT ? GossipCounter.REJECTED : GossipCounter.IGNORED);
+      counters.add(
+          result == ValidationResult.REJECT ? GossipCounter.REJECTED : GossipCounter.IGNORED);
     }
   }
 }

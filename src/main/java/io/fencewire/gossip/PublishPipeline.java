@@ -26,15 +26,15 @@ final class PublishPipeline {
   /** When no peer has asked for a message this long after it was announced, none wants it. */
   static final long UNWANTED_NANOS = 2_000_000_000L;
 
-  private final ItemFormat form;
-  private final BatchWriter author;
+  private final ItemFormat format;
+  private final BatchWriter writer;
   private final GossipPort port;
   private final LogRegistry logs;
-  private final BatchCache journal;
+  private final BatchCache cache;
   private final ItemDeduplicator items;
   private final Collection<GossipLink> links;
-  private final TopicUsageTracker interest;
-  private final GossipCounters tally;
+  private final TopicUsageTracker usage;
+  private final GossipCounters counters;
   private final Set<String> writing = new LinkedHashSet<>();
 
   // Our rate limit: a little below what peers treat as a flood.
@@ -50,24 +50,24 @@ final class PublishPipeline {
   private long givenAt;
 
   PublishPipeline(
-      ItemFormat form,
-      BatchWriter author,
+      ItemFormat format,
+      BatchWriter writer,
       GossipPort port,
       LogRegistry logs,
-      BatchCache journal,
+      BatchCache cache,
       ItemDeduplicator items,
       Collection<GossipLink> links,
-      TopicUsageTracker interest,
-      GossipCounters tally) {
-    this.form = form;
-    this.author = author;
+      TopicUsageTracker usage,
+      GossipCounters counters) {
+    this.format = format;
+    this.writer = writer;
     this.port = port;
     this.logs = logs;
-    this.journal = journal;
+    this.cache = cache;
     this.items = items;
     this.links = links;
-    this.interest = interest;
-    this.tally = tally;
+    this.usage = usage;
+    this.counters = counters;
   }
 
   /**
@@ -78,13 +78,13 @@ final class PublishPipeline {
    */
   void publish(Publish command, String obstacle, long time, Consumer<Published> answer) {
     String problem =
-        obstacle.isEmpty() ? form.problem(command.topic(), command.messages()) : obstacle;
-    Draft draft = problem.isEmpty() ? author.draft(command, time, answer) : null;
+        obstacle.isEmpty() ? format.problem(command.topic(), command.messages()) : obstacle;
+    Draft draft = problem.isEmpty() ? writer.draft(command, time, answer) : null;
     int all = command.messages().size();
     if (draft == null) {
-      tally.add(GossipCounter.UNPUBLISHED, all);
+      counters.add(GossipCounter.UNPUBLISHED, all);
       answer.accept(new Published(
-          new LogId(author.self(), 0),
+          new LogId(writer.self(), 0),
           Collections.nCopies(all, 0L),
           problem.isEmpty()
               ? "the publish queue is full (" + (BatchWriter.WAITING_MAX >> 20)
@@ -93,27 +93,27 @@ final class PublishPipeline {
           null));
       return;
     }
-    judge(command, 0, all, time, ruling -> {
+    validate(command, 0, all, time, result -> {
       boolean clear =
-          ruling == ValidationResult.ACCEPT || ruling == ValidationResult.UNJUDGED || all == 1;
+          result == ValidationResult.ACCEPT || result == ValidationResult.UNJUDGED || all == 1;
       for (int i = 0; i < all; i++) {
         int index = i;
         if (clear) {
-          draft.judged(index, ruling);
+          draft.validated(index, result);
         } else { // not all of them need be bad
-          judge(command, index, index + 1, time, single -> draft.judged(index, single));
+          validate(command, index, index + 1, time, single -> draft.validated(index, single));
         }
       }
     });
   }
 
-  private void judge(
+  private void validate(
       Publish command, int from, int to, long time, Consumer<ValidationResult> then) {
     List<Bytes> messages = command.messages().subList(from, to);
-    LogId log = author.log(command.topic());
+    LogId log = writer.log(command.topic());
     Judge question = new Judge(command.topic(), messages, log, 0, time, null);
-    port.judge(question, (ruling, now) -> {
-      then.accept(ruling);
+    port.validate(question, (result, now) -> {
+      then.accept(result);
       writing.add(command.topic());
     });
   }
@@ -127,14 +127,14 @@ final class PublishPipeline {
   void turn(int instances, long now) {
     for (String topic : List.copyOf(writing)) {
       boolean more = true;
-      while (more && hasRoom(now) && !own.isOver(now)) {
-        List<Batch> batches = author.next(topic, now);
+      while (more && hasCapacity(now) && !own.isOver(now)) {
+        List<Batch> batches = writer.next(topic, now);
         for (Batch batch : batches) {
-          interest.use(topic, now);
-          tally.add(GossipCounter.PUBLISHED, batch.count());
+          usage.use(topic, now);
+          counters.add(GossipCounter.PUBLISHED, batch.count());
           own.take(batch.cost() * (1 + instances), now); // they write in the same name
           List<GossipLink> senders = items.senders(batch); // before it counts as passed on
-          journal.accept(logs.ours(batch, now), batch, senders, items.use(batch), now);
+          cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now);
           links.forEach(link -> link.turn(now));
         }
         more = !batches.isEmpty();
@@ -158,8 +158,8 @@ final class PublishPipeline {
   }
 
   /** Whether the cache can take more of ours without evicting what no peer has got yet. */
-  private boolean hasRoom(long now) {
-    long half = journal.halfway();
+  private boolean hasCapacity(long now) {
+    long half = cache.halfway();
     boolean toPeers = links.stream().anyMatch(link -> !link.isOurs()); // instances can't lose it
     return links.isEmpty()
         || (links.stream().anyMatch(link -> !(toPeers && link.isOurs()) && !link.isBehind(half))
@@ -172,55 +172,55 @@ final class PublishPipeline {
    */
   private boolean isGiven(long position, long now) {
     long before = given;
-    CachedBatch next = journal.from(given);
+    CachedBatch next = cache.from(given);
     while (next != null && next.position() < position && !isUnheard(next)) {
-      next = journal.from(next.position() + 1);
+      next = cache.from(next.position() + 1);
     }
     given = next == null ? Math.max(given, position) : next.position();
     if (given > before) {
       givenAt = now;
     } else if (given < position && now - givenAt >= UNWANTED_NANOS) {
-      given = journal.end();
+      given = cache.end();
       givenAt = now;
     }
     return given >= position || links.stream().allMatch(link -> link.isOurs() || link.isPlain());
   }
 
   private boolean isUnheard(CachedBatch entry) {
-    return entry.log().id().author().equals(author.self())
+    return entry.log().id().author().equals(writer.self())
         && !entry.isHandedOver()
         && !entry.log().topic().startsWith(TopicMessage.OF_NODES); // no application waits for it
   }
 
   /** How many of our batches and queued publishes were not sent to any peer yet. */
   long unheard() {
-    long unheard = author.waiting();
-    CachedBatch next = journal.from(0);
+    long unheard = writer.waiting();
+    CachedBatch next = cache.from(0);
     while (next != null) {
       unheard += isUnheard(next) ? 1 : 0;
-      next = journal.from(next.position() + 1);
+      next = cache.from(next.position() + 1);
     }
     return unheard;
   }
 
   /** How many publishes wait for validation or capacity. */
   long waiting() {
-    return author.waiting();
+    return writer.waiting();
   }
 
   // Items of peers without extensions.
 
   /** Whether the rate limit allows one more item of such a peer. */
   boolean mayRelay(long now) {
-    return !author.signs() || !relayed.isOver(now);
+    return !writer.signs() || !relayed.isOver(now);
   }
 
   /** Writes an item of such a peer into a log of ours. */
   void relay(PlainItem item, List<GossipLink> holders, CachedBatch.Use use, long time, long now) {
-    for (Batch batch : author.write(item.topic(), List.of(item.body()), time)) {
+    for (Batch batch : writer.write(item.topic(), List.of(item.body()), time)) {
       relayed.take(batch.cost(), now);
       own.take(batch.cost(), now);
-      journal.accept(logs.ours(batch, now), batch, holders, use, now);
+      cache.accept(logs.ours(batch, now), batch, holders, use, now);
     }
   }
 }

@@ -23,7 +23,7 @@ final class SendWindow {
 
   private static final long BLOCKED_MAX_NANOS = 1_000_000_000L;
 
-  private final Map<Long, Flight> flying = new LinkedHashMap<>(); // by cache position
+  private final Map<Long, Flight> inFlight = new LinkedHashMap<>(); // by cache position
   private long sent;
   private long arrived;
   private long sentAt;
@@ -44,7 +44,7 @@ final class SendWindow {
 
   /** Resets the window: the server's count restarts. */
   void restart() {
-    flying.clear();
+    inFlight.clear();
     sent = 0;
     arrived = 0;
   }
@@ -60,12 +60,12 @@ final class SendWindow {
       sentAt = now;
     }
     sent += bytes;
-    flying.put(position, new Flight(sent, now));
+    inFlight.put(position, new Flight(sent, now));
   }
 
   /** Whether this batch is in flight, so that it need not be resent. */
   boolean isFlying(long position, long now) {
-    Flight flight = flying.get(position);
+    Flight flight = inFlight.get(position);
     return flight != null && now - flight.at <= FLIGHT_NANOS;
   }
 
@@ -73,7 +73,7 @@ final class SendWindow {
   void arrived(long bytes) {
     blockedNanos = BLOCKED_NANOS;
     arrived = bytes;
-    flying.values().removeIf(flight -> flight.sentBy <= arrived);
+    inFlight.values().removeIf(flight -> flight.sentBy <= arrived);
   }
 
   long arrived() {
@@ -83,7 +83,7 @@ final class SendWindow {
   /** Takes the server's count. Bytes that the bus has lost would otherwise fill the window forever. */
   void align(long queued, long written, long now) {
     if (now - sentAt > SETTLED_NANOS) {
-      flying.clear();
+      inFlight.clear();
       sent = queued;
       arrived = written;
     }
@@ -92,7 +92,7 @@ final class SendWindow {
   /** The server has not written these bytes. That shifts the totals of all later batches. */
   void refused(int bytes) {
     sent -= bytes;
-    flying.clear();
+    inFlight.clear();
   }
 
   /** Backs off: the server's queue was full. */

@@ -18,33 +18,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubscriptionRegistry {
   /** The poll interval while a log waits for an earlier one. */
-  private static final long LOOK_NANOS = 100_000_000L;
+  private static final long POLL_NANOS = 100_000_000L;
 
   private final LogRegistry logs;
-  private final BatchCache journal;
+  private final BatchCache cache;
   private final RepairScheduler repair;
-  private final JoinTracker joining;
-  private final TopicUsageTracker interest;
+  private final JoinTracker joinTracker;
+  private final TopicUsageTracker usage;
   private final GossipPort port;
   private final ReplicationEngine replication;
   private final Map<Long, LiveSubscription> all = new LinkedHashMap<>();
   private final Map<String, List<LiveSubscription>> byTopic = new HashMap<>();
-  private @Nullable Long lookAt;
+  private @Nullable Long pollAt;
 
   SubscriptionRegistry(
       LogRegistry logs,
-      BatchCache journal,
+      BatchCache cache,
       RepairScheduler repair,
-      JoinTracker joining,
-      TopicUsageTracker interest,
+      JoinTracker joinTracker,
+      TopicUsageTracker usage,
       GossipPort port,
       ReplicationEngine replication) {
     this.replication = replication;
     this.logs = logs;
-    this.journal = journal;
+    this.cache = cache;
     this.repair = repair;
-    this.joining = joining;
-    this.interest = interest;
+    this.joinTracker = joinTracker;
+    this.usage = usage;
     this.port = port;
   }
 
@@ -55,9 +55,9 @@ final class SubscriptionRegistry {
       return; // this command is stale, or a duplicate
     }
     unsubscribe(asked.id());
-    interest.use(asked.topic(), now);
+    usage.use(asked.topic(), now);
     LiveSubscription one = new LiveSubscription(
-        asked, journal, logs.of(asked.topic()), port, joining, replication, this::stored, now);
+        asked, cache, logs.of(asked.topic()), port, joinTracker, replication, this::stored, now);
     all.put(asked.id(), one);
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);
@@ -76,7 +76,7 @@ final class SubscriptionRegistry {
   void stored(LogId id) {
     LogState log = logs.get(id);
     if (log != null) {
-      journal.advanced(log);
+      cache.advanced(log);
     }
   }
 
@@ -122,12 +122,12 @@ final class SubscriptionRegistry {
   void turn(List<LogState> advanced, long now) {
     for (LogState log : advanced) {
       for (LiveSubscription one : byTopic.getOrDefault(log.topic(), List.of())) {
-        interest.use(log.topic(), now);
+        usage.use(log.topic(), now);
         readOn(one, log, now);
       }
     }
-    if (lookAt != null && now - lookAt >= 0) {
-      lookAt = null;
+    if (pollAt != null && now - pollAt >= 0) {
+      pollAt = null;
       all.values().stream().filter(LiveSubscription::isWaiting).toList().forEach(one -> {
         one.waits(false);
         readAll(one, now);
@@ -158,7 +158,7 @@ final class SubscriptionRegistry {
     LogState before = one.isFresh(log) ? null : logs.before(log);
     if (before != null && repair.isAwaited(before, log, now)) {
       one.waits(true);
-      lookAt = lookAt == null ? Long.valueOf(now + LOOK_NANOS) : lookAt;
+      pollAt = pollAt == null ? Long.valueOf(now + POLL_NANOS) : pollAt;
       return false;
     }
     return before == null || one.isAtEnd(before);
@@ -184,7 +184,7 @@ final class SubscriptionRegistry {
   /** When the next poll is due; null if no log waits. */
   @Nullable
   Long deadline() {
-    return lookAt;
+    return pollAt;
   }
 
   int size() {

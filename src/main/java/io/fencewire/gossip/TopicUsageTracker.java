@@ -55,7 +55,7 @@ final class TopicUsageTracker {
   }
 
   /** The retention class of a topic. */
-  RetentionClass row(String topic, long now) {
+  RetentionClass retention(String topic, long now) {
     RetentionClass ofRule = rules.retentionClass(topic);
     if (ofRule != null || rules.hasTable(topic)) {
       return ofRule != null ? ofRule : RetentionClass.WANTED;

@@ -15,31 +15,31 @@ import org.jspecify.annotations.Nullable;
  * valid batch goes into the {@link BatchCache}.
  */
 final class ValidationPipeline {
-  private final ItemFormat form;
+  private final ItemFormat format;
   private final BatchValidator validator;
   private final LogRegistry logs;
-  private final BatchCache journal;
+  private final BatchCache cache;
   private final ItemDeduplicator items;
-  private final GossipCounters tally;
-  private final SignatureQueue unchecked = new SignatureQueue();
+  private final GossipCounters counters;
+  private final SignatureQueue signatures = new SignatureQueue();
 
   // Any peer can forge a batch. So one id may have several candidates, and the real one does not
   // wait for the others.
   private final TreeMap<BatchId, List<Candidate>> candidates = new TreeMap<>();
 
   ValidationPipeline(
-      ItemFormat form,
+      ItemFormat format,
       BatchValidator validator,
       LogRegistry logs,
-      BatchCache journal,
+      BatchCache cache,
       ItemDeduplicator items,
-      GossipCounters tally) {
-    this.form = form;
+      GossipCounters counters) {
+    this.format = format;
     this.validator = validator;
     this.logs = logs;
-    this.journal = journal;
+    this.cache = cache;
     this.items = items;
-    this.tally = tally;
+    this.counters = counters;
   }
 
   /** A batch that is being validated, and the links that have sent it. */
@@ -67,11 +67,11 @@ final class ValidationPipeline {
     LogState log = logs.get(batch.log());
     Candidate known = known(batch);
     if (log != null && log.isMuted()) {
-      tally.add(GossipCounter.MUTED);
+      counters.add(GossipCounter.MUTED);
       return false;
     }
     if (known != null || (log != null && log.isSettled(batch.number()))) {
-      tally.add(GossipCounter.DUPLICATES);
+      counters.add(GossipCounter.DUPLICATES);
       CachedBatch entry = log == null ? null : log.held(batch.number());
       if (entry != null) {
         entry.alsoFrom(link);
@@ -84,9 +84,9 @@ final class ValidationPipeline {
     candidates.computeIfAbsent(candidate.id(), none -> new ArrayList<>(1)).add(candidate);
     link.judging(batch.size());
     if (link.isOurs()) {
-      judge(candidate, arrivals, now);
+      validate(candidate, arrivals, now);
     } else {
-      unchecked.add(link, batch.log().author(), () -> check(candidate, arrivals));
+      signatures.add(link, batch.log().author(), () -> check(candidate, arrivals));
     }
     return false;
   }
@@ -101,10 +101,10 @@ final class ValidationPipeline {
   }
 
   private void check(Candidate candidate, Arrivals arrivals) {
-    validator.verify(candidate.batch, (genuine, now) -> {
-      unchecked.done();
-      if (genuine) {
-        judge(candidate, arrivals, now);
+    validator.verify(candidate.batch, (isSigned, now) -> {
+      signatures.done();
+      if (isSigned) {
+        validate(candidate, arrivals, now);
       } else {
         withdraw(candidate);
         arrivals.isForged(candidate.first(), candidate.batch, now);
@@ -112,52 +112,52 @@ final class ValidationPipeline {
     });
   }
 
-  private void judge(Candidate candidate, Arrivals arrivals, long now) {
+  private void validate(Candidate candidate, Arrivals arrivals, long now) {
     LogState log = logOf(candidate, now);
     if (log == null) {
       withdraw(candidate);
       return;
     }
     arrivals.isNew(candidate.first(), candidate.batch, log, now);
-    if (candidate.first().isOurs() && !form.needsJudgement(log.topic())) {
+    if (candidate.first().isOurs() && !format.needsValidation(log.topic())) {
       decide(
           candidate,
           ValidationResult.ACCEPT,
           now); // the other instance has validated it for all of us
     } else {
-      validator.judge(
+      validator.validate(
           candidate.batch,
           candidate.first().peer(),
-          (ruling, then) -> decide(candidate, ruling, then),
+          (result, then) -> decide(candidate, result, then),
           now);
     }
   }
 
-  private void decide(Candidate candidate, ValidationResult ruling, long now) {
+  private void decide(Candidate candidate, ValidationResult result, long now) {
     Batch batch = candidate.batch;
     withdraw(candidate);
     LogState log = logOf(candidate, now);
     if (log == null || log.isSettled(batch.number())) {
       return; // another batch of this number was quicker
     }
-    switch (ruling) {
-      case ACCEPT -> journal.accept(log, batch, candidate.holders, items.use(batch), now);
+    switch (result) {
+      case ACCEPT -> cache.accept(log, batch, candidate.holders, items.use(batch), now);
       case UNJUDGED ->
-        journal.accept(log, batch, candidate.holders, CachedBatch.Use.SUBSCRIBERS, now);
+        cache.accept(log, batch, candidate.holders, CachedBatch.Use.SUBSCRIBERS, now);
       case REJECT -> {
-        tally.add(GossipCounter.REJECTED);
-        journal.refuse(log, batch, true);
+        counters.add(GossipCounter.REJECTED);
+        cache.refuse(log, batch, true);
       }
       case IGNORE -> {
-        tally.add(GossipCounter.IGNORED);
-        journal.refuse(log, batch, false);
+        counters.add(GossipCounter.IGNORED);
+        cache.refuse(log, batch, false);
       }
       case EXPIRED -> {
-        tally.add(GossipCounter.UNJUDGED);
+        counters.add(GossipCounter.UNJUDGED);
         log.lose(batch);
       }
     }
-    journal.advanced(log);
+    cache.advanced(log);
   }
 
   /** The log of a correctly signed batch; null if the topic differs, or the batch may be stale. */
@@ -168,7 +168,7 @@ final class ValidationPipeline {
       return known.topic().equals(batch.topic()) ? known : null;
     }
     if (logs.mayHaveForgotten(batch, now)) {
-      tally.add(GossipCounter.STALE);
+      counters.add(GossipCounter.STALE);
       return null;
     }
     PeerId introducer = candidate.first().peer();
@@ -183,7 +183,7 @@ final class ValidationPipeline {
 
   /** Ends the turn: starts signature checks up to the concurrency limit. */
   void turn() {
-    unchecked.turn();
+    signatures.turn();
   }
 
   /** Whether a batch of this log and number is being validated. */
@@ -193,7 +193,7 @@ final class ValidationPipeline {
 
   /** The number of the first batch from this one on that is being validated, or null. */
   @Nullable
-  Long firstJudged(LogId log, long from) {
+  Long firstValidating(LogId log, long from) {
     Map.Entry<BatchId, List<Candidate>> next = candidates.ceilingEntry(new BatchId(log, from));
     return next == null || !next.getKey().log().equals(log)
         ? null

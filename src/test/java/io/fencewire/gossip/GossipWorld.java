@@ -599,7 +599,7 @@ final class GossipWorld {
     }
 
     @Override
-    public void judge(Judge question, Answer<ValidationResult> answer) {
+    public void validate(Judge question, Answer<ValidationResult> answer) {
       after(judgingNanos, () -> turn(() -> answer.take(validator.apply(question), now)));
     }
 
