@@ -159,7 +159,7 @@ class RegistrationRepairTest {
 
   private static List<String> lost(LoggedWarnings log) {
     return log.lines().stream()
-        .filter(line -> line.startsWith("the cluster had lost"))
+        .filter(line -> line.startsWith("Restored lost event-bus registrations"))
         .toList();
   }
 

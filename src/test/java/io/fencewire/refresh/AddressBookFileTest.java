@@ -222,7 +222,7 @@ class AddressBookFileTest {
   @Test
   void aFileFarTooLargeIsNotReadIntoMemory() throws IOException {
     Files.write(path, new byte[(int) AddressBookFile.BYTES_MAX + 1]);
-    assertThat(file.load().problem()).contains("more than " + AddressBookFile.BYTES_MAX + " bytes");
+    assertThat(file.load().problem()).contains("limit of " + AddressBookFile.BYTES_MAX + " bytes");
   }
 
   @Test

@@ -58,6 +58,6 @@ class AddressBookSaverTest {
     Files.delete(inTheWay);
     await(saver.close(3));
     assertThat(file.load().entries()).hasSize(1);
-    assertThat(said.list).last().asString().contains("written again");
+    assertThat(said.list).last().asString().contains("after earlier failures");
   }
 }

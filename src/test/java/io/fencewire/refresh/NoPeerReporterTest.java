@@ -77,7 +77,7 @@ class NoPeerReporterTest {
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse("192.0.2.7:4130"), CloseReason.HANDSHAKE_TIMEOUT, "");
     assertThat(isolation.explain(0, NoPeerReporter.TIMEOUT_NANOS))
-        .startsWith(NO_PEER + "192.0.2.7:4130: it accepts connections and does not finish the")
+        .startsWith(NO_PEER + "192.0.2.7:4130: connected, but the handshake timed out")
         .endsWith("the path drops large packets: try a smaller MTU");
   }
 
