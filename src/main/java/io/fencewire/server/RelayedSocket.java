@@ -14,58 +14,58 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that is none: what is written here runs through another peer, which can't read it. It
- * belongs to one connection for its whole life.
+ * A socket over a relay circuit, with end-to-end TLS so that the relay can't read it. It belongs to
+ * one connection for its whole life.
  */
-final class RelayedSocket implements SocketPort, TlsPipe.Ends {
+final class RelayedSocket implements SocketPort, TlsPipe.Listener {
   private final SocketEvents events;
   private final TimerSet<RelayedSocket> timers;
   private final Context context;
-  private final RelayCircuit passage;
-  private final Consumer<RelayedSocket> gone;
+  private final RelayCircuit circuit;
+  private final Consumer<RelayedSocket> onClosed;
   private final TlsPipe tls;
   private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
 
   /**
-   * A socket over a passage that is open.
+   * A socket over an open circuit.
    *
    * @param engine for the TLS between the two ends
-   * @param gone is told when it has ended
+   * @param onClosed is called when it has closed
    */
   RelayedSocket(
       SocketEvents events,
       TimerSet<RelayedSocket> timers,
       Context context,
-      RelayCircuit passage,
+      RelayCircuit circuit,
       SSLEngine engine,
       HandshakeWorkers workers,
-      Consumer<RelayedSocket> gone) {
+      Consumer<RelayedSocket> onClosed) {
     this.events = events;
     this.timers = timers;
     this.context = context;
-    this.passage = passage;
-    this.gone = gone;
+    this.circuit = circuit;
+    this.onClosed = onClosed;
     this.tls = new TlsPipe(engine, workers, this);
   }
 
-  /** Bytes may flow. */
+  /** Starts reading, and the TLS handshake. */
   void begin() {
-    passage.from().exceptionHandler(problem -> inTurn(() -> end(problem)));
-    passage.from().endHandler(end -> inTurn(() -> end(null)));
-    passage.from().handler(bytes -> inTurn(() -> tls.received(bytes)));
+    circuit.from().exceptionHandler(problem -> runIfOpen(() -> end(problem)));
+    circuit.from().endHandler(end -> runIfOpen(() -> end(null)));
+    circuit.from().handler(bytes -> runIfOpen(() -> tls.received(bytes)));
     tls.begin();
   }
 
-  /** It was dialled, and is there. */
+  /** Reports that a dialled socket is open. */
   void opened() {
     if (connection != null && !ended) {
       events.opened(connection);
     }
   }
 
-  private void inTurn(Runnable event) {
+  private void runIfOpen(Runnable event) {
     context.runOnContext(turn -> {
       if (!ended) {
         event.run();
@@ -75,8 +75,8 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
 
   private void end(@Nullable Throwable problem) {
     ended = true;
-    gone.accept(this);
-    passage.cut().run();
+    onClosed.accept(this);
+    circuit.cut().run();
     if (connection != null) {
       Throwable first = failure == null ? problem : failure;
       events.closed(
@@ -87,19 +87,19 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
   }
 
   @Override
-  public void sealed(Buffer bytes, Runnable left) {
-    passage
+  public void encrypted(Buffer bytes, Runnable onWritten) {
+    circuit
         .to()
         .write(bytes)
-        .onSuccess(written -> inTurn(left))
-        .onFailure(problem -> inTurn(() -> {
-          // Input is read on. Its end, or the stall timeout, closes the connection.
+        .onSuccess(written -> runIfOpen(onWritten))
+        .onFailure(problem -> runIfOpen(() -> {
+          // Reading continues. Its end, or the stall timeout, closes the connection.
           failure = failure == null ? problem : failure;
         }));
   }
 
   @Override
-  public void opened(byte[] bytes) {
+  public void decrypted(byte[] bytes) {
     if (connection != null) {
       events.received(connection, bytes);
     }
@@ -108,7 +108,7 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
   @Override
   public void failed(Throwable problem) {
     failure = problem;
-    inTurn(() -> end(problem));
+    runIfOpen(() -> end(problem));
   }
 
   @Override
@@ -125,20 +125,20 @@ final class RelayedSocket implements SocketPort, TlsPipe.Ends {
 
   @Override
   public void pause() {
-    passage.from().pause();
+    circuit.from().pause();
   }
 
   @Override
   public void resume() {
-    passage.from().resume();
+    circuit.from().resume();
   }
 
   @Override
   public void close() {
     if (!ended) {
       ended = true;
-      gone.accept(this);
-      passage.cut().run();
+      onClosed.accept(this);
+      circuit.cut().run();
     }
   }
 

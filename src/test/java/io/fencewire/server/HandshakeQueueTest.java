@@ -69,7 +69,7 @@ class HandshakeQueueTest {
     ConnectAnswer dialled =
         await(ask(new ServerCommand.Connect(elsewhere, deadline), ConnectAnswer.class));
     assertThat(dialled.refusal()).isEqualTo(CloseReason.PENDING_FULL);
-    assertThat(dialled.detail()).isEqualTo("128 steps of handshakes are under way");
+    assertThat(dialled.detail()).isEqualTo("the handshake queue is full; its limit is 128 steps");
     awaitRefused(2);
 
     allButOneAreAnswered(HANDSHAKE, hello);

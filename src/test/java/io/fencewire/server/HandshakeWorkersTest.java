@@ -61,7 +61,7 @@ class HandshakeWorkersTest {
       }
     });
     assertThatThrownBy(() -> await(refused.future()))
-        .hasStackTraceContaining("128 steps of handshakes are under way");
+        .hasStackTraceContaining("the handshake queue is full; its limit is 128 steps");
     assertThat(begun).hasValue(0);
 
     release.countDown();

@@ -17,9 +17,9 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLException;
 
 /**
- * What a JVM loads and compiles for its first handshakes, loaded and compiled before there are any,
- * and not on an event loop: the first engine of TLS alone would keep that for 10 ms. It also shows,
- * before a peer is let in, that the key and this Java platform can do what they must.
+ * Loads and compiles the handshake code before the first peer connects, off the event loop: the
+ * first TLS engine alone would block it for 10 ms. It also checks that the key and this Java platform
+ * work.
  */
 public final class HandshakeWarmUp {
   /** After so many, one takes a third of a millisecond at the most. */
@@ -28,13 +28,13 @@ public final class HandshakeWarmUp {
   private static final int HANDSHAKES = 2;
 
   /**
-   * The JVM puts its quick code for AES-GCM in place after so many records of such a size. Until
-   * then a full one keeps the event loop 25 times as long, and 80 MiB go by before it is quick.
+   * After so many records the JVM switches to its fast AES-GCM code. Until then a full record takes
+   * 25 times as long, and without a warm-up that lasts for 80 MiB.
    */
   private static final int RECORDS = 8_000;
 
   private static final int RECORD_BYTES = 1024;
-  private static final AtomicBoolean SEALED = new AtomicBoolean();
+  private static final AtomicBoolean RECORDS_DONE = new AtomicBoolean();
 
   private HandshakeWarmUp() {}
 
@@ -48,7 +48,7 @@ public final class HandshakeWarmUp {
     }
   }
 
-  /** Shakes hands with itself over TLS, in memory; answers with the identity that was proven. */
+  /** Runs TLS handshakes with itself, in memory. Returns the authenticated identity. */
   public static PeerId of(TlsIdentity identity) throws SSLException {
     PeerId proven = shakeHands(identity);
     for (int i = 1; i < HANDSHAKES; i++) {
@@ -57,9 +57,9 @@ public final class HandshakeWarmUp {
     return proven;
   }
 
-  /** Seals what streams over TLS will need; once in the life of a JVM, for a tenth of a second. */
+  /** Warms up record encryption. Runs once per JVM, for a tenth of a second. */
   public static void ofRecords() {
-    if (SEALED.getAndSet(true)) {
+    if (RECORDS_DONE.getAndSet(true)) {
       return;
     }
     try {
@@ -82,9 +82,9 @@ public final class HandshakeWarmUp {
     EmbeddedChannel near = new EmbeddedChannel(dialer);
     EmbeddedChannel far = new EmbeddedChannel(listener);
     try {
-      near.writeOutbound(Unpooled.wrappedBuffer(new byte[1])); // goes when they have shaken hands
+      near.writeOutbound(Unpooled.wrappedBuffer(new byte[1])); // starts the handshake
       while (pass(near, far) + pass(far, near) > 0) {
-        // what each of them says is heard by the other
+        // until neither has output
       }
       return TlsIdentity.peerOf(listener.engine().getSession());
     } finally {

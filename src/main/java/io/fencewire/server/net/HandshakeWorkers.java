@@ -14,21 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the costly steps of handshakes, those of TLS and our own signatures, on a few threads that
- * all servers of a Vert.x share. The steps of one server that wait for a thread are bounded. A step
- * that finds no room is refused, and its connection ends.
+ * Runs the costly steps of handshakes (TLS and our own signatures) on a small thread pool that all
+ * servers of a Vert.x share. Each server's queue is bounded. If it is full, the step is rejected and
+ * its connection is closed.
  *
- * <p>Behind each step of TLS there is a small one on the event loop. A few of them would do no
- * harm, but those of a crowd add up: so few steps begin in one turn.
+ * <p>Each TLS step is followed by a small one on the event loop. Those add up when many peers
+ * connect, so only a few steps start per event loop iteration.
  */
 public final class HandshakeWorkers implements Executor {
-  /** Steps of one server under way; a handshake has one at a time. */
+  /** Queued and running steps per server. A handshake has one at a time. */
   public static final int STEPS_MAX = 128;
 
-  /** Steps of TLS that begin in one turn of a server's event loop. */
+  /** TLS steps that start in one iteration of a server's event loop. */
   public static final int STEPS_PER_TURN = 4;
 
-  /** The threads go by this name. */
+  /** The name of the thread pool. */
   public static final String POOL = "fencewire-handshakes";
 
   /** Few, so that handshakes never take all processors away from connected peers. */
@@ -48,18 +48,15 @@ public final class HandshakeWorkers implements Executor {
     this.threads = context.owner().createSharedWorkerExecutor(POOL, THREADS);
   }
 
-  /**
-   * Does a step; the future fails with a {@link RejectedExecutionException} if there is no room.
-   */
+  /** Runs a step. Fails with a {@link RejectedExecutionException} if the queue is full. */
   public <T> Future<T> call(Callable<T> step) {
     return take() ? begin(step) : Future.failedFuture(full());
   }
 
   /**
-   * Does a step of TLS, which tells by itself how it ended; in this turn of the event loop or a
-   * later one.
+   * Starts a TLS step, in this event loop iteration or a later one. The step reports its own result.
    *
-   * @throws RejectedExecutionException if there is no room
+   * @throws RejectedExecutionException if the queue is full
    */
   @Override
   public void execute(Runnable step) {
@@ -68,6 +65,17 @@ public final class HandshakeWorkers implements Executor {
     }
     waiting.add(step);
     beginSome();
+  }
+
+  /** Like {@link #execute(Runnable)}, and afterwards runs {@code next} on the server's context. */
+  void execute(Runnable step, Runnable next) {
+    execute(() -> {
+      try {
+        step.run();
+      } finally {
+        context.runOnContext(turn -> next.run());
+      }
+    });
   }
 
   private void beginSome() {
@@ -86,7 +94,7 @@ public final class HandshakeWorkers implements Executor {
     }
   }
 
-  /** A timer that was set in one turn fires in a later one. */
+  /** Called by a timer, because a timer never fires in the iteration that set it. */
   private void nextTurn() {
     begun = 0;
     beginSome();
@@ -109,6 +117,7 @@ public final class HandshakeWorkers implements Executor {
   }
 
   private static RejectedExecutionException full() {
-    return new RejectedExecutionException(STEPS_MAX + " steps of handshakes are under way");
+    return new RejectedExecutionException(
+        "the handshake queue is full; its limit is " + STEPS_MAX + " steps");
   }
 }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,11 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts TLS below one socket. That happens in the turn in which the socket is there, before a byte
- * of it is read: so admission comes before the first costly step, and the deadline of the handshake
- * counts for TLS too. What is written meanwhile waits for the TLS handshake to end.
+ * TLS on one Netty pipeline: a socket's, or a {@link TlsPipe}'s. A socket gets it before its first
+ * byte is read. So admission comes before the first costly step, and the handshake timeout covers
+ * TLS too. Writes wait until the TLS handshake is done.
  *
- * <p>The one place that reaches below Vert.x: its own TLS shows a socket only after the handshake.
+ * <p>Vert.x's own TLS can't do this: it shows a socket only after the handshake.
  */
 public final class TlsLayer {
   private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
@@ -50,40 +51,63 @@ public final class TlsLayer {
   }
 
   /**
-   * Netty's, but a handshake that ends in an unexpected exception is over at once, and what fails
-   * when this is out of the pipeline is not logged. A peer that makes new keys again and again is
-   * cut off: that costs processor time, and no budget above sees it.
+   * Adds TLS at the front of a pipeline.
+   *
+   * @param steps runs key agreement and signature checks, which must stay off the event loop
+   * @param end is called if the handshake fails or the peer exceeds a limit
+   */
+  static TlsLayer install(
+      ChannelPipeline pipeline, SSLEngine engine, Executor steps, Consumer<Throwable> end) {
+    Handler handler = new Handler(engine, steps, end);
+    handler.setHandshakeTimeoutMillis(0); // the connection's handshake timeout covers it
+    TlsLayer layer = new TlsLayer(handler);
+    handler.handshakeFuture().addListener(done -> {
+      Throwable problem = done.isSuccess() ? layer.learnPeer() : done.cause();
+      if (problem != null) {
+        end.accept(problem);
+      }
+    });
+    pipeline.addFirst("records", handler.plaintextObserver());
+    pipeline.addFirst("tls", handler);
+    pipeline.addFirst("first byte", new TransportDetector(end));
+    return layer;
+  }
+
+  /**
+   * Netty's handler, with three changes. An unexpected exception ends the handshake at once. A
+   * failure after removal from the pipeline is not logged. A peer that keeps updating its keys is
+   * disconnected: that costs CPU time, and the rate limits above don't see it.
    */
   private static final class Handler extends SslHandler {
-    /** How many records may bring no byte. */
+    /** How many records may be empty, such as key updates. */
     private static final int EMPTY_MAX = 16;
 
-    /** After so many records one more may. */
+    /** One more empty record is allowed for every so many records. */
     private static final int RECORDS_PER_EMPTY = 65_536;
 
     private final Consumer<Throwable> end;
     private long records;
     private long empty;
-    private boolean brought;
+    private boolean hadPlaintext;
     private boolean over;
 
-    private Handler(SSLEngine engine, HandshakeWorkers workers, Consumer<Throwable> end) {
-      super(engine, workers);
+    private Handler(SSLEngine engine, Executor steps, Consumer<Throwable> end) {
+      super(engine, steps);
       this.end = end;
     }
 
-    /** Sees what comes out of this layer. */
-    private ChannelInboundHandlerAdapter above() {
+    /** Notes whether a record had plaintext. */
+    private ChannelInboundHandlerAdapter plaintextObserver() {
       return new ChannelInboundHandlerAdapter() {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-          brought = true;
+          hadPlaintext = true;
           context.fireChannelRead(bytes);
         }
       };
     }
 
-    /** Takes one record at the most. */
+    /** Decodes at most one record. */
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
         throws SSLException {
@@ -92,14 +116,16 @@ public final class TlsLayer {
         return;
       }
       int before = in.readableBytes();
-      brought = false;
+      hadPlaintext = false;
       super.decode(context, in, out);
       if (handshakeFuture().isDone() && in.readableBytes() < before) {
         records++;
-        empty += brought ? 0 : 1;
+        empty += hadPlaintext ? 0 : 1;
         if (empty > EMPTY_MAX + records / RECORDS_PER_EMPTY) {
           over = true;
-          end.accept(new SSLException("the peer makes new TLS keys again and again"));
+          end.accept(new SSLException(
+              "the peer sent too many TLS key updates or empty records; the limit is " + EMPTY_MAX
+                  + ", plus 1 per " + RECORDS_PER_EMPTY + " records"));
         }
       }
     }
@@ -120,14 +146,14 @@ public final class TlsLayer {
   /**
    * What the layers of one server share.
    *
-   * @param refused how many sockets are being told that they are refused
+   * @param refused how many refused sockets wait for their alert
    */
   public record Ground(
       HandshakeWorkers workers, TlsIdentity identity, Duration flush, AtomicInteger refused) {
-    /** So many are told at a time; others end without a word. */
+    /** How many may wait at a time. Others are closed without an alert. */
     private static final int REFUSED_MAX = 64;
 
-    /** How long the ClientHello that is answered may take. */
+    /** How long a refused socket waits for the ClientHello. */
     private static final long HELLO_MILLIS = 3_000;
 
     /** No socket is refused yet. */
@@ -135,19 +161,19 @@ public final class TlsLayer {
       this(workers, identity, flush, new AtomicInteger());
     }
 
-    /** What an end that dials needs, made off the event loop. */
+    /** A client engine, created off the event loop. */
     public Future<SSLEngine> initiator() {
       return workers.call(identity::initiator);
     }
 
-    /** What an end that is dialled needs. */
+    /** A server engine. */
     public SSLEngine responder() {
       return identity.responder();
     }
 
     /**
-     * Ends a socket whose TLS handshake has not begun. Its ClientHello is answered with the refusal,
-     * if it comes soon.
+     * Closes a socket whose TLS handshake has not begun. If its ClientHello comes in time, it is
+     * answered with an alert.
      */
     public void refuse(NetSocket socket) {
       ChannelHandlerContext top = NettyChannels.context(socket);
@@ -164,37 +190,19 @@ public final class TlsLayer {
       });
     }
 
-    /**
-     * Puts a layer below a socket; {@code failed} is told if the TLS handshake comes to nothing.
-     */
+    /** Adds TLS to a socket. If TLS fails, calls {@code failed} and closes the socket. */
     public TlsLayer below(NetSocket socket, SSLEngine engine, Consumer<Throwable> failed) {
-      // Keys are agreed on and signatures checked on worker threads, not on the event loop.
-      Consumer<Throwable> end = problem -> {
-        failed.accept(problem);
-        cut(socket);
-      };
-      Handler handler = new Handler(engine, workers, end);
-      handler.setHandshakeTimeoutMillis(0); // the deadline of the whole handshake is enough
-      handler.setCloseNotifyFlushTimeoutMillis(flush.toMillis());
-      TlsLayer layer = new TlsLayer(handler);
-      handler.handshakeFuture().addListener(done -> {
-        Throwable problem = done.isSuccess() ? layer.learnPeer() : done.cause();
-        if (problem != null) {
-          end.accept(problem);
-        }
-      });
-      ChannelPipeline pipeline = NettyChannels.context(socket).pipeline();
-      pipeline.addFirst("records", handler.above());
-      pipeline.addFirst("tls", handler);
-      pipeline.addFirst("first byte", new TransportDetector(end));
+      TlsLayer layer =
+          install(NettyChannels.context(socket).pipeline(), engine, workers, problem -> {
+            failed.accept(problem);
+            cut(socket);
+          });
+      layer.handler.setCloseNotifyFlushTimeoutMillis(flush.toMillis());
       return layer;
     }
   }
 
-  /**
-   * The ground of a server's layers, made and warmed up off the event loop; null if it speaks plain
-   * TCP.
-   */
+  /** Creates and warms up what a server needs for TLS, off the event loop. Null for plain TCP. */
   public static Future<@Nullable Ground> prepare(
       ListenAddress listen,
       Transport transport,
@@ -204,8 +212,8 @@ public final class TlsLayer {
     if (transport == Transport.PLAIN) {
       if (!listen.inetAddress().isLoopbackAddress()) {
         LOG.warn(
-            "listen.transport = plain at {}: whoever sits between two nodes can read and change"
-                + " what they say",
+            "listen.transport = plain at {}: traffic is not encrypted; anyone on the network path"
+                + " can read and change it",
             listen);
       }
       return context.executeBlocking(() -> {
@@ -237,9 +245,10 @@ public final class TlsLayer {
         });
   }
 
-  /** The key that the other end has proven; nothing is read from a socket before it has. */
+  /** The peer's authenticated identity. No plaintext is delivered before it is known. */
   public PeerId peer() {
-    return Objects.requireNonNull(peer, "nothing comes through TLS before its handshake is done");
+    return Objects.requireNonNull(
+        peer, "the peer's identity is unknown until the TLS handshake is done");
   }
 
   /** The same, or null before the handshake is done. */
@@ -247,18 +256,16 @@ public final class TlsLayer {
     return peer;
   }
 
-  /** Why a dial with this problem ends. */
+  /** The close reason for a failed dial. */
   public static CloseReason reasonToFail(Throwable problem) {
     return problem instanceof RejectedExecutionException
         ? CloseReason.PENDING_FULL
         : CloseReason.DIAL_FAILED;
   }
 
-  /** Why a socket with this problem ends. */
+  /** The close reason for a failed socket. */
   public CloseReason reasonOf(Throwable problem) {
-    Throwable cause = problem instanceof DecoderException && problem.getCause() != null
-        ? problem.getCause()
-        : problem;
+    Throwable cause = unwrap(problem);
     if (cause instanceof RejectedExecutionException) {
       return CloseReason.PENDING_FULL;
     }
@@ -268,14 +275,14 @@ public final class TlsLayer {
     if (cause instanceof NotSslRecordException && peer == null) {
       return CloseReason.PLAIN_ON_TLS;
     }
-    // The JDK lets a RuntimeException out where it stumbles over a certificate: for an empty key.
+    // The JDK throws a RuntimeException for some bad certificates, such as one with an empty key.
     boolean tls =
         cause instanceof SSLException || (cause instanceof RuntimeException && peer == null);
     return tls ? CloseReason.TLS_FAILED : CloseReason.SOCKET_FAILED;
   }
 
   /**
-   * Ends a socket at once. {@link NetSocket#close} waits for what was written before, which a peer
+   * Closes a socket at once. {@link NetSocket#close} waits for what was written before, which a peer
    * that does not read, or does not finish its TLS handshake, can make last for ever.
    */
   public static void cut(NetSocket socket) {
@@ -286,7 +293,7 @@ public final class TlsLayer {
   }
 
   /**
-   * Whether to take bytes from the kernel. {@link NetSocket#pause} alone goes on until 16 buffers
+   * Starts or stops reading from the kernel. {@link NetSocket#pause} alone goes on until 16 buffers
    * wait, which is a megabyte for each peer.
    */
   public static void read(NetSocket socket, boolean on) {
@@ -296,6 +303,12 @@ public final class TlsLayer {
   /** By default Netty closes a channel when a write fails, which discards its unread input. */
   public static void keepInputAfterWriteError(NetSocket socket) {
     NettyChannels.context(socket).channel().config().setAutoClose(false);
+  }
+
+  /** Removes the wrapper that Netty's decoders put around an exception. */
+  static Throwable unwrap(Throwable problem) {
+    Throwable cause = problem.getCause();
+    return problem instanceof DecoderException && cause != null ? cause : problem;
   }
 
   private @Nullable Throwable learnPeer() {

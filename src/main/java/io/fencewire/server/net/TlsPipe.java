@@ -1,201 +1,214 @@
 package io.fencewire.server.net;
 
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.identity.TlsIdentity;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult;
-import javax.net.ssl.SSLEngineResult.HandshakeStatus;
-import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS over a way that is no socket of this machine. It belongs to one event loop; the costly steps
- * of the handshake are done on the {@link HandshakeWorkers}. What is written before the handshake
- * is done waits for it.
+ * Runs a {@link TlsLayer} over a byte stream that is not a socket, on an {@link EmbeddedChannel}.
+ * It belongs to one event loop. Writes wait until the handshake is done.
+ *
+ * <p>That channel is not thread-safe, and a costly handshake step uses it from a worker thread. So
+ * a step starts only after the channel's call has returned, and all I/O is queued until it ends.
  */
 public final class TlsPipe {
-  private final SSLEngine engine;
+  /** Plain heap buffers, so that an abandoned pipe leaks nothing and needs no close. */
+  private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
+
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final TlsLayer tls;
   private final HandshakeWorkers workers;
-  private final Ends ends;
-  private final List<Sealing> waiting = new ArrayList<>();
-  private ByteBuffer arrived = ByteBuffer.allocate(0);
-  private @Nullable PeerId peer;
-  private boolean working;
-  private boolean over;
+  private final Listener listener;
 
-  /** The two ends of the pipe here. Neither calls back in the same turn. */
-  public interface Ends {
-    /** These bytes are to go to the other end; the task follows when they have left. */
-    void sealed(Buffer bytes, Runnable left);
+  // Waiting to enter the channel.
+  private final List<Buffer> input = new ArrayList<>();
+  private final List<Write> writes = new ArrayList<>();
 
-    /** The other end has said this. */
-    void opened(byte[] bytes);
+  // Collected from the channel, and handled after its call has returned.
+  private final List<byte[]> plaintext = new ArrayList<>();
+  private final List<Runnable> encryptedWrites = new ArrayList<>();
+  private @Nullable Runnable nextStep;
+  private @Nullable Throwable failure;
 
-    /** It comes to nothing. */
+  private boolean isStepRunning;
+  private boolean hasFailed;
+
+  /** Takes the pipe's output. It may call {@link #write}, but not {@link #received}. */
+  public interface Listener {
+    /** Sends ciphertext to the peer, and then runs {@code onWritten}. */
+    void encrypted(Buffer bytes, Runnable onWritten);
+
+    /** Takes plaintext from the peer. */
+    void decrypted(byte[] bytes);
+
+    /** TLS has failed, or the peer has closed it. Called at most once. */
     void failed(Throwable problem);
   }
 
-  /** A pipe whose handshake begins with {@link #begin}. */
-  public TlsPipe(SSLEngine engine, HandshakeWorkers workers, Ends ends) {
-    this.engine = engine;
+  private record Write(List<byte[]> frames, Runnable onWritten) {}
+
+  /** A pipe whose handshake starts with {@link #begin}. */
+  public TlsPipe(SSLEngine engine, HandshakeWorkers workers, Listener listener) {
     this.workers = workers;
-    this.ends = ends;
+    this.listener = listener;
+    channel.config().setAllocator(HEAP);
+    channel.pipeline().addLast(new PlaintextCollector());
+    this.tls = TlsLayer.install(channel.pipeline(), engine, step -> nextStep = step, this::fail);
   }
 
-  private record Sealing(List<byte[]> frames, Runnable left) {}
-
-  /** Begins the handshake. */
+  /** Starts the handshake. Call it before {@link #received}. */
   public void begin() {
-    step(() -> {
-      if (!engine.getUseClientMode()) { // the end that dials has begun when it was made
-        engine.beginHandshake();
-      }
-      goOn();
-    });
+    channel.flush(); // a client's engine has its ClientHello ready
+    process();
   }
 
-  /** The key that the other end has proven; nothing is opened before it has. */
+  /** The peer's authenticated identity. No plaintext is delivered before it is known. */
   public PeerId peer() {
-    return Objects.requireNonNull(peer, "nothing comes through TLS before its handshake is done");
+    return tls.peer();
   }
 
   /** The same, or null before the handshake is done. */
   public @Nullable PeerId greeted() {
-    return peer;
+    return tls.greeted();
   }
 
-  /** Bytes of the other end have arrived. */
+  /** Takes ciphertext from the peer. */
   public void received(Buffer bytes) {
-    step(() -> {
-      ByteBuffer all = ByteBuffer.allocate(arrived.remaining() + bytes.length());
-      all.put(arrived).put(bytes.getBytes()).flip();
-      arrived = all;
-      goOn();
-    });
-  }
-
-  /** Seals these bytes and sends them; the task follows when they have left. */
-  public void write(List<byte[]> frames, Runnable left) {
-    step(() -> {
-      if (peer == null) {
-        waiting.add(new Sealing(frames, left));
-      } else {
-        seal(frames, left);
-      }
-    });
-  }
-
-  private interface Step {
-    void run() throws SSLException;
-  }
-
-  private void step(Step step) {
-    if (!over) {
-      try {
-        step.run();
-      } catch (SSLException | RuntimeException problem) {
-        over = true;
-        ends.failed(problem);
-      }
+    if (!hasFailed && bytes.length() > 0) {
+      input.add(bytes);
+      process();
     }
   }
 
-  private void seal(List<byte[]> frames, Runnable left) throws SSLException {
+  /** Encrypts and sends frames, and then runs {@code onWritten}. */
+  public void write(List<byte[]> frames, Runnable onWritten) {
+    if (!hasFailed) {
+      writes.add(new Write(frames, onWritten));
+      process();
+    }
+  }
+
+  private void process() {
+    if (isStepRunning || hasFailed) {
+      return;
+    }
+    feedChannel();
+    // Take all output first: the listener may write, and a worker may get the channel.
+    Buffer ciphertext = takeCiphertext();
+    List<Runnable> written = takeAll(encryptedWrites);
+    List<byte[]> decrypted = takeAll(plaintext);
+    Throwable problem = failure == null ? startStep() : failure;
+    hasFailed = problem != null;
+
+    if (ciphertext.length() > 0 || !written.isEmpty()) {
+      listener.encrypted(ciphertext, () -> written.forEach(Runnable::run));
+    }
+    try {
+      decrypted.forEach(listener::decrypted);
+    } catch (RuntimeException thrown) { // bytes were lost, so the stream can't go on
+      problem = problem == null && !hasFailed ? thrown : problem;
+      hasFailed = true;
+    }
+    if (problem != null) {
+      listener.failed(problem);
+    }
+  }
+
+  private void feedChannel() {
+    channel.runPendingTasks();
+    for (Buffer bytes : takeAll(input)) {
+      if (failure == null) {
+        channel.writeInbound(Unpooled.wrappedBuffer(bytes.getBytes()));
+      }
+    }
+    if (failure == null && tls.greeted() != null) {
+      takeAll(writes).forEach(this::encrypt);
+    }
+  }
+
+  private void encrypt(Write write) {
+    byte[][] frames = write.frames.toArray(byte[][]::new);
+    channel.writeAndFlush(Unpooled.wrappedBuffer(frames.length, frames)).addListener(done -> {
+      if (done.isSuccess()) {
+        encryptedWrites.add(write.onWritten);
+      } else {
+        fail(done.cause());
+      }
+    });
+  }
+
+  private Buffer takeCiphertext() {
     Buffer all = Buffer.buffer();
-    for (byte[] frame : frames) {
-      ByteBuffer plain = ByteBuffer.wrap(frame);
-      while (plain.hasRemaining()) {
-        wrap(plain, all);
-      }
+    for (ByteBuf bytes = channel.readOutbound(); bytes != null; bytes = channel.readOutbound()) {
+      all.appendBytes(ByteBufUtil.getBytes(bytes));
+      bytes.release();
     }
-    ends.sealed(all, left);
+    return all;
   }
 
-  private void wrap(ByteBuffer plain, Buffer out) throws SSLException {
-    ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-    SSLEngineResult result = engine.wrap(plain, record);
-    if (result.getStatus() == Status.CLOSED) {
-      throw new SSLException("the other end has closed TLS");
-    }
-    out.appendBytes(record.array(), 0, record.position());
-    note(result);
-  }
-
-  /** Does all that can be done with what has arrived. */
-  private void goOn() throws SSLException {
-    boolean more = !working;
-    while (more && !over) {
-      HandshakeStatus status = engine.getHandshakeStatus();
-      if (status == HandshakeStatus.NEED_TASK) {
-        work();
-        more = false;
-      } else if (status == HandshakeStatus.NEED_WRAP) {
-        Buffer sealed = Buffer.buffer();
-        wrap(ByteBuffer.allocate(0), sealed);
-        ends.sealed(sealed, () -> {});
-      } else {
-        more = arrived.hasRemaining() && unwrap();
-      }
-    }
-    if (peer != null && !waiting.isEmpty()) { // behind the last word of the handshake
-      List<Sealing> all = List.copyOf(waiting);
-      waiting.clear();
-      for (Sealing one : all) {
-        seal(one.frames, one.left);
-      }
-    }
-  }
-
-  /** Answers false if a record is not all there. */
-  private boolean unwrap() throws SSLException {
-    ByteBuffer plain = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
-    SSLEngineResult result = engine.unwrap(arrived, plain);
-    if (result.getStatus() == Status.BUFFER_UNDERFLOW) {
-      return false;
-    }
-    if (result.getStatus() != Status.OK) {
-      throw new SSLException("the other end has closed TLS");
-    }
-    note(result);
-    if (plain.position() > 0) {
-      byte[] bytes = new byte[plain.position()];
-      plain.flip().get(bytes);
-      ends.opened(bytes);
-    }
-    return true;
-  }
-
-  private void note(SSLEngineResult result) throws SSLException {
-    if (result.getHandshakeStatus() == HandshakeStatus.FINISHED && peer == null) {
-      peer = TlsIdentity.peerOf(engine.getSession());
-    }
-  }
-
-  private void work() {
-    working = true;
-    workers
-        .call(() -> {
-          for (Runnable task = engine.getDelegatedTask();
-              task != null;
-              task = engine.getDelegatedTask()) {
-            task.run();
-          }
-          return engine;
-        })
-        .onComplete(done -> {
-          working = false;
-          step(() -> {
-            if (done.failed()) {
-              throw new SSLException(done.cause());
-            }
-            goOn();
-          });
+  /** Hands the next handshake step, if any, to a worker. Returns the refusal if there is one. */
+  private @Nullable Throwable startStep() {
+    Runnable step = nextStep;
+    nextStep = null;
+    if (step != null) {
+      isStepRunning = true;
+      try {
+        workers.execute(step, () -> {
+          isStepRunning = false;
+          process();
         });
+      } catch (RejectedExecutionException full) {
+        return full;
+      }
+    }
+    return null;
+  }
+
+  private void fail(Throwable problem) {
+    if (failure == null) {
+      failure = TlsLayer.unwrap(problem);
+    }
+  }
+
+  private static <T> List<T> takeAll(List<T> list) {
+    List<T> all = List.copyOf(list);
+    list.clear();
+    return all;
+  }
+
+  /** The last handler of the pipeline. */
+  private final class PlaintextCollector extends SimpleChannelInboundHandler<ByteBuf> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+      if (failure == null) {
+        plaintext.add(ByteBufUtil.getBytes(bytes));
+      }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof SslCloseCompletionEvent closed && closed.isSuccess()) {
+        fail(new SSLException("the peer has closed TLS"));
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
+      fail(problem);
+    }
   }
 }

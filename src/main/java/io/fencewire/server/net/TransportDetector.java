@@ -10,9 +10,8 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
- * Looks at the first bytes that come, which tell a plain peer from one that speaks TLS, and a peer
- * that refuses us from one that goes on. Then it goes away. TLS can't tell by itself: it takes the
- * first bytes of a ChallengeRequest for a record of SSL 2, and waits in vain for its 12,547 bytes.
+ * Checks the first bytes for a plain TCP peer or a refusal, and then removes itself. The TLS handler
+ * can't do that: it takes a ChallengeRequest for an SSL 2 record, and waits for its 12,547 bytes.
  */
 public final class TransportDetector extends ChannelInboundHandlerAdapter {
   /** The TLS alert "access denied". No TLS library sends it first. */
@@ -21,7 +20,7 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
   private static final int ALERT = 0x15;
   private static final int HANDSHAKE = 0x16;
 
-  /** Ends the socket. */
+  /** Closes the socket. */
   private final Consumer<Throwable> failed;
 
   private boolean refuses;
@@ -30,17 +29,18 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
     this.failed = failed;
   }
 
-  /** Answers what comes first with a refusal, and ends the socket. */
+  /** Answers the first bytes with a refusal, and closes the socket. */
   void refuse() {
     refuses = true;
   }
 
-  /** The other end has refused us. */
+  /** The peer has refused the connection. */
   static final class Refused extends SSLException {
     private static final long serialVersionUID = 1;
 
     private Refused() {
-      super("the other end takes no more from this IP address for now, see server.attempts there");
+      super(
+          "the peer refused the connection: too many attempts from this IP address; see its server.attempts");
     }
   }
 
@@ -51,7 +51,7 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
     if (refuses) {
       bytes.release();
       context.writeAndFlush(Unpooled.wrappedBuffer(REFUSAL)).addListener(done -> {
-        var unused = context.close(); // below TLS, which would add words of its own
+        var unused = context.close(); // below TLS, which would send its own alert
       });
     } else if (bytes.equals(Unpooled.wrappedBuffer(REFUSAL))) {
       bytes.release();
@@ -63,7 +63,7 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
       bytes.release();
       failed.accept(new NotSslRecordException(String.format(
           Locale.ROOT,
-          "the first byte was %02x; 16, as of a TLS ClientHello, would be right",
+          "TLS handshake failed: the first byte was %02x; expected 16, a TLS handshake record",
           first)));
     }
   }
