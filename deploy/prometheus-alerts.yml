@@ -1,8 +1,8 @@
-# Alert rules for Prometheus; docs/OPERATING.md says what to do about each. Each JVM of a node tells
-# what it counts itself, so all of them are scraped, by a job of the name fencewire.
+# Alert rules for Prometheus; docs/OPERATING.md says what to do about each. Each JVM of a node exports
+# only its own metrics, so scrape all of them, in a job named fencewire.
 #
-# Prometheus has no answer to a sum of two series of which one is missing: so what several parts count
-# is compared one by one. AlertsTest checks them.
+# The sum of two series is empty if one is missing, so the metrics of several roles are compared
+# one by one. AlertsTest checks the rules.
 groups:
   - name: fencewire
     rules:
@@ -36,7 +36,7 @@ groups:
           or sum by (node) (increase(fencewire_refresh_unknown_total[5m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "a server of {{ $labels.node }} gives no answer to its roles"
+          summary: "a server of {{ $labels.node }} does not reply to its roles"
       - alert: FencewireGossipShed
         expr: sum by (node) (rate(fencewire_server_shed_total[5m])) > 0
         for: 5m
@@ -54,19 +54,19 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "one in a hundred pings of {{ $labels.node }} takes longer than a second"
+          summary: "the p99 round-trip time of {{ $labels.node }} exceeds one second"
       - alert: FencewireDiskFailing
         expr: max by (node) (fencewire_gossip_disk_failing) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} can't write its messages to disk, and keeps them in memory alone"
+          summary: "{{ $labels.node }} can't persist messages, and keeps them in memory only"
       - alert: FencewireBookNotWritten
         expr: sum by (node) (increase(fencewire_refresh_book_write_failures_total[10m])) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} can't write its address book"
-      # Once is enough, so what a server had counted before it was seen first counts, too.
+      # One violation is enough, so also count those before a server's first scrape.
       - alert: FencewireWrongfulClose
         expr: |
           sum by (node) (increase(fencewire_server_flight_wrongful_total[10m])) > 0
@@ -76,7 +76,7 @@ groups:
           ) > 0
         labels: {severity: critical}
         annotations:
-          summary: "a connection of {{ $labels.node }} has ended as none may"
+          summary: "a connection of {{ $labels.node }} closed in violation of an invariant"
       - alert: FencewireOutdated
         expr: sum by (node) (fencewire_server_peers_version{version="newer"}) >= 3
         for: 10m

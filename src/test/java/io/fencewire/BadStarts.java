@@ -16,8 +16,8 @@ public final class BadStarts {
   private static final String OPTIONS = """
       -conf ! no.json ! there is no such file
       -conf ! . ! there is no such file
-      -conf ! {'a' ! this is no JSON (line 1, column 5)
-      -conf ! {\u201cpeers\u201d:{}} ! this is no JSON (line 1, column 2; it has U+201C (LEFT DOUBLE
+      -conf ! {'a' ! this is not valid JSON (line 1, column 5)
+      -conf ! {\u201cpeers\u201d:{}} ! this is not valid JSON (line 1, column 2; it has U+201C (LEFT DOUBLE
       -conf ! {'peers':{'maxx':3}} ! peers.maxx = 3 is wrong: there is no such key; known are
       -conf ! {'peers':{'inbound':'x'}} ! peers.inbound = x is wrong: a whole number from 0 to 10000
       -conf ! {'server':{'loops':17}} ! server.loops = 17 is wrong: a whole number from 1 to 16
@@ -30,7 +30,7 @@ public final class BadStarts {
       --vertx-options ! {'eventBusOptions':{'prt':2}} ! -options.eventBusOptions.prt = 2 is wrong
       -options ! {'eventBusOptions':{'port':-2}} ! -options.eventBusOptions = {"port":-2} is
       -options ! {'maxWorkerExecuteTimeUnit':'DAY'} ! one of [NANOSECONDS,
-      -deployment-options ! {'instances' ! this is no JSON
+      -deployment-options ! {'instances' ! this is not valid JSON
       -deployment-options ! {'instances':2} ! -deployment-options.instances = 2 is wrong: it must be 1
       -deployment-options ! {'config':{}} ! -deployment-options.config = {} is wrong: it belongs
       -deployment-options ! {'threadingModel':'FAST'} ! one of [EVENT_LOOP,
@@ -90,7 +90,7 @@ public final class BadStarts {
         clustered(broken, broken + " is wrong: it is no Hazelcast configuration"),
         clustered(
             "cluster.xml",
-            "key = no.key is wrong: there is no such file, and in a cluster none is made",
+            "key = no.key is wrong: there is no such file, and a cluster does not generate one",
             "-cluster-host",
             "127.0.0.1",
             "-conf",
@@ -103,7 +103,7 @@ public final class BadStarts {
             List.of("-conf", "{\"roles\":[\"server\"]}"),
             Map.of(),
             Map.of(),
-            "roles = [server] is wrong: without -cluster there is no other JVM"));
+            "roles = [server] is wrong: without -cluster no other JVM can run"));
   }
 
   private static Start clustered(String file, String message, String... args) {

@@ -13,26 +13,29 @@ final class AdminKeys {
   private static final AdminOptions OFF = AdminOptions.OFF;
 
   static final OptionKey<Boolean> ENABLED = OptionKey.of(
-      "admin.enabled", flag(), OFF.enabled(), "whether there is a port for page, REST and metrics");
+      "admin.enabled",
+      flag(),
+      OFF.enabled(),
+      "whether to open the admin port: dashboard, REST API and metrics");
   static final OptionKey<String> HOST = OptionKey.of(
       "admin.host",
       ip(),
       OFF.listen().ip(),
-      "where it listens; an IP address, loopback unless exposed");
+      "the IP address of the admin port; loopback unless admin.exposed is true");
   static final OptionKey<Integer> PORT = OptionKey.of(
-      "admin.port", integer(0, 65_535), OFF.listen().port(), "its port; 0 takes a free one");
+      "admin.port", integer(0, 65_535), OFF.listen().port(), "the admin port; 0 picks a free one");
   static final OptionKey<Boolean> EXPOSED = OptionKey.of(
       "admin.exposed",
       flag(),
       OFF.exposed(),
-      "whether admin.host may be an address that others can reach; nobody is asked who he is");
+      "whether admin.host may be a non-loopback address; there is no authentication");
   static final OptionKey<List<String>> NAMES = OptionKey.of(
       "admin.names",
       OptionType.list(
           "a list of host names such as [\"admin.example.org\"]",
           name -> new HostAddress(name, 1).name()),
       OFF.names(),
-      "host names by which it may be asked, beside localhost and IP addresses");
+      "host names accepted in the Host header, besides localhost and IP addresses");
 
   private AdminKeys() {}
 
@@ -43,8 +46,8 @@ final class AdminKeys {
       throw all.wrong(
           HOST,
           listen.ip(),
-          "whoever can reach it there may rule this node, because it asks nobody who he"
-              + " is; a loopback address would be right, or admin.exposed = true if that is meant");
+          "the admin port has no authentication, so anyone who reaches it controls this"
+              + " node; use a loopback address, or set admin.exposed = true");
     }
     return new AdminOptions(all.get(ENABLED), listen, all.get(EXPOSED), all.get(NAMES));
   }

@@ -16,13 +16,14 @@ final class FlightKeys {
       "flight.entries",
       integer(16, ENTRIES_MAX),
       FlightOptions.DEFAULT.entries(),
-      "what is remembered of connections, of each of three kinds; the oldest is forgotten");
+      "entries that the flight recorder retains, for each of three kinds; the "
+          + "oldest is evicted");
   static final OptionKey<String> FOLDER = new OptionKey<>(
       "flight.folder",
       fileOrNone(),
       all -> "",
       "none",
-      "where it is written when a connection has ended as none may");
+      "the directory for flight records, written when a close violates an invariant");
 
   private FlightKeys() {}
 

@@ -37,36 +37,36 @@ final class NetworkKeys {
       "network.profile",
       choice(NetworkProfile.class),
       NetworkProfile.PRIVATE,
-      "what kind of network the node is in: anyone's own, or one of snarkOS nodes");
+      "the kind of network: a private one, or one of snarkOS nodes");
   static final OptionKey<String> NAME = OptionKey.of(
       "network.name",
-      text("a text of 1 to 255 characters", ".{1,255}"),
+      text("a string of 1 to 255 characters", ".{1,255}"),
       NAME_DEFAULT,
-      "the private network; peers of another one are refused");
+      "the network's name; peers of other networks are refused");
   static final OptionKey<String> GENESIS = new OptionKey<>(
       "network.genesis",
       text("a file with the first block, or its first 345 bytes in hexadecimal", "[^\0]*"),
       all -> "",
       "none",
-      "the first block of an aleo-devnet, in a file or the first 345 bytes in hexadecimal");
+      "the genesis block of an aleo-devnet: a file, or its first 345 bytes in " + "hexadecimal");
   static final OptionKey<NodeKind> NODE_TYPE = OptionKey.of(
       "network.nodeType",
       choice(NodeKind.class),
       NodeKind.CLIENT,
-      "what the node says it is, where peers are snarkOS's");
+      "the node type announced to snarkOS peers");
 
   static final OptionKey<HandshakeKind> HANDSHAKE = OptionKey.of(
       "network.handshake",
       choice(HandshakeKind.class),
       HandshakeKind.CHALLENGE,
-      "which handshake begins a dial, where peers are snarkOS's; who dials begins either");
+      "the handshake used to dial snarkOS peers; inbound peers may use either");
 
   static final OptionKey<Integer> MESSAGE_VERSION = new OptionKey<>(
       "network.messageVersion",
       integer(AleoNetwork.VERSION, AleoNetwork.VERSION_NEXT),
       all -> announced(all.get(PROFILE)),
       "what snarkOS announces there",
-      "the version of the messages that the node announces, where peers are snarkOS's");
+      "the message version announced to snarkOS peers");
 
   private NetworkKeys() {}
 
@@ -114,8 +114,8 @@ final class NetworkKeys {
       throw all.wrong(
           GENESIS,
           all.get(GENESIS),
-          "this is the header alone, and a client needs the"
-              + " hash of the first block too; the first 345 bytes of that block would be right");
+          "this is only the header, and a client also needs the hash of the genesis "
+              + "block; give the first 345 bytes of that block");
     }
     NetworkParameters profile = NetworkParameters.ofAleo(chosen.toString(), network);
     return server.withProfile(
@@ -136,7 +136,7 @@ final class NetworkKeys {
           OptionKeys.LISTEN_TRANSPORT,
           "tls",
           "with network.profile = " + chosen
-              + " it must be plain, for the peers there speak nothing else");
+              + " it must be plain, because snarkOS peers do not support TLS");
     }
     if (server.loops() > 1) {
       throw all.wrong(
@@ -161,9 +161,8 @@ final class NetworkKeys {
       throw all.wrong(
           GENESIS,
           genesis,
-          "a file with the first block of"
-              + " the devnet, or its first 345 bytes in hexadecimal, would be right: "
-              + problem(e));
+          "give a file with the devnet's genesis block, or its first 345 bytes in "
+              + "hexadecimal: " + problem(e));
     }
   }
 

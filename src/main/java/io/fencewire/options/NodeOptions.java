@@ -77,9 +77,9 @@ public record NodeOptions(
     rolesMustSuit(clustered);
     if (clustered && Files.notExists(key)) {
       throw new ConfigurationException(
-          "key = " + key + " is wrong: there is no such file, and in a cluster"
-              + " none is made, for all JVMs of a node need the same; make it once with 'keygen', and"
-              + " copy it to every JVM");
+          "key = " + key + " is wrong: there is no such file, and a cluster does not generate one, "
+              + "because all JVMs of a node need the same key; create it once with 'keygen', "
+              + "and copy it to every JVM");
     }
     flightFolderMustTakeFiles();
   }
@@ -95,7 +95,7 @@ public record NodeOptions(
       Files.delete(Files.createTempFile(folder, ".flight-", ".draft"));
     } catch (IOException problem) {
       throw new ConfigurationException(
-          "flight.folder = " + folder + " is wrong: nothing can be written there: " + problem);
+          "flight.folder = " + folder + " is wrong: the directory is not writable: " + problem);
     }
   }
 
@@ -103,8 +103,8 @@ public record NodeOptions(
     if (!clustered && !roles.equals(Role.ALL)) {
       throw new ConfigurationException(
           "roles = " + roles.stream().map(Role::word).toList()
-              + " is wrong: without -cluster there is no other JVM that could do the rest; leave it"
-              + " out, or start with -cluster");
+              + " is wrong: without -cluster no other JVM can run the remaining roles; leave "
+              + "it out, or start with -cluster");
     }
   }
 
@@ -225,7 +225,7 @@ public record NodeOptions(
         server.access().trustedOnly());
     if (refresh.trustedOnly() && refresh.trusted().isEmpty()) {
       throw new IllegalArgumentException(
-          "peers.trustedOnly = true needs peers.trusted: without it nobody could connect");
+          "peers.trustedOnly = true needs peers.trusted: without it no peer could connect");
     }
     return refresh;
   }

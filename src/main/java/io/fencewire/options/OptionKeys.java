@@ -60,84 +60,85 @@ final class OptionKeys {
       choices(Role.class),
       all -> Role.ALL,
       "all",
-      "what this JVM does for the node; without -cluster it must be all of it"));
+      "the roles that this JVM runs; without -cluster it must run all of them"));
   static final OptionKey<String> KEY = key(
-      "key",
-      file(),
-      "fencewire.key",
-      "the file the node's key is kept in; made on the first start");
+      "key", file(), "fencewire.key", "the node's private key file; generated on the first start");
   static final OptionKey<String> LISTEN_HOST =
-      key("listen.host", ip(), SERVER.listen().ip(), "where to listen; an IP address");
+      key("listen.host", ip(), SERVER.listen().ip(), "the IP address to listen at");
   static final OptionKey<Integer> LISTEN_PORT = key(
-      "listen.port", integer(0, 65_535), SERVER.listen().port(), "the port; 0 takes a free one");
+      "listen.port",
+      integer(0, 65_535),
+      SERVER.listen().port(),
+      "the port to listen at; 0 picks a free one");
 
   static final OptionKey<Transport> LISTEN_TRANSPORT = key(
       "listen.transport",
       choice(Transport.class),
       Transport.TLS,
       Transport.PLAIN,
-      "whether frames travel over TLS 1.3 or as they are");
+      "whether connections use TLS 1.3 or plain TCP");
 
   static final OptionKey<Integer> PEERS_DIALLED = key(
       "peers.dialled",
       integer(0, 1_000),
       REFRESH.dialled(),
       6,
-      "the node dials until it has so many peers of its own choice");
+      "the target number of outbound peers");
   static final OptionKey<Integer> PEERS_INBOUND = key(
       "peers.inbound",
       integer(0, 10_000),
       SERVER.inboundMax(),
       15,
-      "places for peers that dial this node");
+      "the maximum number of inbound peers");
   static final OptionKey<List<DialTarget>> PEERS_BOOTSTRAP =
-      key("peers.bootstrap", targets(), List.of(), "addresses to begin with when none is known");
+      key("peers.bootstrap", targets(), List.of(), "addresses to dial when no other is known");
   static final OptionKey<List<TrustedPeer>> PEERS_TRUSTED =
-      key("peers.trusted", trusted(), List.of(), "addresses that are always dialled again");
+      key("peers.trusted", trusted(), List.of(), "addresses that are always redialled");
   static final OptionKey<Boolean> PEERS_TRUSTED_ONLY = key(
       "peers.trustedOnly", flag(), false, "whether only identities in peers.trusted may connect");
   static final OptionKey<Admit> PEERS_ADMIT = key(
       "peers.admit",
       choice(Admit.class),
       Admit.ANYONE,
-      "whether anyone on the network may connect, or the identities in peers.listed");
+      "whether any identity may connect, or only those in peers.listed");
   static final OptionKey<String> PEERS_LISTED = add(new OptionKey<>(
       "peers.listed",
       fileOrNone(),
       all -> "",
       "none",
-      "identities that may connect, one a line; read again when it changes"));
+      "a file of identities that may connect, one per line; reloaded when it changes"));
   static final OptionKey<String> PEERS_BOOK = key(
       "peers.book",
       fileOrNone(),
       "fencewire-book.json",
-      "where addresses are remembered; an empty text for memory only");
+      "the address book file; an empty string for memory only");
 
   static final OptionKey<Duration> HEARTBEAT_INTERVAL = key(
       "heartbeat.interval",
       duration(),
       HeartbeatOptions.DEFAULT.interval(),
-      "between two pings of one connection");
+      "the time between two pings on a connection");
   static final OptionKey<Double> HEARTBEAT_JITTER = key(
       "heartbeat.jitter",
       share(),
       HeartbeatOptions.DEFAULT.jitter(),
-      "the share by which each ping is early or late");
+      "the fraction of the interval by which a ping may be early or late");
   static final OptionKey<Duration> REFRESH_INTERVAL = key(
       "refresh.interval",
       duration(),
       REFRESH.interval(),
       Duration.ofSeconds(25),
-      "how often one of the dialled peers is exchanged for another");
+      "how often one outbound peer is rotated out");
 
   static final OptionKey<Integer> GOSSIP_JOURNAL = add(new OptionKey<>(
       "gossip.journal",
       size(1024 * 1024),
       all -> (int) Math.min(GossipOptions.JOURNAL_BYTES, Runtime.getRuntime().maxMemory() / 8),
       "64MiB; an eighth of the heap if that is less",
-      "how many bytes of messages are kept for peers and subscribers who are slow or were away"));
+      "the size of the in-memory message cache for slow or reconnecting peers and "
+          + "subscribers"));
   static final OptionKey<Duration> GOSSIP_VALIDATE =
-      key("gossip.validate", duration(), GossipOptions.VALIDATE, "how long a validator may take");
+      key("gossip.validate", duration(), GossipOptions.VALIDATE, "the timeout of a validator");
   static final OptionKey<Duration> GOSSIP_LINGER = key(
       "gossip.linger",
       durationOrZero(),
@@ -149,64 +150,66 @@ final class OptionKeys {
       fileOrNone(),
       all -> "",
       "none",
-      "the folder in which messages are kept, so that they are there after a restart; an empty text"
-          + " for memory only"));
+      "the directory in which messages are persisted; an empty string for memory only"));
   static final OptionKey<Long> GOSSIP_KEEP = key(
       "gossip.keep",
       largeSize(JournalOptions.KEEP_MIN),
       JournalOptions.NONE.keepBytes(),
-      "how many bytes that folder may have; the oldest messages make room");
+      "retention by size: the limit of gossip.folder; the oldest messages are evicted");
   static final OptionKey<Duration> GOSSIP_KEEP_FOR = add(new OptionKey<>(
       "gossip.keepFor",
       durationOrNone(),
       all -> Duration.ZERO,
       "none",
-      "how old messages in that folder may become; an empty text for any age"));
+      "retention by age: the maximum age of messages in gossip.folder; an empty "
+          + "string for no limit"));
   static final OptionKey<Boolean> GOSSIP_REQUIRE_DISK = key(
       "gossip.requireDisk",
       flag(),
       true,
-      "whether publish fails if the message could not be stored in that folder");
+      "whether publish fails if the message could not be persisted in gossip.folder");
   static final OptionKey<Integer> GOSSIP_GIVE = key(
       "gossip.give",
       size(1024),
       Math.toIntExact(JournalOptions.NONE.givePerSecond()),
-      "bytes a second of old messages that other nodes may fetch from that folder");
+      "the rate limit, in bytes per second, for serving stored messages to other nodes");
 
   static final OptionKey<Integer> GOSSIP_TABLES = key(
       "gossip.tables",
       size(1024 * 1024),
       Math.toIntExact(JournalOptions.NONE.tableBytes()),
-      "bytes of messages that a table of the latest ones may have; beyond that it is incomplete");
+      "the size limit of a last-value table; beyond it the table is incomplete");
 
   static final OptionKey<Ask> REACH_ASK = key(
       "reach.ask",
       choice(Ask.class),
       ReachOptions.DEFAULT.ask(),
-      "whom the node asks for a way to a peer that it is not connected to; nobody in Aleo networks");
+      "whom the node asks for a route to a peer that it is not connected to; nobody"
+          + " in Aleo networks");
   static final OptionKey<Integer> REACH_PASS = key(
       "reach.pass",
       size(0),
       Math.toIntExact(ReachOptions.DEFAULT.passBytes()),
-      "bytes a second that the node passes on between others; 0 for none, as in Aleo networks");
+      "the rate limit, in bytes per second, for relaying between other nodes; 0 "
+          + "turns it off, as in Aleo networks");
   static final OptionKey<Tells> REACH_CARD = key(
       "reach.card",
       choice(Tells.class),
       ReachOptions.DEFAULT.card(),
-      "what the whole network is told when it looks for the node: peers that pass on to it, or its"
-          + " own address too; nothing in Aleo networks");
+      "what the node's signed peer record reveals to the network: its relays, or "
+          + "also its own address; nothing in Aleo networks");
 
   static final OptionKey<Duration> WORK_DRAIN = key(
       "work.drain",
       duration(),
       NodeOptions.DRAIN,
-      "how long a handler or the node waits for running jobs when it stops");
+      "the drain timeout: how long a stopping handler or node waits for running jobs");
 
   static final OptionKey<Integer> SERVER_LOOPS = key(
       "server.loops",
       integer(1, ServerOptions.LOOPS_MAX),
       SERVER.loops(),
-      "event loops that own sockets; they share the port, the peers and every bound");
+      "event loops that own sockets; they share the port, the peers and all limits");
   /** One for each {@link Time}, in that order. */
   static final List<OptionKey<Duration>> SERVER_TIMES =
       Stream.of(Time.values()).map(OptionKeys::key).toList();
@@ -215,32 +218,39 @@ final class OptionKeys {
       "server.queue",
       size(),
       SERVER.queues().outboundBytes(),
-      "bytes that may wait for one peer; more are refused");
+      "the size limit of one peer's outbound queue; sends beyond it are refused");
   static final OptionKey<Integer> SERVER_QUEUES = key(
       "server.queues",
       size(),
       SERVER.queues().totalBytes(),
-      "bytes that may wait for all peers together");
+      "the size limit of all outbound queues together");
   static final OptionKey<Integer> SERVER_INBOUND_MESSAGES = key(
       "server.inboundMessages",
       integer(1, 100_000),
       SERVER.queues().inboundMessages(),
-      "messages of one peer that wait until its roles are ready; then reading pauses");
+      "inbound messages buffered per peer until the roles are ready; then reading "
+          + "pauses (backpressure)");
   static final OptionKey<Integer> SERVER_INBOUND_BYTES = key(
-      "server.inboundBytes", size(16 * 1024), SERVER.queues().inboundBytes(), "the same in bytes");
+      "server.inboundBytes",
+      size(16 * 1024),
+      SERVER.queues().inboundBytes(),
+      "the same limit as server.inboundMessages, in bytes");
   static final OptionKey<Integer> SERVER_PENDING = key(
       "server.pending",
       integer(1, 10_000),
       SERVER.admission().pendingMax(),
-      "handshakes at a time; the oldest ends when a further one begins");
+      "the maximum number of concurrent handshakes; a new one evicts the oldest");
   static final OptionKey<Integer> SERVER_ATTEMPTS = key(
       "server.attempts",
       integer(1, 100_000),
       SERVER.admission().attemptsMax(),
-      "connections one IP address may open within the window; ten times as many where most"
-          + " peers prove an identity");
-  static final OptionKey<Duration> SERVER_ATTEMPTS_WINDOW =
-      key("server.attemptsWindow", duration(), SERVER.admission().attemptsWindow(), "that window");
+      "connections that one IP address may open within server.attemptsWindow; ten "
+          + "times as many if most of its peers authenticate");
+  static final OptionKey<Duration> SERVER_ATTEMPTS_WINDOW = key(
+      "server.attemptsWindow",
+      duration(),
+      SERVER.admission().attemptsWindow(),
+      "the time window of server.attempts");
 
   static final OptionKey<Boolean> CLUSTER_INSECURE = key(
       "cluster.insecure",

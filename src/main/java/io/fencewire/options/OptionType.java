@@ -72,7 +72,7 @@ record OptionType<T>(
 
   /** The name of a file, or an empty text for none. */
   static OptionType<String> fileOrNone() {
-    return asGiven(FILE + ", or an empty text", text -> text.isEmpty() ? text : named(text))
+    return asGiven(FILE + ", or an empty string", text -> text.isEmpty() ? text : named(text))
         .withWarning(text -> PathParser.local().warning(text));
   }
 
@@ -106,7 +106,7 @@ record OptionType<T>(
   static <E extends Enum<E>> OptionType<Set<E>> choices(Class<E> type) {
     OptionType<E> one = choice(type);
     OptionType<List<E>> list =
-        list("a list of one or more different words: " + one.form, text -> one.read.apply(text));
+        list("a list of one or more distinct values: " + one.form, text -> one.read.apply(text));
     return new OptionType<>(
         list.form,
         list.fromText,
@@ -220,7 +220,7 @@ record OptionType<T>(
   /** A duration such as {@code 30d}, or an empty text for no limit, which is zero. */
   static OptionType<Duration> durationOrNone() {
     return OptionType.<Duration>ofText(
-            "a duration of at least 1m, such as 12h or 30d, or an empty text for no limit",
+            "a duration of at least 1m, such as 12h or 30d, or an empty string for no limit",
             text -> {
               Duration duration = text.isEmpty() ? Duration.ZERO : QuantityParser.duration(text);
               return require(text.isEmpty() || duration.toMinutes() > 0, duration);
@@ -247,8 +247,8 @@ record OptionType<T>(
   /** A list of peers, such as {@code ["<64 hexadecimal digits>@127.0.0.1:4131"]}. */
   static OptionType<List<TrustedPeer>> trusted() {
     return list(
-        "a list of addresses such as \"127.0.0.1:4131\", each with or without the identity of who"
-            + " listens there in front, as in \"<64 hexadecimal digits>@127.0.0.1:4131\"",
+        "a list of addresses such as \"127.0.0.1:4131\", each with an optional "
+            + "identity in front, as in \"<64 hexadecimal digits>@127.0.0.1:4131\"",
         TrustedPeer::parse);
   }
 

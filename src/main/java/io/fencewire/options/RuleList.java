@@ -96,7 +96,7 @@ final class RuleList {
           : Objects.requireNonNullElse(Json.decodeValue(text), text);
     } catch (DecodeException cause) {
       throw new OptionType.WrongItem(
-          "it is no JSON; in a shell, put it in single quotes: "
+          "it is not valid JSON; in a shell, put it in single quotes: "
               + String.valueOf(cause.getMessage()).lines().findFirst().orElse(""),
           cause);
     }
@@ -108,7 +108,7 @@ final class RuleList {
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < list.size(); i++) {
       if (!(list.getValue(i) instanceof JsonObject json)) {
-        throw new OptionType.WrongItem("entry " + (i + 1) + " is no JSON object", null);
+        throw new OptionType.WrongItem("entry " + (i + 1) + " is not a JSON object", null);
       }
       entries.add(new Entry(i + 1, json));
     }

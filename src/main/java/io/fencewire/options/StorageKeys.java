@@ -23,7 +23,7 @@ final class StorageKeys {
 
   /** Other nodes are not told of a table with a longer name. */
   private static final OptionType<String> NAME =
-      OptionType.text("a text of up to 1024 characters", "(?s).{0,1024}");
+      OptionType.text("a string of up to 1024 characters", "(?s).{0,1024}");
 
   private static final OptionType<String> FIELD =
       OptionType.text("the name of a top-level JSON field", "(?s).{1,255}");
@@ -41,7 +41,8 @@ final class StorageKeys {
           StorageKeys::write,
           StorageKeys::warning),
       List.of(),
-      "the size and age limits of a topic, or of a prefix; no other topic evicts its messages");
+      "retention limits, by size and age, for a topic or a prefix; no other topic "
+          + "evicts its messages");
 
   static final OptionKey<List<TableRule>> LATEST = OptionKey.of(
       "gossip.latest",
@@ -53,7 +54,7 @@ final class StorageKeys {
           StorageKeys::write,
           StorageKeys::warning),
       List.of(),
-      "tables of the latest JSON message of each key, which applications' tables copy");
+      "last-value tables of JSON messages, from which applications' tables are loaded");
 
   private StorageKeys() {}
 

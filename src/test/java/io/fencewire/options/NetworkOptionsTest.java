@@ -93,7 +93,7 @@ class NetworkOptionsTest {
         .isNull();
     assertRefused(
         "{'profile':'aleo-devnet','genesis':'" + header + "'}",
-        "is wrong: this is the header alone, and a client needs the hash of the first block too");
+        "is wrong: this is only the header, and a client also needs the hash of the genesis block");
   }
 
   @Test
@@ -104,7 +104,7 @@ class NetworkOptionsTest {
     assertThatThrownBy(() -> NodeOptions.fromJson(
             json("{'listen':{'transport':'tls'},'network':{'profile':'aleo-testnet'}}")))
         .hasMessage("listen.transport = tls is wrong: with network.profile = aleo-testnet it must"
-            + " be plain, for the peers there speak nothing else");
+            + " be plain, because snarkOS peers do not support TLS");
   }
 
   @Test
@@ -125,9 +125,9 @@ class NetworkOptionsTest {
         "{'genesis':'x'}                          | network.genesis = x is wrong: only network.profile = aleo-devnet has it",
         "{'nodeType':'prover'}                    | network.nodeType = prover is wrong: it has no effect unless",
         "{'profile':'aleo-mainnet','nodeType':'validator'} | network.nodeType = validator is wrong: one of [client, prover]",
-        "{'profile':'aleo-devnet'}                | network.genesis = \"\" is wrong: a file with the first block of the devnet, or its first 345 bytes in hexadecimal, would be right: none was given",
-        "{'profile':'aleo-devnet','genesis':'/no/such'} | network.genesis = /no/such is wrong: a file with the first block",
-        "{'profile':'aleo-devnet','genesis':'00ff'}     | would be right: a genesis block has at least 345 bytes, and its header alone has 280, not 2",
+        "{'profile':'aleo-devnet'}                | network.genesis = \"\" is wrong: give a file with the devnet's genesis block, or its first 345 bytes in hexadecimal: none was given",
+        "{'profile':'aleo-devnet','genesis':'/no/such'} | network.genesis = /no/such is wrong: give a file with the devnet's genesis block",
+        "{'profile':'aleo-devnet','genesis':'00ff'}     | in hexadecimal: a genesis block has at least 345 bytes, and its header alone has 280, not 2",
       })
   void whatIsWrongIsNamed(String network, String message) {
     assertRefused(network, message);

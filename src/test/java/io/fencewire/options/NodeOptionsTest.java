@@ -41,7 +41,8 @@ class NodeOptionsTest {
     Path file = Files.createFile(here.resolve("file"));
     assertThatThrownBy(() -> flightsIn(file).mustSuit(false))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessageStartingWith("flight.folder = " + file + " is wrong: nothing can be written");
+        .hasMessageStartingWith(
+            "flight.folder = " + file + " is wrong: the directory is not writable");
 
     Path made = here.resolve("made");
     flightsIn(made).mustSuit(false);
@@ -145,7 +146,7 @@ class NodeOptionsTest {
         "{'peers':{'inbound':'１x'}}       | a whole number from 0 to 10000; it has U+FF11 (FULLWIDTH",
         "{'peers ':{}}                    | 'peers ' = {} is wrong: there is no such key; known are",
         "{'peers\\u200b':{}}              | ; it has U+200B (ZERO WIDTH SPACE)",
-        "{'network':{'name':'x\\r'}}       | network.name = 'x\\u000d' is wrong: a text of 1 to 255",
+        "{'network':{'name':'x\\r'}}       | network.name = 'x\\u000d' is wrong: a string of 1 to 255",
         "{'peers':{'bootstrap':['a:1','1.2.3:1']}} | ; '1.2.3' is not an IP address",
         "{'heartbeat':{'interval':'1,5s'}} | heartbeat.interval = 1,5s is wrong: a duration",
         "{'server':{'queue':'64M'}}       | server.queue = 64M is wrong: a size from 1B to below 2 GiB, such",

@@ -129,7 +129,7 @@ class NodeSettingsTest {
 
     assertThat(settings.explain("peers.dialled").lines())
         .containsExactly(
-            "peers.dialled: the node dials until it has so many peers of its own choice",
+            "peers.dialled: the target number of outbound peers",
             "  takes     a whole number from 0 to 1000",
             "  default   8; 6 in Aleo networks",
             "  variable  FENCEWIRE_PEERS_DIALLED",

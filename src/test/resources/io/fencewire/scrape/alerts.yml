@@ -63,11 +63,11 @@ tests:
         alertname: FencewireSendsWithoutAnswer
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
-            exp_annotations: {summary: a server of alpha gives no answer to its roles}
+            exp_annotations: {summary: a server of alpha does not reply to its roles}
           - exp_labels: {severity: warning, node: beta}
-            exp_annotations: {summary: a server of beta gives no answer to its roles}
+            exp_annotations: {summary: a server of beta does not reply to its roles}
           - exp_labels: {severity: warning, node: gamma}
-            exp_annotations: {summary: a server of gamma gives no answer to its roles}
+            exp_annotations: {summary: a server of gamma does not reply to its roles}
       - {eval_time: 20m, alertname: FencewireSendsWithoutAnswer}
 
   - name: a wrongful close, before the first look at a server or after it, and one of long ago
@@ -81,9 +81,9 @@ tests:
         alertname: FencewireWrongfulClose
         exp_alerts:
           - exp_labels: {severity: critical, node: alpha}
-            exp_annotations: {summary: a connection of alpha has ended as none may}
+            exp_annotations: {summary: a connection of alpha closed in violation of an invariant}
           - exp_labels: {severity: critical, node: beta}
-            exp_annotations: {summary: a connection of beta has ended as none may}
+            exp_annotations: {summary: a connection of beta closed in violation of an invariant}
       - {eval_time: 50m, alertname: FencewireWrongfulClose}
 
   - name: everything else that there is an alert for
@@ -119,7 +119,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations:
-              {summary: "alpha can't write its messages to disk, and keeps them in memory alone"}
+              {summary: "alpha can't persist messages, and keeps them in memory only"}
       - eval_time: 30m
         alertname: FencewireBookNotWritten
         exp_alerts:
@@ -129,4 +129,4 @@ tests:
         alertname: FencewireSlowRoundTrips
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
-            exp_annotations: {summary: one in a hundred pings of alpha takes longer than a second}
+            exp_annotations: {summary: the p99 round-trip time of alpha exceeds one second}

@@ -22,25 +22,25 @@ final class CloseReasonTexts {
 
   private static String meaning(Outcome outcome) {
     return switch (outcome) {
-      case STALE -> "the connection that this token names is over";
-      case EXPIRED -> "the command came after its deadline and was not carried out";
+      case STALE -> "the connection with this token is closed";
+      case EXPIRED -> "the command arrived after its deadline and was not executed";
       case NOT_READY -> "the connection is still being prepared";
       case CLOSING -> "the connection is closing";
-      case UNSUPPORTED -> "this peer can't get this message";
-      case TOO_LARGE -> "the message is longer than this peer accepts";
-      case BUSY -> "a request or a stream is open on it; it is rotated when that is over";
-      case FULL -> "the queue has no room; try later";
+      case UNSUPPORTED -> "the peer does not support this message";
+      case TOO_LARGE -> "the message exceeds the peer's size limit";
+      case BUSY -> "a request or stream is open on the connection; it is rotated afterwards";
+      case FULL -> "the outbound queue is full; retry later";
       case WRITTEN -> "done";
-      case UNKNOWN -> "the server gave no answer; it may or may not have carried it out";
+      case UNKNOWN -> "the server did not reply; the command may or may not have been executed";
     };
   }
 
   private static String origin(CloseOrigin origin) {
     return switch (origin) {
-      case COMMAND -> "This node was told to close it";
-      case SERVER -> "This node closed it by its own judgement";
-      case PEER -> "The peer closed it and said why";
-      case SOCKET -> "The socket ended without a word";
+      case COMMAND -> "This node closed it on command";
+      case SERVER -> "This node's server decided to close it";
+      case PEER -> "The peer closed it and gave a reason";
+      case SOCKET -> "The socket closed without a reason from the peer";
     };
   }
 }

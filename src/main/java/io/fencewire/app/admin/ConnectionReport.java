@@ -80,7 +80,8 @@ record ConnectionReport(EventHistory history) {
     if (start.length() < IDENTITY_DIGITS) {
       throw HttpProblem.of(
           404,
-          "nothing that begins with '" + start + "' was heard of since the admin port is open");
+          "no identity or token that begins with '" + start
+              + "' has been seen since the admin port opened");
     }
     return start;
   }
@@ -96,9 +97,9 @@ record ConnectionReport(EventHistory history) {
     List<JsonObject> ends =
         before.stream().filter(json -> json.containsKey("reason")).toList();
     if (ends.isEmpty()) {
-      return "There is no connection, and none has ended since the admin port is open.";
+      return "There is no connection, and none has closed since the admin port opened.";
     }
     String why = ends.get(ends.size() - 1).getString("why");
-    return (isOne ? "It is over. " : "There is no connection. The last one ended. ") + why;
+    return (isOne ? "It is closed. " : "There is no connection. The last one ended. ") + why;
   }
 }

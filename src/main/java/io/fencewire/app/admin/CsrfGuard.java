@@ -55,7 +55,7 @@ record CsrfGuard(Set<String> names) {
     }
     String origin = request.getHeader("Origin");
     if (origin != null && !isSame(origin, authority)) {
-      return HttpProblem.of(403, "a page of " + origin + " may not ask for this");
+      return HttpProblem.of(403, "cross-origin request from " + origin + " is not allowed");
     }
     return null;
   }

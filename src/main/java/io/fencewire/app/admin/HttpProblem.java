@@ -93,9 +93,9 @@ final class HttpProblem extends RuntimeException {
 
   private static String words(int status, RoutingContext turn) {
     return switch (status) {
-      case 404 -> "there is nothing at " + turn.normalizedPath() + "; /openapi.json lists what is";
+      case 404 -> "there is no route " + turn.normalizedPath() + "; /openapi.json lists the routes";
       case 405 ->
-        turn.request().method() + " is not for " + turn.normalizedPath() + ", but "
+        turn.request().method() + " is not allowed for " + turn.normalizedPath() + "; allowed: "
             + turn.response().headers().get("Allow");
       case 413 -> "the body is longer than " + CsrfGuard.BODY_MAX + " bytes";
       default -> HttpResponseStatus.valueOf(status).reasonPhrase();

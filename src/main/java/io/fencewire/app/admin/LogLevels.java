@@ -54,12 +54,12 @@ final class LogLevels {
     require(
         isChangeable(logger),
         LOGGER,
-        "logger must be root or one of ours, as io.fencewire.server, not '" + logger + "'");
-    require(backend().exists(logger), LOGGER, "there is no logger '" + logger + "' by now");
+        "logger must be root, io.fencewire or a logger below it, not '" + logger + "'");
+    require(backend().exists(logger), LOGGER, "there is no logger '" + logger + "' yet");
     require(
         LEVELS.contains(level), LEVEL, "level must be one of " + LEVELS + ", not '" + level + "'");
     boolean inherits = level.equals(INHERIT);
-    require(!inherits || !logger.equals(ROOT), LEVEL, "root has nobody to inherit a level from");
+    require(!inherits || !logger.equals(ROOT), LEVEL, "root has no parent to inherit a level from");
     backend().set(logger, inherits ? null : level);
     LOG.info("log level of {} by request: {}", logger, level);
     return list();
@@ -69,7 +69,8 @@ final class LogLevels {
     if (backend == null) {
       throw HttpProblem.of(
           501,
-          "this program logs by something else than Logback, whose levels are not ours to set");
+          "log levels can only be managed with Logback, and this program uses another "
+              + "backend");
     }
     return backend;
   }
@@ -79,7 +80,7 @@ final class LogLevels {
   }
 
   private static String text(JsonObject body, String key) {
-    require(body.getValue(key) instanceof String, key, key + " must be there, and be a text");
+    require(body.getValue(key) instanceof String, key, key + " is required and must be a string");
     return body.getString(key);
   }
 

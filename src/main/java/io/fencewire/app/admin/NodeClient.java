@@ -135,7 +135,7 @@ final class NodeClient {
         .compose(known -> each(known.servers(), new ServerCommand.AskFlight(), FlightAnswer.class)
             .map(answers -> {
               if (answers.isEmpty()) {
-                throw new IllegalStateException("no server of node '" + name() + "' did answer");
+                throw new IllegalStateException("no server of node '" + name() + "' replied");
               }
               return known.servers().stream()
                   .map(answers::get)

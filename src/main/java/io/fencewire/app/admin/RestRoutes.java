@@ -120,7 +120,8 @@ final class RestRoutes {
     if (underWay >= UNDER_WAY_MAX) {
       refused++;
       turn.response().putHeader("Retry-After", "1");
-      throw HttpProblem.of(503, UNDER_WAY_MAX + " requests are under way; ask again later");
+      throw HttpProblem.of(
+          503, UNDER_WAY_MAX + " requests are in flight, which is the limit; retry later");
     }
     underWay++;
     turn.addEndHandler(done -> underWay--);
@@ -146,7 +147,8 @@ final class RestRoutes {
   private Future<JsonObject> ask(NodeClient node, String what, JsonObject request) {
     if (asking >= ASKING_MAX) {
       refused++;
-      throw HttpProblem.of(503, ASKING_MAX + " requests wait for peers to answer; ask again later");
+      throw HttpProblem.of(
+          503, ASKING_MAX + " requests are waiting for peers, which is the limit; retry later");
     }
     asking++;
     return node.command(what, request).onComplete(end -> asking--);
@@ -182,7 +184,7 @@ final class RestRoutes {
       String why = String.valueOf(noJson.getMessage())
           .replaceAll(
               "\\[Source: [^;]*; (line: \\d+, column: \\d+)]", "$1"); // the parser's own matters
-      throw HttpProblem.of(400, "the body is no JSON: " + why);
+      throw HttpProblem.of(400, "the body is not valid JSON: " + why);
     }
     throw HttpProblem.of(400, "the body must be a JSON object: { … }");
   }
@@ -217,7 +219,7 @@ final class RestRoutes {
       throw HttpProblem.of(
           404,
           "there is no connection to " + peer + " now; " + ROOT + "/peers/" + peer
-              + "/explain says what became of earlier ones");
+              + "/explain shows why earlier ones closed");
     });
   }
 

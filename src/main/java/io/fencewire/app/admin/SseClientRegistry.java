@@ -99,13 +99,14 @@ final class SseClientRegistry {
     String address = turn.request().remoteAddress().hostAddress();
     if (clients.size() >= CLIENTS_MAX) {
       refused++;
-      throw HttpProblem.of(503, CLIENTS_MAX + " clients are listening to events; that is the most");
+      throw HttpProblem.of(
+          503, CLIENTS_MAX + " clients are listening to events, which is the limit");
     }
     if (clients.stream().filter(one -> one.address.equals(address)).count() >= ADDRESS_MAX) {
       refused++;
       throw HttpProblem.of(
           503,
-          ADDRESS_MAX + " clients at " + address + " are listening to events; that is the most");
+          ADDRESS_MAX + " clients at " + address + " are listening to events, which is the limit");
     }
     HttpServerResponse response = turn.response().putHeader("Content-Type", "text/event-stream");
     Client client = new Client(turn.request(), wants, whenGone);

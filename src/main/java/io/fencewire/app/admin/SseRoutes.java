@@ -139,7 +139,7 @@ final class SseRoutes {
     @Nullable String last = request.getParam("last");
     @Nullable String after = request.getParam(AFTER);
     if (Stream.of(start, last, after).filter(Objects::nonNull).count() > 1) {
-      throw HttpProblem.of(400, "from, last and after say where to begin; one of them is enough");
+      throw HttpProblem.of(400, "from, last and after are mutually exclusive; give one");
     }
     try {
       if (after != null) {

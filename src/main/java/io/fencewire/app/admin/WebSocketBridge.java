@@ -31,8 +31,8 @@ record WebSocketBridge(Vertx vertx, List<String> nodes, AdminConnectionLimiter c
       turn.fail(HttpProblem.of(
           426, "this is the address of a WebSocket; docs/JSON.md says how to use it"));
     } else if (connections.ofBus() > CLIENTS_MAX) { // this one is among them
-      turn.fail(
-          HttpProblem.of(503, CLIENTS_MAX + " clients are here already, the most there can be"));
+      turn.fail(HttpProblem.of(
+          503, CLIENTS_MAX + " WebSocket clients are connected, which is the limit"));
     } else {
       turn.next();
     }

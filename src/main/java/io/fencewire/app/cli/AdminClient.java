@@ -114,7 +114,7 @@ final class AdminClient {
           line = isWanted ? lines.readLine() : null;
         }
         if (isWanted) {
-          throw new IOException(target + " has ended");
+          throw new IOException(target + " closed the event stream");
         }
       }
     } catch (InterruptedException e) {
@@ -148,7 +148,7 @@ final class AdminClient {
         .header("Content-Type", "application/json")
         .method(method, BodyPublishers.ofString(body.encode()))
         .build();
-    return result(ask(request, ANSWER_MAX, "; nobody knows whether it was carried out"));
+    return result(ask(request, ANSWER_MAX, "; the command may or may not have been executed"));
   }
 
   private HttpRequest.Builder request(String path) throws IOException {
@@ -195,7 +195,7 @@ final class AdminClient {
     try (InputStream body = response.body()) {
       byte[] bytes = body.readNBytes(max + 1);
       if (bytes.length > max) {
-        throw new IOException("the answer is longer than " + max + " bytes");
+        throw new IOException("the response exceeds the limit of " + max + " bytes");
       }
       return new Answer(response.statusCode(), Buffer.buffer(bytes));
     } catch (IOException e) {
@@ -205,7 +205,7 @@ final class AdminClient {
 
   private String broken(@Nullable Throwable cause, String doubt) {
     if (cause instanceof HttpConnectTimeoutException) {
-      return "no connection to " + target + " came about in time";
+      return "connecting to " + target + " timed out";
     }
     if (cause instanceof ConnectException
         && cause.getCause() instanceof UnresolvedAddressException) {
@@ -218,9 +218,9 @@ final class AdminClient {
     Throwable inner = cause instanceof UncheckedIOException ? cause.getCause() : cause;
     String why = inner == null ? "" : TerminalFormat.line(String.valueOf(inner.getMessage()));
     return cause instanceof UncheckedIOException
-        ? "the answer of " + target + " broke off: " + why + doubt
-        : target + " gave no answer (" + why + "); --admin takes a node's admin.port, not the port"
-            + " for its peers" + doubt;
+        ? "the response of " + target + " was interrupted: " + why + doubt
+        : target + " sent no HTTP response (" + why
+            + "); --admin takes a node's admin.port, not the port" + " for its peers" + doubt;
   }
 
   private JsonObject result(Answer answer) throws IOException {
@@ -229,9 +229,8 @@ final class AdminClient {
       return json;
     }
     if (json == null || !(json.getValue("detail") instanceof String detail)) {
-      throw new IOException(
-          "what answers at " + target + " is no admin port of a node: HTTP status " + answer.status
-              + ", and not the JSON that was expected");
+      throw new IOException("the server at " + target + " is not a node's admin port: HTTP status "
+          + answer.status + ", and not the JSON that was expected");
     }
     String said = TerminalFormat.line(detail);
     if (ASKED_WRONGLY.contains(answer.status) || "node".equals(json.getValue("key"))) {

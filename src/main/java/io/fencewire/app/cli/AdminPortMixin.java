@@ -30,24 +30,24 @@ final class AdminPortMixin {
   @Option(
       names = "--admin",
       paramLabel = "HOST:PORT",
-      description = "The node's admin port; if not given, FENCEWIRE_ADMIN_HOST and"
-          + " FENCEWIRE_ADMIN_PORT say where it is, else it is 127.0.0.1:4180.")
+      description = "The node's admin port. Default: FENCEWIRE_ADMIN_HOST and "
+          + "FENCEWIRE_ADMIN_PORT, else 127.0.0.1:4180.")
   private @Nullable DialTarget target;
 
   @Option(
       names = "--node",
       paramLabel = "NAME",
-      description = "Which node is meant, if the port is for several; the first if not given.")
+      description = "The node to use, if the port serves several. Default: the first.")
   private @Nullable String node;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "30s",
-      description = "How long an answer may take; ${DEFAULT-VALUE} if not given.")
+      description = "The request timeout. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ZERO;
 
-  @Option(names = "--json", description = "Print the answer as JSON, as the admin port gave it.")
+  @Option(names = "--json", description = "Print the admin port's JSON response.")
   private boolean json;
 
   /** Without an option, this environment says where the node is. */
@@ -111,7 +111,8 @@ final class AdminPortMixin {
   private static ListenAddress reachable(ListenAddress listening) {
     if (listening.port() == 0) {
       throw new IllegalArgumentException(
-          "FENCEWIRE_ADMIN_PORT = 0 is any free port; --admin HOST:PORT would say which");
+          "FENCEWIRE_ADMIN_PORT = 0 means any free port; name the port with --admin "
+              + "HOST:PORT");
     }
     boolean everywhere = listening.inetAddress().isAnyLocalAddress();
     String loopback = listening.ip().contains(":") ? "::1" : "127.0.0.1";

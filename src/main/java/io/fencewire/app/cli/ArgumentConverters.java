@@ -44,7 +44,7 @@ final class ArgumentConverters {
         .registerConverter(
             NetworkProfile.class,
             or(
-                "is no network; one of " + Arrays.toString(networks) + " would be right",
+                "is not a network profile; one of " + Arrays.toString(networks) + " is expected",
                 text -> constant(networks, text)))
         .registerConverter(DialTarget.class, ArgumentConverters::target);
   }

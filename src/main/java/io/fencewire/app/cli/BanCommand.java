@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire ban}: has a running node refuse a peer for a while. */
 @Command(
     name = "ban",
-    description = "Has a running node close what a peer holds, and refuse it for a while. The last"
-        + " ban counts: one of 1s ends an earlier one.",
+    description = "Disconnects a peer from a running node and bans it for a time. A new ban "
+        + "replaces the previous one, so a ban of 1s lifts it.",
     mixinStandardHelpOptions = true)
 public final class BanCommand implements Callable<Integer> {
   private static final int IDENTITY_LENGTH = 64;
@@ -23,10 +23,13 @@ public final class BanCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "PEER",
-      description = "Its identity, whole or short as in the list of 'fencewire peers'.")
+      description = "The peer's identity, in full or as 'fencewire peers' abbreviates it.")
   private String peer = "";
 
-  @Parameters(index = "1", paramLabel = "TIME", description = "For how long, from 1s to 8760h.")
+  @Parameters(
+      index = "1",
+      paramLabel = "TIME",
+      description = "The duration of the ban, from 1s to 8760h.")
   private Duration time = Duration.ZERO;
 
   BanCommand(AdminPortMixin admin) {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
 /** {@code fencewire config}: what a node would be told at its start, and where it came from. */
 @Command(
     name = "config",
-    description = "Prints the configuration a node would start with, as JSON that -conf takes:"
-        + " the file, with the environment's FENCEWIRE_ variables over it.",
+    description = "Prints the effective configuration as JSON that -conf accepts: the file, "
+        + "overridden by FENCEWIRE_ environment variables.",
     mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Callable<Integer> {
   private final Map<String, String> environment;
@@ -33,7 +33,7 @@ public final class ConfigCommand implements Callable<Integer> {
   @Option(
       names = {"-conf", "--conf"},
       paramLabel = "FILE",
-      description = "A JSON file or a JSON object, as for a start.")
+      description = "A JSON file or a JSON object, as when starting a node.")
   private @Nullable String conf;
 
   @ArgGroup
@@ -45,13 +45,15 @@ public final class ConfigCommand implements Callable<Integer> {
         names = "--explain",
         paramLabel = "KEY",
         description =
-            "Say what a key such as peers.inbound is for, what it takes, and what it is here.")
+            "Describe a key such as peers.inbound: its purpose, format and current value.")
     private @Nullable String explain;
 
-    @Option(names = "--validate", description = "Print nothing; exit code 2 if anything is wrong.")
+    @Option(
+        names = "--validate",
+        description = "Print nothing; exit with code 2 if the configuration is invalid.")
     private boolean validate;
 
-    @Option(names = "--verbose", description = "Print with each value where it came from.")
+    @Option(names = "--verbose", description = "Print the source of each value.")
     private boolean verbose;
   }
 

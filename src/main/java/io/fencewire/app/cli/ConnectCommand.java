@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire connect}: has a running node dial an address. */
 @Command(
     name = "connect",
-    description = "Has a running node dial an address, waits until the connection is live, and"
-        + " prints its token.",
+    description = "Makes a running node dial an address, waits until the connection is live, "
+        + "and prints its token.",
     mixinStandardHelpOptions = true)
 public final class ConnectCommand implements Callable<Integer> {
   @Mixin

@@ -37,59 +37,58 @@ final class CrawlCommandOptions {
       paramLabel = "ADDRESS",
       arity = "1..*",
       required = true,
-      description = "Visit these, ask each node that is reached for others, visit those, and say"
-          + " what is where: ip:port, [ipv6]:port or name:port. With --json one line as soon as a"
-          + " visit ends.")
+      description = "Start at these addresses, visit every node that they lead to, and list the "
+          + "nodes: ip:port, [ipv6]:port or name:port. With --json, print one line as "
+          + "each visit ends.")
   private List<DialTarget> starts = List.of();
 
   @Option(
       names = "--network",
       paramLabel = "PROFILE",
-      description =
-          "The network.profile of the network, such as aleo-mainnet; private if not" + " given.")
+      description = "The network.profile of the network, such as aleo-mainnet. Default: private.")
   private NetworkProfile network = NetworkProfile.PRIVATE;
 
   @Option(
       names = "--network-name",
       paramLabel = "NAME",
-      description = "The network.name of a private network; fencewire if not given.")
+      description = "The network.name of a private network. Default: fencewire.")
   private @Nullable String name;
 
   @Option(
       names = "--network-genesis",
       paramLabel = "BLOCK",
-      description = "The network.genesis of an aleo-devnet: a file with its first block, or the"
+      description = "The network.genesis of an aleo-devnet: a file with its genesis block, or the"
           + " block's first 345 bytes in hexadecimal.")
   private @Nullable String genesis;
 
   @Option(
       names = "--transport",
       paramLabel = "tls|plain",
-      description = "What the nodes of a private network speak over; tls if not given.")
+      description = "The transport of a private network. Default: tls.")
   private @Nullable Transport transport;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "The key to visit with; one that is forgotten afterwards if not given.")
+      description = "The crawler's key file. Default: a temporary key.")
   private @Nullable Path key;
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "How many addresses are visited at the most, 1 to 20000; 500 if not given.")
+      description = "The maximum number of addresses to visit, 1 to 20000. Default: 500.")
   private int limit = 500;
 
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "How long it may take, 1s to 24h; 5m if not given.")
+      description = "The time limit, 1s to 24h. Default: 5m.")
   private Duration time = Duration.ofMinutes(5);
 
   @Option(
       names = "--at-once",
       paramLabel = "N",
-      description = "How many are visited at a time, 1 to 32; 8 if not given.")
+      description = "The number of concurrent visits, 1 to 32. Default: 8.")
   private int atOnce = 8;
 
   /**
@@ -161,7 +160,7 @@ final class CrawlCommandOptions {
     try {
       return future.await(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      throw new IOException("it did not end in time", late);
+      throw new IOException("the crawl timed out", late);
     }
   }
 }

@@ -70,7 +70,7 @@ final class CrawlReport implements CrawlListener {
   @Override
   public void progress(CrawlProgress progress) {
     if (terminal) {
-      err.print(CLEAR_LINE + said(progress) + ", " + progress.underWay() + " under way");
+      err.print(CLEAR_LINE + said(progress) + ", " + progress.underWay() + " in flight");
       err.flush();
     }
   }

@@ -25,56 +25,56 @@ import picocli.CommandLine.Option;
 /** {@code fencewire devnet}: runs many nodes in this process, shows them, and judges the run. */
 @Command(
     name = "devnet",
-    description = "Runs a network of full nodes in this process, over real TCP on loopback, and"
-        + " judges at the end whether the nodes found each other in time, everything arrived, each"
-        + " could ask each, and every close is explained.",
+    description = "Runs a network of full nodes in this process, over TCP on loopback. Then "
+        + "checks that the nodes connected in time, every message was delivered, "
+        + "requests were answered, and every close is explained.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class DevnetCommand implements Callable<Integer> {
   /** What starting, connecting, draining and stopping may add to the time of a run. */
   private static final Duration OVERHEAD_MAX = Duration.ofMinutes(3);
 
-  @Option(names = "--nodes", paramLabel = "N", description = "How many nodes, 2 to 200.")
+  @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes, 2 to 200.")
   private int nodes = 5;
 
   @Option(
       names = "--hidden",
       paramLabel = "N",
-      description = "How many of them nobody can dial, as if they were behind a router.")
+      description = "How many of them are not dialable, as if behind NAT.")
   private int hidden;
 
   @Option(
       names = "--for",
       paramLabel = "TIME",
       defaultValue = "30s",
-      description = "How long items are published, such as 30s or 2m.")
+      description = "How long messages are published, such as 30s or 2m.")
   private Duration time = Duration.ZERO;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Items a second, over all nodes together.")
+      description = "Messages per second, over all nodes together.")
   private int rate = 20;
 
   @Option(
       names = "--rotate-every",
       paramLabel = "TIME",
       defaultValue = "30m",
-      description = "How often each node exchanges a peer for another, such as 2s or 500ms.")
+      description = "How often each node rotates a peer, such as 2s or 500ms.")
   private Duration rotateEvery = Duration.ZERO;
 
   @Option(
       names = "--late",
       paramLabel = "SHARE",
       defaultValue = "0%",
-      description = "The share of sends held back at the sender, such as 1%%.")
+      description = "The share of sends that are delayed at the sender, such as 1%%.")
   private double late;
 
   @Option(
       names = "--transport",
       paramLabel = "tls|plain",
       defaultValue = "plain",
-      description = "What the nodes speak over.")
+      description = "The transport between the nodes.")
   private Transport transport = Transport.PLAIN;
 
   @Option(
@@ -88,21 +88,20 @@ public final class DevnetCommand implements Callable<Integer> {
       paramLabel = "PORT|off",
       converter = AdminPortConverter.class,
       defaultValue = "4180",
-      description =
-          "Where the page of the whole network is, on loopback; a free port if it is taken.")
+      description = "The dashboard's port, on loopback; a free port if this one is in use.")
   private int adminPort;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       showDefaultValue = CommandLine.Help.Visibility.NEVER,
-      description = "Where everything random in the devnet comes from; drawn if not given.")
+      description = "The random seed. Default: a random one.")
   private long seed = RandomGenerator.getDefault().nextInt(Integer.MAX_VALUE);
 
   @Option(
       names = "--input",
       paramLabel = "FILE",
-      description = "Publish the lines of this file instead of numbered items.")
+      description = "Publish the lines of this file instead of numbered messages.")
   private @Nullable Path input;
 
   @Option(

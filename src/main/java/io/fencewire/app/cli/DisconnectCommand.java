@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "disconnect",
-    description = "Has a running node close one connection, the one with this token and no later"
-        + " one to the same peer.",
+    description = "Closes the connection with this token on a running node. A newer connection "
+        + "to the same peer stays open.",
     mixinStandardHelpOptions = true)
 public final class DisconnectCommand implements Callable<Integer> {
   /** As in the list of peers and in the log; the whole one has 32 digits. */
@@ -28,7 +28,7 @@ public final class DisconnectCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "TOKEN",
-      description = "The connection's token, whole or short as in the list of 'fencewire peers'.")
+      description = "The connection's token, in full or as 'fencewire peers' abbreviates it.")
   private String token = "";
 
   DisconnectCommand(AdminPortMixin admin) {
@@ -51,10 +51,10 @@ public final class DisconnectCommand implements Callable<Integer> {
         .filter(known -> known.startsWith(token))
         .toList();
     if (meant.isEmpty()) {
-      throw new IOException("no connection has the token " + token + "; it is over");
+      throw new IOException("no connection has the token " + token + "; it is closed");
     }
     if (meant.size() > 1) {
-      throw new IllegalArgumentException(token + " is the beginning of several tokens: " + meant);
+      throw new IllegalArgumentException(token + " is a prefix of several tokens: " + meant);
     }
     return meant.get(0);
   }

@@ -82,8 +82,8 @@ final class FileReceiver {
     long room = folder.toFile().getUsableSpace() + arrived;
     return fits(size, room)
         ? Future.succeededFuture(Buffer.buffer())
-        : Future.failedFuture("it has " + TerminalFormat.bytes(size) + ", and there is room for "
-            + TerminalFormat.bytes(room));
+        : Future.failedFuture("the file has " + TerminalFormat.bytes(size)
+            + ", and the receiver's free space is " + TerminalFormat.bytes(room));
   }
 
   /** A folder with room for nothing is most likely one that doesn't say how much there is. */
@@ -100,14 +100,14 @@ final class FileReceiver {
     arriving = vertx
         .fileSystem()
         .open(file.toString(), new OpenOptions().setCreateNew(true))
-        .onFailure(problem -> out.println(name + " can't be kept: " + problem.getMessage()))
+        .onFailure(problem -> out.println(name + " can't be saved: " + problem.getMessage()))
         .compose(opened -> {
           DigestingStream measured = new DigestingStream(opened, bar);
           return stream
               .pipeTo(measured)
               .map(measured)
-              .onFailure(problem -> out.println(name + " broke off after " + measured.told() + ": "
-                  + problem.getMessage() + "; it can be sent again"));
+              .onFailure(problem -> out.println(name + " was interrupted after " + measured.told()
+                  + ": " + problem.getMessage() + "; it can be sent again"));
         })
         .onFailure(problem -> {
           stream.reset(0);
@@ -121,7 +121,7 @@ final class FileReceiver {
       try {
         if (measured.bytes() != size || !measured.sum().equals(request.body())) {
           Files.delete(part);
-          throw new IllegalStateException("what has arrived is not what was offered: "
+          throw new IllegalStateException("the size or checksum differs from the offer: received "
               + measured.bytes() + " bytes of " + size + "; has the file changed meanwhile?");
         }
         Path file = SafeFileName.give(part, name);

@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 /** {@code fencewire keygen}: makes a key and says which identity it gives. */
 @Command(
     name = "keygen",
-    description = "Makes a node's key and prints the identity that it gives, which is no secret."
-        + " A file that exists is never written to.",
+    description = "Generates a node's private key and prints its public identity. Never "
+        + "overwrites a file.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class KeygenCommand implements Callable<Integer> {
@@ -29,15 +29,15 @@ public final class KeygenCommand implements Callable<Integer> {
       names = "--out",
       paramLabel = "FILE",
       defaultValue = "fencewire.key",
-      description = "The file to make; only its owner may read it.")
+      description = "The file to create; only its owner may read it.")
   private Path out = Path.of("fencewire.key");
 
   @Option(
       names = "--network",
       paramLabel = "PROFILE",
       defaultValue = "private",
-      description = "The network.profile the key is for; one for aleo-mainnet and the like is"
-          + " that of a new Aleo account.")
+      description = "The network.profile that the key is for. An Aleo profile generates the key "
+          + "of a new Aleo account.")
   private NetworkProfile network = NetworkProfile.PRIVATE;
 
   @Override

@@ -60,7 +60,7 @@ final class PairingCode {
         typed.toLowerCase(Locale.ROOT).replace('o', '0').replace('i', '1').replace('l', '1');
     if (!FORM.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "'" + typed + "' is no code; one has " + LENGTH + " letters and digits");
+          "'" + typed + "' is not a pairing code; a code has " + LENGTH + " letters and digits");
     }
     return new PairingCode(text);
   }

@@ -35,20 +35,17 @@ public final class PeersCommand implements Callable<Integer> {
   @Mixin
   private final AdminPortMixin admin;
 
-  @Option(names = "--full", description = "Print tokens and identities whole.")
+  @Option(names = "--full", description = "Print tokens and identities in full.")
   private boolean full;
 
   @Option(
       names = "--explain",
       paramLabel = "WHO",
-      description = "Say what there is of a peer, or of one connection, and why the earlier ones"
-          + " ended: an identity or a token, or its beginning as in the list.")
+      description = "Show the state of a peer or connection, and why earlier connections closed. "
+          + "Takes an identity or a token, or a prefix as in the list.")
   private @Nullable String who;
 
-  @ArgGroup(
-      exclusive = false,
-      heading =
-          "%nWalk a network instead, from some of its addresses, without a node of one's own:%n")
+  @ArgGroup(exclusive = false, heading = "%nCrawl a network instead, without a running node:%n")
   private @Nullable CrawlCommandOptions crawl;
 
   PeersCommand(AdminPortMixin admin) {

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire publish}: gives an item to the network, by way of a running node. */
 @Command(
     name = "publish",
-    description = "Gives an item to the network and prints its id. Its body is TEXT, a file, or"
-        + " what comes on standard input, byte for byte, and has 128 KiB at most.",
+    description = "Publishes a message through a running node and prints its id. The body is "
+        + "TEXT, a file, or standard input, byte for byte, up to 128 KiB.",
     mixinStandardHelpOptions = true)
 public final class PublishCommand implements Callable<Integer> {
   /** The node reports the timeout itself, with the number of copies. */
@@ -44,10 +44,10 @@ public final class PublishCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "TEXT",
       parameterConsumer = RawArgumentConsumer.class,
-      description = "The body, sent as UTF-8; standard input if it is not given.")
+      description = "The body, sent as UTF-8. Default: standard input.")
   private @Nullable String text;
 
-  @Option(names = "--file", paramLabel = "FILE", description = "A file that has the body.")
+  @Option(names = "--file", paramLabel = "FILE", description = "Read the body from this file.")
   private @Nullable Path file;
 
   @Option(
@@ -72,7 +72,7 @@ public final class PublishCommand implements Callable<Integer> {
     byte[] bytes = bytes();
     if (bytes.length > WireLimits.PRIVATE_BODY_MAX) {
       throw new IllegalArgumentException("the body is longer than " + WireLimits.PRIVATE_BODY_MAX
-          + " bytes, the most an item has");
+          + " bytes, the limit of a message");
     }
     JsonObject item =
         new JsonObject().put("topic", topic).put("body", Base64.getEncoder().encodeToString(bytes));

@@ -21,9 +21,8 @@ import picocli.CommandLine.Spec;
 /** {@code fencewire receive}: waits for one file from another machine. */
 @Command(
     name = "receive",
-    description = "Waits for one file from another machine, and prints what to type there. Nobody"
-        + " gets in without the code in that line. A file that is there already is never"
-        + " overwritten.",
+    description = "Receives one file from another machine, and prints the command to run there."
+        + " The sender needs the code in that command. Never overwrites a file.",
     mixinStandardHelpOptions = true)
 public final class ReceiveCommand implements Callable<Integer> {
   @Spec
@@ -32,13 +31,13 @@ public final class ReceiveCommand implements Callable<Integer> {
   @Option(
       names = "--to",
       paramLabel = "DIR",
-      description = "Where to put it; the current directory if not given.")
+      description = "The target directory. Default: the current directory.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--listen",
       paramLabel = "IP:PORT",
-      description = "Where to listen; any free port of every address if not given, as 0.0.0.0:0.")
+      description = "The address to listen at. Default: 0.0.0.0:0, a free port on all addresses.")
   private String listen = "0.0.0.0:0";
 
   @Override

@@ -16,14 +16,14 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire record}: writes down what the flight recorders of a running node hold. */
 @Command(
     name = "record",
-    description = "Writes down what the flight recorders of a running node hold, for 'fencewire"
-        + " replay'. A file that exists is never written to.",
+    description = "Saves the flight record of a running node, for 'fencewire replay'. Never "
+        + "overwrites a file.",
     mixinStandardHelpOptions = true)
 public final class RecordCommand implements Callable<Integer> {
   @Mixin
   private final AdminPortMixin admin;
 
-  @Parameters(paramLabel = "FILE", description = "The file to make.")
+  @Parameters(paramLabel = "FILE", description = "The file to create.")
   private Path file = Path.of("");
 
   RecordCommand(AdminPortMixin admin) {

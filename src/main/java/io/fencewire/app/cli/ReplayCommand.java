@@ -28,11 +28,12 @@ import picocli.CommandLine.Spec;
 /** {@code fencewire replay}: tells a flight record as a story and checks what it shows. */
 @Command(
     name = "replay",
-    description = "Tells what a flight record has of each connection, and checks it against every"
-        + " invariant that can be read off it.",
+    description = "Prints the timeline of each connection in a flight record, and checks the "
+        + "invariants. To replay messages, use 'fencewire subscribe'.",
     footer = {
       "",
-      "Exit codes: 0 no invariant is broken, 1 one is, 2 the file can't be read or is none."
+      "Exit codes: 0 no invariant is broken, 1 one is, 2 the file is unreadable or "
+          + "not a flight record."
     },
     mixinStandardHelpOptions = true)
 public final class ReplayCommand implements Callable<Integer> {
@@ -49,9 +50,8 @@ public final class ReplayCommand implements Callable<Integer> {
   @Option(
       names = "--peer",
       paramLabel = "WHO",
-      description =
-          "Tell of this peer or connection only: an identity or a token, or its beginning."
-              + " All of the file is checked nevertheless.")
+      description = "Show only this peer or connection: an identity, a token, or a prefix. The "
+          + "whole file is still checked.")
   private String who = "";
 
   @Option(names = "--json", description = "Print it as JSON.")
@@ -104,7 +104,7 @@ public final class ReplayCommand implements Callable<Integer> {
       broken += chapter.breaches.size();
     }
     if (flight.torn()) {
-      lines.add("The last line is torn, and was left out: whoever wrote it died.");
+      lines.add("The last line is torn, and was skipped: the writer crashed.");
     }
     lines.add(
         broken == 0 ? "No invariant is broken." : "Broken invariants: " + broken + ", marked !!.");
@@ -117,7 +117,7 @@ public final class ReplayCommand implements Callable<Integer> {
     return "Node " + header.node() + ", server " + header.server() + ", at "
         + Instant.ofEpochMilli(header.wallMillis()) + " (" + header.why() + "): "
         + record.entries().size() + " entries, "
-        + header.dropped().values().stream().mapToLong(Long::longValue).sum() + " forgotten";
+        + header.dropped().values().stream().mapToLong(Long::longValue).sum() + " evicted";
   }
 
   /** What a clock on the wall showed then, so that it can be found in a log. */
@@ -129,7 +129,7 @@ public final class ReplayCommand implements Callable<Integer> {
   private static void tell(Chapter chapter, ConnectionTimeline tale, List<String> lines) {
     lines.add("");
     lines.add("connection " + Objects.requireNonNullElse(tale.token(), "without a token")
-        + ", peer " + Objects.requireNonNullElse(tale.peer(), "not proven"));
+        + ", peer " + Objects.requireNonNullElse(tale.peer(), "not authenticated"));
     long begin = tale.entries().get(0).at();
     lines.add("  from " + wallTime(chapter.record.header(), begin) + " on");
     int same = 0;

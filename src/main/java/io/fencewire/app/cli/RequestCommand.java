@@ -35,11 +35,10 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire request}: asks a node of a private network, and prints its answer. */
 @Command(
     name = "request",
-    description = "Asks a node of a private network and prints what its application answers. The"
-        + " request is TEXT, or what comes on standard input, and has 128 KiB at most. With an"
-        + " ADDRESS it needs no node of your own. With --peer a running node finds the way, or with"
-        + " --bootstrap one that is there for this request alone. With --topic any node answers that"
-        + " handles the topic.",
+    description = "Sends a request to a node and prints the reply. The body is TEXT or standard"
+        + " input, up to 128 KiB. With an ADDRESS, no running node is needed. With "
+        + "--peer, a running node finds the route, or a temporary node if --bootstrap "
+        + "is given. With --topic, any node that handles the topic replies.",
     customSynopsis = {
       "fencewire request [OPTIONS] ADDRESS TOPIC [TEXT]",
       "       fencewire request [OPTIONS] --peer IDENTITY TOPIC [TEXT]",
@@ -76,44 +75,44 @@ public final class RequestCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "TEXT",
       parameterConsumer = RawArgumentConsumer.class,
-      description = "The request, sent as UTF-8; standard input if it is not given.")
+      description = "The request body, sent as UTF-8. Default: standard input.")
   private @Nullable String third;
 
   @Option(
       names = "--peer",
       paramLabel = "IDENTITY",
-      description = "The identity of the node, wherever it is in the network. A running node also"
-          + " takes its first 8 digits, if it is or was connected to it.")
+      description = "The identity of the node, anywhere in the network. A running node also "
+          + "accepts the first 8 digits of a current or former peer.")
   private @Nullable String peer;
 
   @Option(
       names = "--topic",
       paramLabel = "TOPIC",
-      description = "The topic, if any node may answer that handles it.")
+      description = "Send the request to any node that handles this topic.")
   private @Nullable String topic;
 
   @Option(
       names = "--bootstrap",
       paramLabel = "ADDRESS",
-      description = "Where any node of the network listens; then no running node is needed.")
+      description = "The address of any node of the network; then no running node is needed.")
   private @Nullable DialTarget bootstrap;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "The key to ask with; one that is forgotten afterwards if not given.")
+      description = "The key file of the temporary node. Default: a temporary key.")
   private @Nullable Path key;
 
   @Option(
       names = "--network-name",
       paramLabel = "NAME",
-      description = "The network.name of the node; fencewire if not given.")
+      description = "The network.name of the node. Default: fencewire.")
   private String name = "fencewire";
 
   @Option(
       names = "--transport",
       paramLabel = "tls|plain",
-      description = "What the node speaks over; tls if not given.")
+      description = "The transport of the node. Default: tls.")
   private @Nullable Transport transport;
 
   RequestCommand(AdminPortMixin admin) {
@@ -140,8 +139,7 @@ public final class RequestCommand implements Callable<Integer> {
       return 0;
     }
     if (third != null) {
-      throw new IllegalArgumentException(
-          "--peer takes the place of the ADDRESS: behind it are TOPIC and TEXT alone");
+      throw new IllegalArgumentException("--peer replaces ADDRESS: only TOPIC and TEXT may follow");
     }
     if (bootstrap == null) {
       mustBeLeftOut("--peer without --bootstrap", "--key", "--network-name", "--transport");
@@ -155,7 +153,7 @@ public final class RequestCommand implements Callable<Integer> {
 
   private Buffer askAny(String wanted) throws IOException {
     if (second != null) {
-      throw new IllegalArgumentException("--topic names the topic: behind it is TEXT alone");
+      throw new IllegalArgumentException("--topic names the topic: only TEXT may follow");
     }
     mustBeLeftOut("--topic", "--peer");
     Buffer request = request(first);

@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 /** {@code fencewire send-file}: brings a file to the machine where {@code receive} waits. */
 @Command(
     name = "send-file",
-    description = "Sends a file to a machine where 'fencewire receive' waits for it, and ends when"
-        + " it is there, whole.",
+    description = "Sends a file to a machine that runs 'fencewire receive', and exits when its "
+        + "checksum is verified there.",
     mixinStandardHelpOptions = true)
 public final class SendFileCommand implements Callable<Integer> {
   private static final int PIECE = 256 * 1024;
@@ -44,7 +44,7 @@ public final class SendFileCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "CODE@ADDRESS",
-      description = "To whom, as 'fencewire receive' has printed it.")
+      description = "The receiver, as printed by 'fencewire receive'.")
   private String where = "";
 
   @Parameters(
@@ -56,7 +56,7 @@ public final class SendFileCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "What it is called there; as FILE if not given.")
+      description = "The file's name at the receiver. Default: that of FILE.")
   private @Nullable String name;
 
   @Override
@@ -65,13 +65,12 @@ public final class SendFileCommand implements Callable<Integer> {
     int at = where.indexOf('@');
     if (at < 0) {
       throw new IllegalArgumentException(
-          "'" + where + "' has no code; CODE@ADDRESS would be right, as"
-              + " 'fencewire receive' prints it on the other machine");
+          "'" + where + "' has no code; give CODE@ADDRESS, as 'fencewire receive' prints it on the "
+              + "other machine");
     }
     if (Files.isDirectory(file)) {
-      throw new IllegalArgumentException(
-          "FILE must be a file that exists, not " + file + ", a directory; a pipe would be"
-              + " right, as in --name all.tar <(tar -c " + file + ")");
+      throw new IllegalArgumentException("FILE must be a file that exists, not " + file
+          + ", a directory; use a pipe, as in --name all.tar <(tar -c " + file + ")");
     }
     if (!Files.exists(file)) {
       throw new IllegalArgumentException(
@@ -101,8 +100,9 @@ public final class SendFileCommand implements Callable<Integer> {
       throw problem.getCause() instanceof DialException dial
               && dial.reason() == CloseReason.NOT_ADMITTED
           ? new IOException(
-              "at " + target + " waits somebody with another code; type the line that"
-                  + " 'fencewire receive' has printed last",
+              "at " + target
+                  + " the receiver expects another code; use the line that 'fencewire receive' "
+                  + "printed last",
               problem)
           : problem;
     }

@@ -16,11 +16,10 @@ import picocli.CommandLine.Parameters;
 /** {@code fencewire subscribe}: prints the messages of a topic, by way of a running node. */
 @Command(
     name = "subscribe",
-    description =
-        "Prints the messages of a topic, one a line, until it is ended. It begins with what"
-            + " is published from now on, or earlier if that is asked for. Line breaks and control"
-            + " characters are shown as a space, and bytes that are no text as base64; --json has all as"
-            + " it is.",
+    description = "Prints the messages of a topic, one per line, until interrupted. Starts with"
+        + " new messages, or replays earlier ones on request. Line breaks and control "
+        + "characters are shown as a space, and binary bodies as base64; --json keeps "
+        + "them unchanged.",
     mixinStandardHelpOptions = true)
 public final class SubscribeCommand implements Callable<Integer> {
   @Mixin
@@ -35,16 +34,16 @@ public final class SubscribeCommand implements Callable<Integer> {
 
   @Option(
       names = "--from-start",
-      description = "Begin with the oldest message that any node of the network has.")
+      description = "Replay from the oldest message that any node of the network has.")
   private boolean fromStart;
 
   @Option(
       names = "--last",
       paramLabel = "COUNT",
-      description = "Begin with the last so many messages.")
+      description = "Replay the last COUNT messages first.")
   private @Nullable Integer last;
 
-  @Option(names = "--once", description = "End when all is printed that was there.")
+  @Option(names = "--once", description = "Exit when the replay has caught up.")
   private boolean once;
 
   SubscribeCommand(AdminPortMixin admin) {
@@ -55,11 +54,11 @@ public final class SubscribeCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (fromStart && last != null) {
       throw new IllegalArgumentException(
-          "--from-start and --last are two places to begin; give one");
+          "--from-start and --last are mutually exclusive; give one");
     }
     if (once && !fromStart && last == null) {
       throw new IllegalArgumentException(
-          "--once needs --from-start or --last: now there is nothing");
+          "--once needs --from-start or --last: otherwise there is nothing to replay");
     }
     String from = fromStart ? "?from=start" : last == null ? "" : "?last=" + last;
     PrintWriter out = admin.line().getOut();

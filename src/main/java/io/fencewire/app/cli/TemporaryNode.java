@@ -137,7 +137,7 @@ final class TemporaryNode implements AutoCloseable {
     try {
       vertx.close().await(GOODBYES_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      throw new IOException("the node did not end in time", late);
+      throw new IOException("stopping the temporary node timed out", late);
     } finally {
       logsAsBefore.run();
     }

@@ -27,12 +27,12 @@ public record CrawlOptions(
   /** Checks the ranges. */
   public CrawlOptions {
     starts = List.copyOf(starts);
-    mustBe(!starts.isEmpty(), "--crawl needs an address to begin with");
+    mustBe(!starts.isEmpty(), "--crawl needs a start address");
     mustBe(
         limit >= 1 && limit <= LIMIT_MAX, "--limit must be 1 to " + LIMIT_MAX + ", not " + limit);
     mustBe(
         starts.size() <= limit,
-        "--limit = " + limit + " is less than the " + starts.size() + " addresses to begin with");
+        "--limit = " + limit + " is less than the " + starts.size() + " start addresses");
     mustBe(
         time.compareTo(TIME_MIN) >= 0 && time.compareTo(TIME_MAX) <= 0,
         "--for must be 1s to 24h, not " + time.toMillis() + "ms");

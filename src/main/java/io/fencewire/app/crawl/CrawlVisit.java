@@ -129,7 +129,7 @@ final class CrawlVisit {
   /** What there is to tell; {@code end} is null unless the node has ended the connection. */
   CrawlResult finding(@Nullable CloseReason end) {
     return facts == null
-        ? new CrawlResult.Nobody(lead, end, "it was gone before anything was known of it")
+        ? new CrawlResult.Nobody(lead, end, "the connection closed before the peer was identified")
         : new CrawlResult.Node(
             lead,
             facts.peer(),

@@ -32,7 +32,7 @@ final class DeliveryLedger {
   /** A node gives its item to the network; numbers begin at 0 and have no gaps. */
   void published(int number, int publisher, Bytes body, long now) {
     if (number != published) {
-      throw new IllegalArgumentException("the next item is " + published + ", not " + number);
+      throw new IllegalArgumentException("the next message is " + published + ", not " + number);
     }
     published++;
     open.put(number, new Open(publisher, body, now));
@@ -53,7 +53,7 @@ final class DeliveryLedger {
   private void first(int number, int node, Bytes body, long now) {
     Open item = open.get(number);
     if (item == null) {
-      throw new IllegalStateException("item " + number + " was complete without node " + node);
+      throw new IllegalStateException("message " + number + " was complete without node " + node);
     }
     if (!item.body.equals(body)) {
       corrupt++;

@@ -71,7 +71,8 @@ public record DevnetOptions(
     long items = rate * time.toMillis() / 1_000;
     check(
         items <= ITEMS_MAX,
-        "--rate x --for is " + items + " items, and " + ITEMS_MAX + " is the most: shorten --for");
+        "--rate x --for is " + items + " messages, and " + ITEMS_MAX
+            + " is the limit: shorten --for");
   }
 
   /** Whether there are too few nodes for the usual peer counts. */

@@ -52,7 +52,8 @@ final class DevnetPayloads {
       int bytes = lines.get(i).getBytes(StandardCharsets.UTF_8).length;
       if (bytes > LINE_MAX) {
         throw wrong(
-            file, "line " + (i + 1) + " has " + bytes + " bytes, and " + LINE_MAX + " is the most");
+            file,
+            "line " + (i + 1) + " has " + bytes + " bytes, and " + LINE_MAX + " is the limit");
       }
     }
     return new DevnetPayloads(lines);

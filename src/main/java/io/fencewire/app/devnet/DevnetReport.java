@@ -166,8 +166,9 @@ public record DevnetReport(
     unless(formed.isInTime(), problems, unformed());
     problems.addAll(mishaps);
     unless(gossip.delivered == gossip.expected, problems, missing());
-    unless(gossip.duplicates == 0, problems, gossip.duplicates + " items were delivered twice");
-    unless(gossip.corrupt == 0, problems, gossip.corrupt + " deliveries were of no published item");
+    unless(gossip.duplicates == 0, problems, gossip.duplicates + " messages were delivered twice");
+    unless(
+        gossip.corrupt == 0, problems, gossip.corrupt + " deliveries matched no published message");
     int endless = requests.asked - requests.answered - requests.failed;
     unless(endless == 0, problems, endless + " requests never ended");
     unless(
@@ -177,7 +178,8 @@ public record DevnetReport(
     unless(
         requests.untrue == 0,
         problems,
-        requests.untrue + " requests ended otherwise than was told; the first: " + requests.told);
+        requests.untrue + " requests had another outcome than was reported; the first: "
+            + requests.told);
     int unexplained = findings.unexplainedCloses;
     unless(unexplained == 0, problems, unexplained + " closes are unexplained");
     int contradictions = findings.contradictions;

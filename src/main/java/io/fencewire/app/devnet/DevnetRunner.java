@@ -91,8 +91,8 @@ public final class DevnetRunner {
   }
 
   private Future<DevnetReport> run(Context loop) {
-    vertx.exceptionHandler(problem ->
-        loop.runOnContext(turn -> mishap("an exception that nobody handled: " + problem)));
+    vertx.exceptionHandler(
+        problem -> loop.runOnContext(turn -> mishap("unhandled exception: " + problem)));
     options.rotationObstacle().ifPresent(why -> table.say("expect no rotation: " + why));
     listen();
     late.begin();
@@ -160,7 +160,7 @@ public final class DevnetRunner {
           if (!all) {
             mishap(
                 "after " + CONNECT_MILLIS / 1_000 + " s " + formation.census().alone()
-                    + " nodes still had no peer, and items were published all the same");
+                    + " nodes still had no peer, and messages were published anyway");
           }
           return null;
         });
@@ -199,7 +199,8 @@ public final class DevnetRunner {
 
   private DevnetReport report(CounterTotals totals) {
     if (traffic.refused() > 0) {
-      mishap(traffic.refused() + " items could not be published; the first: " + traffic.refusal());
+      mishap(
+          traffic.refused() + " messages could not be published; the first: " + traffic.refusal());
     }
     return new DevnetReport(
         options,

@@ -57,7 +57,7 @@ record DevnetShutdown(Vertx vertx, List<DevnetNode> nodes, Consumer<String> mish
   private void tellOfTheSilent(List<Future<Map<Role, RoleStats>>> asked) {
     for (int i = 0; i < asked.size(); i++) {
       if (asked.get(i).failed()) {
-        mishaps.accept(nodes.get(i).name() + " did not say what it holds: "
+        mishaps.accept(nodes.get(i).name() + " did not report its metrics: "
             + asked.get(i).cause().getMessage());
       }
     }

@@ -91,7 +91,7 @@ final class PublishGenerator {
   private void refused(int number, int node, Throwable problem) {
     refused++;
     if (refusal == null) {
-      refusal = "item " + number + " at node " + node + ": " + problem.getMessage();
+      refusal = "message " + number + " at node " + node + ": " + problem.getMessage();
     }
   }
 

@@ -55,9 +55,9 @@ public record BusSecurityCheck(@Nullable String byDefault, boolean members, bool
       checkExposed(bus, announced);
     }
     if (!members) {
-      LOG.warn("Hazelcast's members can be reached from other machines, and its open source edition"
-          + " has neither encryption nor authentication: whoever reaches them is a member. Keep"
-          + " them in a network that nobody else can enter");
+      LOG.warn("Hazelcast's members can be reached from other machines, and its open source "
+          + "edition has neither encryption nor authentication: anyone who reaches them "
+          + "can join. Run them in an isolated network");
     }
   }
 
@@ -71,9 +71,10 @@ public record BusSecurityCheck(@Nullable String byDefault, boolean members, bool
           "the event bus's host",
           host,
           "off loopback its options need " + String.join(", ", missing)
-              + " (docs/CLUSTER.md has a file with all of it); cluster.insecure = true goes without");
+              + " (docs/CLUSTER.md has a complete example); cluster.insecure = true skips "
+              + "this check");
     }
-    LOG.warn("cluster.insecure at {}: whoever reaches the event bus speaks for the node", host);
+    LOG.warn("cluster.insecure at {}: anyone who reaches the event bus controls the node", host);
   }
 
   private static List<String> missing(EventBusOptions bus) {

@@ -44,7 +44,7 @@ final class ClusterCheck {
     } catch (IOException e) {
       throw wrong(named, "it can't be read (" + e + ")");
     } catch (HazelcastFile.BrokenException e) {
-      throw wrong(named, "it is no Hazelcast configuration (" + e.getMessage() + ")");
+      throw wrong(named, "it is not a Hazelcast configuration (" + e.getMessage() + ")");
     }
   }
 

@@ -49,7 +49,7 @@ public final class JsonArgument {
     String typed = text.startsWith(MARK) ? text.substring(MARK.length()) : text;
     String content = typed.stripLeading().startsWith("{") ? typed : content(option, text);
     if (content.isBlank()) {
-      throw new LaunchException(option, text, "there is nothing in it; " + RIGHT);
+      throw new LaunchException(option, text, "it is empty; " + RIGHT);
     }
     try {
       if (Json.decodeValue(content) instanceof JsonObject object) {
@@ -57,9 +57,10 @@ public final class JsonArgument {
         return object;
       }
     } catch (DecodeException e) {
-      throw new LaunchException(option, text, "this is no JSON" + place(e, content) + "; " + RIGHT);
+      throw new LaunchException(
+          option, text, "this is not valid JSON" + place(e, content) + "; " + RIGHT);
     }
-    throw new LaunchException(option, text, "this is no JSON object; " + RIGHT);
+    throw new LaunchException(option, text, "this is not a JSON object; " + RIGHT);
   }
 
   /** The last one counts, and all that was said before it is lost. */
@@ -70,7 +71,7 @@ public final class JsonArgument {
       }
     } catch (JsonParseException twice) {
       LOG.warn(
-          "{}: {} in line {}: the last one counts, and what stands in the others does not",
+          "{}: {} in line {}: the last one is used, and the others are ignored",
           option,
           twice.getOriginalMessage(),
           twice.getLocation().getLineNr());

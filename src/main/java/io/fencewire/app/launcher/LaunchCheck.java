@@ -110,7 +110,7 @@ public final class LaunchCheck {
     JsonObject deployment = json(DEPLOYMENT_OPTIONS, DeploymentOptions.class);
     if (deployment != null && deployment.containsKey("config")) {
       throw new LaunchException(
-          DEPLOYMENT_OPTIONS + ".config", deployment.getValue("config"), "it belongs into -conf");
+          DEPLOYMENT_OPTIONS + ".config", deployment.getValue("config"), "it belongs in -conf");
     }
     new TreeMap<>(around.properties()).forEach(LaunchCheck::checkProperty);
     checkLogFormat();

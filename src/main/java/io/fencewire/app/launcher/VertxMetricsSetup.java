@@ -26,7 +26,7 @@ public final class VertxMetricsSetup {
     MeterRegistry registry = BackendRegistries.getDefaultNow();
     if (registry != null) {
       FunctionCounter.builder("fencewire.log.lines.lost", log, OutputBuffer::lost)
-          .description("Lines of the log that nobody has read from standard error.")
+          .description("Log lines that were dropped because standard error was not read.")
           .register(registry);
     }
   }

@@ -99,7 +99,7 @@ record VertxOptionsCheck(String name, Class<?> type) {
       boolean right = value instanceof Integer || (value instanceof Long && expected == long.class);
       require(right, key, value, "a whole number");
     } else if (expected == String.class) {
-      require(value instanceof String, key, value, "a text");
+      require(value instanceof String, key, value, "a string");
     } else if (Collection.class.isAssignableFrom(expected)) {
       require(value instanceof JsonArray, key, value, "a list: [ … ]");
     } else {

@@ -89,7 +89,7 @@ class AskingTest {
       assertThat(System.nanoTime() - end).isNegative();
     }
 
-    assertThat(ask(question("mute")).json().getString("detail")).contains("wait for peers");
+    assertThat(ask(question("mute")).json().getString("detail")).contains("waiting for peers");
     assertThat(port.http.get("/api/v1/peers").status()).isEqualTo(200);
     late.complete(Buffer.buffer("e5"));
     for (CompletableFuture<Integer> status : asked) {

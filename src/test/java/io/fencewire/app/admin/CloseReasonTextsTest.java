@@ -21,7 +21,7 @@ class CloseReasonTextsTest {
     String words = CloseReasonTexts.of(reason, CloseOrigin.SERVER);
     String page = Files.readString(Path.of("docs/CONFIGURATION.md"));
 
-    assertThat(words).startsWith("This node closed it by its own judgement: ").endsWith(".");
+    assertThat(words).startsWith("This node's server decided to close it: ").endsWith(".");
     Pattern.compile("[a-z]+\\.[a-zA-Z]+")
         .matcher(words.substring(0, words.length() - 1))
         .results()
@@ -38,6 +38,6 @@ class CloseReasonTextsTest {
   @Test
   void reasonsOfTheProtocolAreNotTheirOwnNames() {
     assertThat(CloseReasonTexts.of(CloseReason.TLS_FAILED, CloseOrigin.SOCKET))
-        .isEqualTo("The socket ended without a word: the TLS handshake failed.");
+        .isEqualTo("The socket closed without a reason from the peer: the TLS handshake failed.");
   }
 }

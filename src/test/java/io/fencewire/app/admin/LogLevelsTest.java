@@ -56,7 +56,7 @@ class LogLevelsTest {
         "io.fencewirex     | debug   | logger | must be root or one of ours",
         "io.fencewire.none | debug   | logger | there is no logger 'io.fencewire.none'",
         "io.fencewire      | loud    | level  | must be one of [off, error",
-        "root              | inherit | level  | nobody to inherit",
+        "root              | inherit | level  | no parent to inherit",
       })
   void whatMakesNoSenseIsRefusedAndChangesNothing(
       String logger, String level, String key, String words) {
@@ -74,7 +74,7 @@ class LogLevelsTest {
   @Test
   void aKeyThatIsMissingOrUnknownIsNamed() {
     assertThatThrownBy(() -> levels.change(new JsonObject().put("logger", "root")))
-        .hasMessage("level must be there, and be a text");
+        .hasMessage("level is required and must be a string");
     assertThatThrownBy(() -> levels.change(
             new JsonObject().put("logger", "root").put("level", "info").put("for", 1)))
         .hasMessageContaining("no key 'for'");
@@ -83,7 +83,7 @@ class LogLevelsTest {
   @Test
   void whereSomethingElseLogsThereAreNoneToSet() {
     LogLevels others = new LogLevels(new NOPLoggerFactory());
-    assertThatThrownBy(others::list).hasMessageContaining("something else than Logback");
+    assertThatThrownBy(others::list).hasMessageContaining("only be managed with Logback");
   }
 
   /** An embedder has no Logback: nothing of it may be loaded there. */
@@ -101,8 +101,8 @@ class LogLevelsTest {
       list.setAccessible(true);
 
       assertThatThrownBy(() -> list.invoke(others))
-          .hasRootCauseMessage("this program logs by something else than Logback, whose levels are"
-              + " not ours to set");
+          .hasRootCauseMessage("log levels can only be managed with Logback, and this program uses"
+              + " another backend");
     }
   }
 

@@ -83,7 +83,7 @@ class RestRoutesTest {
     port.nodes.nextEnd();
     String next = port.connect();
 
-    assertThat(explained(token).getString("summary")).startsWith("It is over. ");
+    assertThat(explained(token).getString("summary")).startsWith("It is closed. ");
     assertThat(announced(explained(start))).hasSize(2);
     assertThat(explained(next).getString("summary")).contains("outbound and live", next);
     assertThat(announced(explained(beta))).hasSize(3);
@@ -114,8 +114,8 @@ class RestRoutesTest {
           assertThat(one.getString("command")).isEqualTo("close");
           assertThat(one.getInteger("times")).isEqualTo(2);
           assertThat(one.getString("why"))
-              .isEqualTo("close was refused 2 times: stale: the connection that this token names"
-                  + " is over.");
+              .isEqualTo("close was refused 2 times: stale: the connection with this token"
+                  + " is closed.");
         });
     assertThat(told).isSortedAccordingTo(Comparator.comparing(one -> one.getLong("at")));
     assertThat(told.get(0).getString("event")).isEqualTo("connected");
@@ -239,7 +239,7 @@ class RestRoutesTest {
         "publish          | {'topic':'a','text':'b','x':1}       | 400 | x     | there is no key 'x'",
         "publish          | {'topic':'a','text':'b','do':'ban'}  | 400 | do    | there is no key 'do'",
         "publish          | [1]                                  | 400 |       | must be a JSON object",
-        "publish          | {                                    | 400 |       | is no JSON",
+        "publish          | {                                    | 400 |       | is not valid JSON",
         "publish          | {'a':x}                              | 400 |       |  at line: 1, column: ",
         "peers/connect    | {'address':'nowhere'}                | 400 | address | has no port",
         "peers/connect    | {'address':'127.0.0.1:1'}            | 502 |       | 127.0.0.1:1: the dial failed",

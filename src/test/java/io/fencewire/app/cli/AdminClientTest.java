@@ -51,9 +51,9 @@ class AdminClientTest {
 
       assertThat(failure(port, "peers", "--timeout", "200ms"))
           .contains("did not answer within 200ms")
-          .doesNotContain("carried out");
+          .doesNotContain("executed");
       assertThat(failure(port, "publish", "--timeout", "200ms", "a", "b"))
-          .contains("within 200ms; nobody knows whether it was carried out");
+          .contains("within 200ms; the command may or may not have been executed");
     }
   }
 
@@ -64,7 +64,7 @@ class AdminClientTest {
     server.start();
     try {
       assertThat(failure(server.getAddress().getPort(), "peers"))
-          .contains("gave no answer")
+          .contains("sent no HTTP response")
           .contains("--admin takes a node's admin.port, not the port for its peers");
     } finally {
       server.stop(0);
@@ -90,7 +90,7 @@ class AdminClientTest {
   @CsvSource({"200, <html>", "200, []", "404, {}", "302, x", "200, 7"})
   void somebodyElseIsNotTakenForANode(int status, String body) throws IOException {
     assertThat(answering(status, body.length(), body, "peers"))
-        .contains("is no admin port of a node: HTTP status " + status);
+        .contains("is not a node's admin port: HTTP status " + status);
   }
 
   @Test

@@ -65,7 +65,7 @@ class BadStartTest {
         "NETWORK_GENESIS | abcd      | only network.profile = aleo-devnet has it",
         "LISTEN_TRANSPORT| tls       | with network.profile = aleo-testnet it must be plain",
         "PEERS_TRUSTED   | 127.0.0.1:2 | with peers.trustedOnly each entry needs the identity",
-        "ADMIN_HOST      | 192.0.2.1 | whoever can reach it there may rule this node",
+        "ADMIN_HOST      | 192.0.2.1 | the admin port has no authentication",
       })
   void aVariableThatIsWrongIsNamed(String name, String value, String right) {
     String variable = "FENCEWIRE_" + name;
@@ -104,7 +104,7 @@ class BadStartTest {
       err.getBuffer().setLength(0);
       Path file = Files.writeString(folder.resolve("broken.xml"), text);
       assertRefused(
-          file + " is wrong: it is no Hazelcast configuration",
+          file + " is wrong: it is not a Hazelcast configuration",
           Map.of(),
           hazelcast(file.toString()),
           "-cluster");

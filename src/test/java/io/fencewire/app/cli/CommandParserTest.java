@@ -133,7 +133,7 @@ class CommandParserTest {
   @Test
   void tooManyItemsAreRefused() {
     assertThat(execute("devnet", "--for", "24h", "--rate", "10000")).isEqualTo(2);
-    assertThat(err.toString()).contains("864000000 items", "10000000", "--for");
+    assertThat(err.toString()).contains("864000000 messages", "10000000", "--for");
   }
 
   @Test
@@ -165,7 +165,8 @@ class CommandParserTest {
     assertThat(Files.readString(key)).contains(address, "\nAPrivateKey1");
 
     assertThat(execute("keygen", "--network", "aleo", "--out", key.toString())).isEqualTo(2);
-    assertThat(err.toString()).contains("'aleo' is no network; one of [private, aleo-mainnet,");
+    assertThat(err.toString())
+        .contains("'aleo' is not a network profile; one of [private, aleo-mainnet,");
   }
 
   @Test

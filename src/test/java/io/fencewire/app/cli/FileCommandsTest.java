@@ -81,7 +81,7 @@ class FileCommandsTest {
 
     CommandRun refused = CommandRun.of(Map.of(), "send-file", wrong, file.toString());
     assertThat(refused.code()).isEqualTo(1);
-    assertThat(refused.err()).contains("waits somebody with another code");
+    assertThat(refused.err()).contains("the receiver expects another code");
 
     assertThat(CommandRun.of(Map.of(), "send-file", address, file.toString()).code())
         .isZero();
@@ -104,7 +104,8 @@ class FileCommandsTest {
           .compose(stream -> stream.write(Buffer.buffer("ab")).compose(written -> stream.end())));
       assertThatThrownBy(() -> sender.await(
               network -> network.request(receiver, FileReceiver.SUM, Buffer.buffer("?"))))
-          .hasMessageContaining("REFUSED: what has arrived is not what was offered: 2 bytes of 3");
+          .hasMessageContaining(
+              "REFUSED: the size or checksum differs from the offer: received 2 bytes of 3");
       assertThat(there).isEmptyDirectory();
 
       sender.await(network -> network.request(receiver, FileReceiver.OFFER, offer));
@@ -113,7 +114,7 @@ class FileCommandsTest {
           .compose(stream -> stream.write(Buffer.buffer("ab"))));
     }
     // the goodbye may overtake the bytes on their way to the file
-    assertThat(next()).matches("a broke off after [02]B in 0s.*it can be sent again");
+    assertThat(next()).matches("a was interrupted after [02]B in 0s.*it can be sent again");
 
     Path file = Files.writeString(here.resolve("a"), "abc");
     assertThat(CommandRun.of(Map.of(), "send-file", address, file.toString()).code())
@@ -132,7 +133,7 @@ class FileCommandsTest {
 
     assertThat(CommandRun.of(Map.of(), "send-file", address, file.toString()).code())
         .isEqualTo(1);
-    assertThat(next()).startsWith("a can't be kept: ").contains(there.toString());
+    assertThat(next()).startsWith("a can't be saved: ").contains(there.toString());
 
     Files.createDirectory(there);
     assertThat(CommandRun.of(Map.of(), "send-file", address, file.toString()).code())
@@ -188,10 +189,10 @@ class FileCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "2 | send-file 127.0.0.1:1 /no/file     | '127.0.0.1:1' has no code; CODE@ADDRESS",
+        "2 | send-file 127.0.0.1:1 /no/file     | '127.0.0.1:1' has no code; give CODE@ADDRESS",
         "2 | send-file 0123456789@a:1 /no/file  | FILE must be a file that exists, not /no/file",
         "2 | send-file 0123456789@a:1 /         | FILE must be a file that exists, not /, a directory",
-        "2 | send-file x@127.0.0.1:1 pom.xml    | 'x' is no code; one has 10 letters and digits",
+        "2 | send-file x@127.0.0.1:1 pom.xml    | 'x' is not a pairing code; a code has 10 letters",
         "2 | send-file 0123456789@a pom.xml     | 'a' has no port",
         "1 | send-file 0123456789@[::1]:1 pom.xml | the dial failed",
         "2 | receive --to /no/dir               | --to must be a directory that exists, not /no/dir",

@@ -80,7 +80,7 @@ class OperatorCommandsTest {
     String second = done("connect", nodes.betaAddress());
 
     assertThat(refused(1, "disconnect", brief(first))).contains("no connection has the token");
-    assertThat(refused(1, "disconnect", first)).contains("stale: the connection that this token");
+    assertThat(refused(1, "disconnect", first)).contains("stale: the connection with this token");
     assertThat(done("peers", "--full")).contains(second);
     assertThat(done("disconnect", second)).isEqualTo("disconnected " + second);
   }
@@ -131,7 +131,8 @@ class OperatorCommandsTest {
     }
     assertThat(told.out())
         .startsWith(alpha + ": There is no connection.")
-        .contains("The peer closed it and said why: an application or an operator asked for it.");
+        .contains(
+            "The peer closed it and gave a reason: an application or an operator asked for it.");
   }
 
   @Test
@@ -197,11 +198,11 @@ class OperatorCommandsTest {
         "2 | connect                    | ADDRESS",
         "2 | disconnect x               | is not a connection token",
         "1 | disconnect 7@" + ZEROS + " | stale",
-        "1 | ban 00000000 1h            | nothing that begins with '00000000'",
+        "1 | ban 00000000 1h            | no identity or token that begins with '00000000'",
         "2 | ban " + ZEROS + ZEROS + " 500ms | seconds must be",
         "2 | ban 00000000 soon          | is not a duration",
         "2 | peers --explain abc        | of which 8 are enough",
-        "1 | peers --explain 00000000   | nothing that begins with '00000000'",
+        "1 | peers --explain 00000000   | no identity or token that begins with '00000000'",
         "2 | peers --node gamma         | known are [alpha, beta]",
         "2 | peers --timeout 1ms        | 100ms to 1h",
         "2 | log io.fencewire           | a LEVEL is missing",

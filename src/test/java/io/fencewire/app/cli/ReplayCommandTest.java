@@ -73,7 +73,7 @@ class ReplayCommandTest {
     lines.set(0, lines.get(0).replace("'life':0,'traffic':0", "'life':2,'traffic':5"));
     live(1, PEER);
 
-    assertThat(replay().out().lines()).first().asString().endsWith(": 4 entries, 7 forgotten");
+    assertThat(replay().out().lines()).first().asString().endsWith(": 4 entries, 7 evicted");
   }
 
   @Test

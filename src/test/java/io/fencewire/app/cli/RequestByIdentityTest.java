@@ -52,16 +52,16 @@ class RequestByIdentityTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "2 | --peer {bob} a b c                      | --peer takes the place of the ADDRESS",
+        "2 | --peer {bob} a b c                      | --peer replaces ADDRESS",
         "2 | --peer {bob} --key k a b                | --key has no effect beside --peer without",
         "2 | --peer {bob} --bootstrap {hub} --admin {admin} a b | --admin has no effect beside",
         "2 | --bootstrap {hub} {hub} a b             | --bootstrap has no effect beside an ADDRESS",
         "2 | --peer {brief} --bootstrap {hub} a b    | expected 64 hexadecimal digits",
         "2 | --peer bob --admin {admin} a b          | of which 8 are enough",
         "1 | --peer {bob} --admin {admin} chess e4   | NO_HANDLER: ",
-        "1 | --topic chess --admin {admin} e4        | NO_HANDLER: 'chess': no node that can be",
+        "1 | --topic chess --admin {admin} e4        | NO_HANDLER: 'chess': no reachable node",
         "2 | --topic chess --peer {bob} e4           | --peer has no effect beside --topic",
-        "2 | --topic chess sum e4                    | behind it is TEXT alone",
+        "2 | --topic chess sum e4                    | only TEXT may follow",
       })
   void whatIsWrongIsNamed(int code, String line, String words) {
     CommandRun run = run("request " + line);

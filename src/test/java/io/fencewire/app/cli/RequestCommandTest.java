@@ -78,7 +78,7 @@ class RequestCommandTest {
     await(beta.handle("echo", asked -> Future.succeededFuture(asked.body())));
 
     assertThat(request("echo", "--jsn").err())
-        .isEqualTo("fencewire: Unknown option: '--jsn'; a text that begins so stands behind --\n");
+        .isEqualTo("fencewire: Unknown option: '--jsn'; to pass it as text, put it after --\n");
     assertThat(request("echo", "--", "--jsn").out()).isEqualTo("--jsn\n");
   }
 

@@ -77,7 +77,7 @@ class DevnetPayloadsTest {
     Path file = file("a\n" + "x".repeat(DevnetPayloads.LINE_MAX + 1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> DevnetPayloads.ofFile(file))
-        .withMessageContaining("line 2 has 65537 bytes, and 65536 is the most");
+        .withMessageContaining("line 2 has 65537 bytes, and 65536 is the limit");
   }
 
   @Test

@@ -79,8 +79,8 @@ class DevnetReportTest {
     Gossip twice = new Gossip(600, 2_400, 2_400, 1, 0, 1, 1);
     Gossip corrupt = new Gossip(600, 2_400, 2_400, 0, 1, 1, 1);
     assertBad(report(missing, NO_WRONG, NONE, NO_LEAKS), "2399 deliveries, and 2400");
-    assertBad(report(twice, NO_WRONG, NONE, NO_LEAKS), "1 items were delivered twice");
-    assertBad(report(corrupt, NO_WRONG, NONE, NO_LEAKS), "of no published item");
+    assertBad(report(twice, NO_WRONG, NONE, NO_LEAKS), "1 messages were delivered twice");
+    assertBad(report(corrupt, NO_WRONG, NONE, NO_LEAKS), "no published message");
     Late wrong = new Late(10, 0, 3, 1, 6, 0, 1);
     assertBad(report(ALL_DELIVERED, wrong, NONE, NO_LEAKS), "1 late sends were written when");
     Findings unexplained = new Findings(1, 0, List.of("so it was"));
@@ -99,7 +99,7 @@ class DevnetReportTest {
         "1 requests failed for no reason; the first: so it was");
     assertBad(
         requests(new Requests(40, 40, 0, 0, 1, 1, 1, "so it was")),
-        "1 requests ended otherwise than was told; the first: so it was");
+        "1 requests had another outcome than was reported; the first: so it was");
   }
 
   private static DevnetReport requests(Requests requests) {

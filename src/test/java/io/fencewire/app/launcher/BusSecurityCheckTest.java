@@ -64,9 +64,10 @@ class BusSecurityCheckTest {
   void anyOtherHostIsRefused(String host) {
     assertThatThrownBy(() -> GUARD.check(new EventBusOptions().setHost(host)))
         .isInstanceOf(LaunchException.class)
-        .hasMessage("the event bus's host = " + host + " is wrong: off loopback its options need"
-            + " ssl = true, clientAuth = REQUIRED, trustAll = false, a key pair, a trust store"
-            + " (docs/CLUSTER.md has a file with all of it); cluster.insecure = true goes without");
+        .hasMessage(
+            "the event bus's host = " + host + " is wrong: off loopback its options need"
+                + " ssl = true, clientAuth = REQUIRED, trustAll = false, a key pair, a trust store"
+                + " (docs/CLUSTER.md has a complete example); cluster.insecure = true skips this check");
   }
 
   @Test
@@ -99,7 +100,7 @@ class BusSecurityCheckTest {
     assertThat(said.list)
         .singleElement()
         .asString()
-        .contains("[WARN] cluster.insecure at 0.0.0.0: whoever reaches the event bus speaks");
+        .contains("[WARN] cluster.insecure at 0.0.0.0: anyone who reaches the event bus controls");
   }
 
   @Test

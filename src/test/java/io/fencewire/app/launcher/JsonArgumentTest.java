@@ -26,6 +26,6 @@ class JsonArgumentTest {
         .singleElement()
         .extracting(ILoggingEvent::getFormattedMessage)
         .asString()
-        .startsWith("-conf: Duplicate field 'node' in line 2: the last one counts");
+        .startsWith("-conf: Duplicate field 'node' in line 2: the last one is used");
   }
 }

@@ -1,4 +1,4 @@
-// The page: one stream of events, from which everything on it is drawn.
+// The dashboard. One stream of server-sent events drives all of it.
 import { Chart } from './charts.js';
 import { Network } from './network.js';
 import { bars, connections, ended, words } from './tables.js';
@@ -8,7 +8,7 @@ const find = id => document.getElementById(id);
 const node = find('node');
 const status = find('status');
 const network = new Network(find('network'), find('network-words'));
-const items = new Chart(find('c-items'), ['delivered', 'copies']);
+const items = new Chart(find('c-items'), ['delivered', 'duplicates']);
 const bytes = new Chart(find('c-bytes'), ['in', 'out']);
 const story = new Story();
 const ends = [];
@@ -137,7 +137,7 @@ function live() {
 }
 
 function lost() {
-  status.textContent = 'the stream is lost; trying again';
+  status.textContent = 'the stream is lost; reconnecting';
   status.dataset.state = 'lost';
 }
 

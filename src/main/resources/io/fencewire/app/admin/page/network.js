@@ -36,8 +36,8 @@ export class Network {
     this.links = links;
     this.chosen = chosen;
     this.words.textContent = `${this.nodes.length} nodes, ${links.size} connections. `
-      + 'An arrow leads from who has dialled; a dashed one runs through another node. '
-      + 'New ones are green, ended ones red for some seconds.';
+      + 'An arrow starts at the node that dialled; a dashed one is relayed. '
+      + 'New connections are green, and closed ones red, for a few seconds.';
     this.wake();
   }
 

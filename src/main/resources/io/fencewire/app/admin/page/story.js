@@ -7,7 +7,7 @@ const SAID = {
   connected: event => `became live, ${event.direction}${words.through(event)}, as generation ${event.token.split('@')[0]}`,
   disconnected: event => `generation ${event.token.split('@')[0]} ended: ${event.reason} (${event.origin}). ${event.why}`,
   refused: event => `generation ${event.token.split('@')[0]}: ${event.why}`,
-  abandoned: event => `turned away before it was live: ${event.reason} (${event.origin}). ${event.why}`,
+  abandoned: event => `refused before it was live: ${event.reason} (${event.origin}). ${event.why}`,
 };
 
 export class Story {
