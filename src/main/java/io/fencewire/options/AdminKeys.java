@@ -39,7 +39,7 @@ final class AdminKeys {
 
   private AdminKeys() {}
 
-  /** Their values, after a check that the port is not exposed by accident. */
+  /** Builds the options, and checks that the port is not exposed by accident. */
   static AdminOptions options(NodeSettings all) {
     ListenAddress listen = new ListenAddress(all.get(HOST), all.get(PORT));
     if (all.get(ENABLED) && !all.get(EXPOSED) && !listen.inetAddress().isLoopbackAddress()) {

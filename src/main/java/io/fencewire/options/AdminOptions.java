@@ -5,17 +5,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the admin port is told at its start.
+ * Options of the admin port.
  *
- * @param enabled whether there is one
- * @param listen where it listens; port 0 takes a free one
- * @param exposed whether it may listen where others than this machine can reach it
- * @param names host names, beside IP addresses and {@code localhost}, by which it may be asked; in
- *     lower case
+ * @param enabled whether the port is opened
+ * @param listen the listen address; port 0 picks a free one
+ * @param exposed whether it may listen on a non-loopback address
+ * @param names lower-case host names accepted besides IP addresses and {@code localhost}
  */
 public record AdminOptions(
     boolean enabled, ListenAddress listen, boolean exposed, List<String> names) {
-  /** None. */
+  /** No admin port. */
   public static final AdminOptions OFF =
       new AdminOptions(false, new ListenAddress("127.0.0.1", 4180), false, List.of());
 
@@ -24,7 +23,7 @@ public record AdminOptions(
     names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
   }
 
-  /** One on loopback. */
+  /** An admin port on loopback. */
   public static AdminOptions at(int port) {
     return new AdminOptions(true, new ListenAddress("127.0.0.1", port), false, List.of());
   }

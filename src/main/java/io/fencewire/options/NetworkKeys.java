@@ -23,9 +23,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys that say which network a node is in, listed by {@link OptionKeys}, and what they mean.
- */
+/** The keys that select a node's network; listed by {@link OptionKeys}. */
 final class NetworkKeys {
   private static final String NAME_DEFAULT = "fencewire";
   /** Twice the digits of 345 bytes, with room for line ends and spaces. */

@@ -7,14 +7,14 @@ import io.fencewire.protocol.identity.aleo.AleoKeyFormat;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import org.jspecify.annotations.Nullable;
 
-/** Which kind of network a node is in, and for three of snarkOS's, which one. */
+/** The kind of network that a node joins: a private one, or one of snarkOS. */
 public enum NetworkProfile {
-  /** Anyone's own, told from others by its name. */
+  /** A private network, identified by its name. */
   PRIVATE,
   ALEO_MAINNET,
   ALEO_TESTNET,
   ALEO_CANARY,
-  /** Anyone's own of snarkOS nodes, told from others by its first block. */
+  /** A private network of snarkOS nodes, identified by its genesis block. */
   ALEO_DEVNET;
 
   /** What there is to know of the network; null if only its operator knows it. */

@@ -29,17 +29,17 @@ import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a whole node is told at its start: one record per role.
+ * The options of a whole node: one record per role.
  *
- * @param node the logical node's name, the first part of its addresses on the bus
- * @param roles what this JVM does for the node
- * @param key the file the node's key is kept in; made on the first start
- * @param server the owner of the sockets
- * @param heartbeat the pings
- * @param gossip the messages
+ * @param node the logical node's name, the prefix of its event bus addresses
+ * @param roles the roles that this JVM runs
+ * @param key the private key file; generated on the first start
+ * @param server sockets and connections
+ * @param heartbeat pings
+ * @param gossip publish/subscribe
  * @param refresh the peer count and the address book
- * @param reach the ways to peers that are not connected
- * @param journal the messages on disk
+ * @param reach routes to peers that are not connected
+ * @param journal persistence
  * @param drain how long a drain waits for running jobs
  */
 public record NodeOptions(
@@ -67,11 +67,11 @@ public record NodeOptions(
   }
 
   /**
-   * Checks what depends on the machine, and on whether there can be other JVMs.
+   * Checks the options that depend on the machine and on clustering.
    *
-   * @throws ConfigurationException if this JVM is to do a part of the node's work and can't have others for
-   *     the rest, or can have others and has no key: several JVMs would each make one of their own,
-   *     so that the node had as many identities; or if flight records can't be written
+   * @throws ConfigurationException if roles are missing without a cluster; if a clustered JVM has
+   *     no key file, because each JVM would generate its own identity; or if the flight directory
+   *     is not writable
    */
   public void mustSuit(boolean clustered) {
     rolesMustSuit(clustered);
@@ -84,7 +84,7 @@ public record NodeOptions(
     flightFolderMustTakeFiles();
   }
 
-  /** A record is written once in a long time, and then it is too late to learn of this. */
+  /** Flight records are rare, so a failure would otherwise show only when one is needed. */
   private void flightFolderMustTakeFiles() {
     Path folder = server.flights().folder();
     if (folder == null || !roles.contains(Role.SERVER)) {

@@ -21,9 +21,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of all keys of a configuration, and where each of them came from. Strict: an unknown
- * key, a wrong type or a value out of range ends in an {@link IllegalArgumentException} that names
- * the key (or the environment variable), the value and what would be right.
+ * The values of all configuration keys, with the source of each.
+ *
+ * <p>Parsing is strict. An unknown key, a wrong type or a value out of range throws an {@link
+ * IllegalArgumentException} that names the key (or environment variable), the value and the
+ * expected form.
  */
 public final class NodeSettings {
   /** The origin of a value that was not given. */
@@ -31,7 +33,7 @@ public final class NodeSettings {
 
   private static final String CONFIGURATION = "configuration";
 
-  /** What Kubernetes puts into the environment of every container beside a service of our name. */
+  /** Variables that Kubernetes sets in every container if a service is named fencewire. */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(OptionKey.VARIABLES + "(.+_)?(SERVICE_(HOST|PORT.*)|PORT_[0-9]+_[A-Z]+.*)");
 
@@ -43,7 +45,7 @@ public final class NodeSettings {
 
   private NodeSettings() {}
 
-  /** Reads a configuration alone. */
+  /** Reads a configuration without an environment. */
   public static NodeSettings read(JsonObject json) {
     return read(json, Map.of());
   }
@@ -81,13 +83,13 @@ public final class NodeSettings {
     return get(OptionKeys.CLUSTER_INSECURE);
   }
 
-  /** The same for a main verticle that is no node: only the environment can say so. */
+  /** The same for a main verticle that is not a node: only the environment can set it. */
   public static boolean clusterInsecure(Map<String, String> environment) {
     return of(environment, OptionKeys.CLUSTER_INSECURE).clusterInsecure();
   }
 
   /**
-   * The port for operators, which only the program has.
+   * The options of the admin port, which only the program has.
    *
    * @throws IllegalArgumentException if it would be exposed by accident
    */
@@ -95,18 +97,18 @@ public final class NodeSettings {
     return AdminKeys.options(this);
   }
 
-  /** Whether there is to be such a port, wherever it would listen. */
+  /** Whether the admin port is enabled. */
   public boolean wantsAdminPort() {
     return get(AdminKeys.ENABLED);
   }
 
-  /** Where a node of this environment opens its admin port, whatever else it is told. */
+  /** The admin address from the environment; other variables are ignored. */
   public static ListenAddress admin(Map<String, String> environment) {
     NodeSettings settings = of(environment, AdminKeys.HOST, AdminKeys.PORT);
     return new ListenAddress(settings.get(AdminKeys.HOST), settings.get(AdminKeys.PORT));
   }
 
-  /** What the environment says of these keys alone. */
+  /** Reads only these keys from the environment. */
   private static NodeSettings of(Map<String, String> environment, OptionKey<?>... keys) {
     Map<String, String> alone = new HashMap<>(environment);
     alone.keySet().retainAll(Arrays.stream(keys).map(OptionKey::variable).toList());
@@ -136,7 +138,7 @@ public final class NodeSettings {
   }
 
   /**
-   * All there is to say about one key, one line each.
+   * Describes one key: purpose, format, default, variable and current value.
    *
    * @throws IllegalArgumentException if there is no such key
    */
@@ -217,7 +219,7 @@ public final class NodeSettings {
     }
   }
 
-  /** What is thrown for a value that is wrong; it names the variable if the value came from one. */
+  /** The exception for an invalid value. It names the variable if the value came from one. */
   IllegalArgumentException wrong(OptionKey<?> key, Object value, String right) {
     return wrong(variables.getOrDefault(key.name(), key.name()), value, right);
   }
@@ -245,7 +247,7 @@ public final class NodeSettings {
     return json;
   }
 
-  /** What may stand in a group. */
+  /** The names of a group's keys and subgroups. */
   private static Set<String> fields(String group) {
     return OptionKeys.all().stream()
         .map(OptionKey::name)

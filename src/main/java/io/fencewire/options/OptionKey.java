@@ -4,14 +4,14 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * One key of the configuration. All there is to know about it stands here, so that reading,
- * printing, explaining and the environment can't disagree.
+ * One configuration key. Parsing, printing, help and the environment all use this definition, so
+ * they can't disagree.
  *
- * @param name its groups and its own name, such as {@code peers.inbound}
- * @param kind what its values look like
- * @param otherwise its value if none is given, which may depend on other keys
- * @param standard that value as the documentation has it
- * @param meaning what it is for
+ * @param name the dotted name, such as {@code peers.inbound}
+ * @param kind the type of its values
+ * @param otherwise computes the default, which may depend on other keys
+ * @param standard the default as documented
+ * @param meaning the description
  */
 record OptionKey<T>(
     String name,

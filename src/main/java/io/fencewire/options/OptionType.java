@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the values of a key look like.
+ * The type of a key's values.
  *
- * @param form what would be right, for an error's last words
- * @param fromText turns an environment variable's text into what JSON would hold
- * @param read turns what JSON holds into the value; an {@link IllegalArgumentException} (or an
- *     {@link ArithmeticException}) if it is none
- * @param write turns the value into what JSON would hold, so that reading it gives the value again
- * @param warning says if a valid text may not mean what its author thinks
+ * @param form the expected form, for error messages
+ * @param fromText converts an environment variable to a JSON value
+ * @param read parses a JSON value; throws {@link IllegalArgumentException} or {@link
+ *     ArithmeticException} if it is invalid
+ * @param write the inverse of {@code read}
+ * @param warning reports a valid string that is probably a mistake
  */
 record OptionType<T>(
     String form,
@@ -45,7 +45,7 @@ record OptionType<T>(
   private static final Pattern JSON_LIST =
       Pattern.compile("\\s*\\[\\s*(\".*)?]\\s*", Pattern.DOTALL);
 
-  /** A kind without warnings. */
+  /** A type without warnings. */
   OptionType(
       String form,
       Function<String, Object> fromText,
@@ -58,19 +58,19 @@ record OptionType<T>(
     return new OptionType<>(form, fromText, read, write, check);
   }
 
-  /** A text that matches a pattern. */
+  /** A string that matches a pattern. */
   static OptionType<String> text(String form, String pattern) {
     Pattern right = Pattern.compile(pattern);
     return asGiven(form, text -> require(right.matcher(text).matches(), text));
   }
 
-  /** The name of a file; the file system says whether it can be one. */
+  /** A file name, validated by the file system. */
   static OptionType<String> file() {
     return asGiven(FILE, text -> named(require(!text.isBlank(), text)))
         .withWarning(text -> PathParser.local().warning(text));
   }
 
-  /** The name of a file, or an empty text for none. */
+  /** A file name, or an empty string for none. */
   static OptionType<String> fileOrNone() {
     return asGiven(FILE + ", or an empty string", text -> text.isEmpty() ? text : named(text))
         .withWarning(text -> PathParser.local().warning(text));
@@ -84,7 +84,7 @@ record OptionType<T>(
         InvisibleCharacters.unmeant(ends).isEmpty() || Files.exists(file), file.toString());
   }
 
-  /** One of the words that an enum's constants are called, in lower case. */
+  /** An enum constant, by its lower-case name. */
   static <E extends Enum<E>> OptionType<E> choice(Class<E> type) {
     Map<String, E> words = new LinkedHashMap<>();
     for (E constant : type.getEnumConstants()) {
@@ -102,7 +102,7 @@ record OptionType<T>(
         OptionType::word);
   }
 
-  /** One or more different words out of those that an enum's constants are called. */
+  /** One or more distinct enum constants, by name. */
   static <E extends Enum<E>> OptionType<Set<E>> choices(Class<E> type) {
     OptionType<E> one = choice(type);
     OptionType<List<E>> list =
@@ -118,7 +118,7 @@ record OptionType<T>(
         chosen -> new JsonArray(chosen.stream().map(OptionType::word).toList()));
   }
 
-  /** Yes or no. */
+  /** A boolean. */
   static OptionType<Boolean> flag() {
     return new OptionType<>(
         "true or false",
@@ -143,7 +143,7 @@ record OptionType<T>(
         value -> value);
   }
 
-  /** A share from 0 to 0.5. */
+  /** A fraction from 0 to 0.5. */
   static OptionType<Double> share() {
     return new OptionType<>(
         "a number from 0 to " + SHARE_MAX,
@@ -185,7 +185,7 @@ record OptionType<T>(
     return size(1);
   }
 
-  /** A size of at least so many bytes; a number alone is one, too. */
+  /** A size of at least {@code least} bytes. A plain number means bytes. */
   static OptionType<Integer> size(int least) {
     return new OptionType<>(
         "a size from " + QuantityFormatter.text(least) + " to below 2 GiB, such as 256KiB or 64MiB",
@@ -217,7 +217,7 @@ record OptionType<T>(
         : QuantityParser.bytes(typed(value, String.class));
   }
 
-  /** A duration such as {@code 30d}, or an empty text for no limit, which is zero. */
+  /** A duration such as {@code 30d}. An empty string means no limit, and is read as zero. */
   static OptionType<Duration> durationOrNone() {
     return OptionType.<Duration>ofText(
             "a duration of at least 1m, such as 12h or 30d, or an empty string for no limit",
@@ -276,7 +276,7 @@ record OptionType<T>(
     }
   }
 
-  /** One of several is wrong; says which one, and why. */
+  /** A list element is invalid. The message says which one, and why. */
   static final class WrongItem extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -285,7 +285,7 @@ record OptionType<T>(
     }
   }
 
-  /** A text in which every letter counts. */
+  /** A string that is not trimmed. */
   private static OptionType<String> asGiven(String form, Function<String, String> read) {
     return new OptionType<>(
         form, text -> text, value -> read.apply(typed(value, String.class)), text -> text);

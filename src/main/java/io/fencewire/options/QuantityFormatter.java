@@ -13,17 +13,17 @@ public final class QuantityFormatter {
 
   private QuantityFormatter() {}
 
-  /** A duration as it is written, in the largest unit up to hours that needs no fraction. */
+  /** Formats a duration in the largest unit, up to hours, that needs no fraction. */
   public static String text(Duration duration) {
     return write(duration.toMillis(), MILLIS, 3_600_000L);
   }
 
-  /** A size below 2 GiB as it is written, in the largest unit up to MiB that needs no fraction. */
+  /** Formats a size below 2 GiB in the largest unit, up to MiB, that needs no fraction. */
   public static String text(int bytes) {
     return write(bytes, BYTES, 1L << 20);
   }
 
-  /** A size as it is written, in the largest unit that needs no fraction. */
+  /** Formats a size in the largest unit that needs no fraction. */
   public static String text(long bytes) {
     return write(bytes, BYTES, Long.MAX_VALUE);
   }

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The keys that tell a node what to store: retention rules and tables. */
+/** The keys for retention rules and last-value tables. */
 final class StorageKeys {
   /** Each rule has two open segments, and costs an fsync in each write that has its messages. */
   static final int RULES_MAX = 32;

@@ -1,7 +1,4 @@
-/**
- * What a node can be told: every key of the configuration, and the options of the roles that come
- * of their values.
- */
+/** The configuration: every key, its parsing, and the role options built from the values. */
 @NullMarked
 package io.fencewire.options;
 

@@ -23,7 +23,7 @@ final class AdminConnectionLimiter {
   /** Connections at a time: more than there can be listeners and requests under way. */
   static final int MAX = 192;
 
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final Map<HttpConnection, Client> clients = new LinkedHashMap<>();
   private long closed;
 
@@ -31,8 +31,8 @@ final class AdminConnectionLimiter {
    * The head of a request has so long to arrive, and then its body; so has the next one. A part of
    * an answer has as long to be read.
    */
-  AdminConnectionLimiter(long patienceNanos) {
-    this.patienceNanos = patienceNanos;
+  AdminConnectionLimiter(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
   }
 
   private static final class Client {
@@ -53,7 +53,7 @@ final class AdminConnectionLimiter {
      * Whether it has taken something of what waits for it since the last call; where nothing waits,
      * whether we owe it an answer.
      */
-    private boolean goesOn() {
+    private boolean isMakingProgress() {
       ChannelOutboundBuffer waiting = channel(connection).channel().unsafe().outboundBuffer();
       if (waiting == null || waiting.isEmpty()) {
         return isServed();
@@ -76,14 +76,14 @@ final class AdminConnectionLimiter {
   /** Somebody has connected. */
   void opened(HttpConnection connection, long now) {
     if (clients.size() >= MAX) {
-      makeRoom();
+      evictIdlest();
     }
     clients.put(connection, new Client(connection, now));
     connection.closeHandler(gone -> clients.remove(connection));
   }
 
   /** The head of a request has arrived. */
-  void asked(HttpServerRequest request, long now) {
+  void onRequest(HttpServerRequest request, long now) {
     Client client = clients.get(request.connection());
     if (client != null) {
       client.request = request;
@@ -95,18 +95,18 @@ final class AdminConnectionLimiter {
    * Ends those who have brought or taken nothing for too long; to be called every second, from the
    * event loop of the connections.
    */
-  void look(long now) {
+  void closeTimedOut(long now) {
     for (Client client : List.copyOf(clients.values())) {
-      if (client.goesOn()) {
+      if (client.isMakingProgress()) {
         client.waitsSince = now;
-      } else if (now - client.waitsSince >= patienceNanos) {
+      } else if (now - client.waitsSince >= timeoutNanos) {
         close(client);
       }
     }
   }
 
   /** How many listen to the event bus, or ask for that now. */
-  int ofBus() {
+  int webSocketCount() {
     return (int) clients.values().stream()
         .filter(client -> client.request != null && WebSocketBridge.isOpen(client.request))
         .count();
@@ -122,7 +122,7 @@ final class AdminConnectionLimiter {
     return closed;
   }
 
-  private void makeRoom() {
+  private void evictIdlest() {
     Map<String, Long> perAddress =
         clients.values().stream().collect(groupingBy(client -> client.address, counting()));
     clients.values().stream()

@@ -3,7 +3,7 @@ package io.fencewire.app.admin;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the admin port needs beyond a node, and a program with a node inside may not have. */
+/** Checks the optional dependencies of the admin port, which an embedding program may lack. */
 public final class AdminDependencyCheck {
   private static final Map<String, String> ARTIFACTS = new TreeMap<>(Map.of(
       "io/vertx/ext/web/Router.class",
@@ -20,7 +20,7 @@ public final class AdminDependencyCheck {
   private AdminDependencyCheck() {}
 
   /**
-   * Looks for all of it.
+   * Checks the class path.
    *
    * @throws IllegalArgumentException that names the first artifact that is missing
    */

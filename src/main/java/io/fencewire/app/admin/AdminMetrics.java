@@ -3,19 +3,19 @@ package io.fencewire.app.admin;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import java.util.Map;
 
-/** What the admin port counts of itself: each of its bounds, and what that has refused. */
+/** The admin port's own metrics: the use of each limit, and its refusals. */
 record AdminMetrics(
     AdminConnectionLimiter connections,
     SseClientRegistry streams,
     RestRoutes rest,
     EventHistory history) {
-  /** All of them, in the form in which roles tell theirs. */
+  /** The current values, in the same form as a role's. */
   RoleStats read() {
     return new RoleStats(
         Map.of(
             "connections", (long) connections.size(),
             "streams", (long) streams.size(),
-            "requests", (long) rest.underWay(),
+            "requests", (long) rest.inFlight(),
             "history", (long) history.size()),
         Map.of(
             "connections_closed", connections.closedCount(),

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
 
-/** All that is behind the admin port, put together. To be used from one context. */
+/** Assembles all routes of the admin port. Use it from one context. */
 final class AdminRouter {
   private static final long SECOND_MILLIS = 1_000;
   private static final long KEEP_ALIVE_MILLIS = 15_000;
@@ -20,7 +20,7 @@ final class AdminRouter {
   private static final int ERRORS_TO = 600;
 
   private final Vertx vertx;
-  private final CsrfGuard doorkeeper;
+  private final CsrfGuard csrfGuard;
   private final AdminConnectionLimiter connections;
   private final SseClientRegistry clients = new SseClientRegistry();
   private final SseRoutes streams;
@@ -30,16 +30,16 @@ final class AdminRouter {
   private final MetricsEndpoint metrics;
   private final WebSocketBridge bus;
 
-  /** The site of these nodes; the configuration is shown as it is. */
+  /** Serves these nodes. The configuration is shown as given, so mask it first. */
   AdminRouter(
       Vertx vertx,
       AdminOptions options,
       List<String> nodes,
       JsonObject configuration,
-      Duration patience) {
+      Duration timeout) {
     this.vertx = vertx;
-    this.connections = new AdminConnectionLimiter(patience.toNanos());
-    this.doorkeeper = new CsrfGuard(Set.copyOf(options.names()));
+    this.connections = new AdminConnectionLimiter(timeout.toNanos());
+    this.csrfGuard = new CsrfGuard(Set.copyOf(options.names()));
     List<NodeClient> views =
         nodes.stream().map(node -> new NodeClient(vertx, node)).toList();
     EventHistory history = new EventHistory(System.currentTimeMillis());
@@ -52,19 +52,19 @@ final class AdminRouter {
     this.bus = new WebSocketBridge(vertx, nodes, connections);
   }
 
-  /** All its routes. */
+  /** Builds the router. */
   Router router() {
     Router router = Router.router(vertx);
     router.route().failureHandler(HttpProblem::answerFailure);
     streams.route(router, rest);
     rest.route(router);
-    rest.routeFigures(router, own);
+    rest.routeMetrics(router, own);
     rest.routeLog(router, new LogLevels(LoggerFactory.getILoggerFactory()));
-    Buffer description =
-        Buffer.buffer(ClasspathResource.bytes("openapi.json")); // a test holds it to the routes
+    Buffer description = Buffer.buffer(
+        ClasspathResource.bytes("openapi.json")); // a test compares it with the routes
     router
         .get("/openapi.json")
-        .handler(turn -> HttpResponder.send(turn, HttpResponder.JSON, description));
+        .handler(routing -> HttpResponder.send(routing, HttpResponder.JSON, description));
     new DashboardAssets().route(router);
     health.route(router);
     metrics.route(router);
@@ -76,25 +76,25 @@ final class AdminRouter {
     router
         .route()
         .order(-1) // before all others
-        .handler(turn -> {
-          connections.asked(turn.request(), System.nanoTime());
-          doorkeeper.check(turn);
+        .handler(routing -> {
+          connections.onRequest(routing.request(), System.nanoTime());
+          csrfGuard.check(routing);
         })
         .handler(methods::check)
         .handler(CsrfGuard::checkType);
     return router;
   }
 
-  /** Somebody has connected. */
+  /** Registers a new connection. */
   void opened(HttpConnection connection) {
     connections.opened(connection, System.nanoTime());
   }
 
-  /** Begins to hear what the nodes announce. */
+  /** Subscribes to the nodes' events, and starts the timers. */
   void begin() {
     streams.listen();
     vertx.setPeriodic(SECOND_MILLIS, second -> {
-      connections.look(System.nanoTime());
+      connections.closeTimedOut(System.nanoTime());
       streams.everySecond();
     });
     vertx.setPeriodic(KEEP_ALIVE_MILLIS, due -> clients.keepAlive());

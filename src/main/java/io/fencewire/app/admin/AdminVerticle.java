@@ -13,38 +13,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The admin port: HTTP for operators, on an event loop of its own. It knows the nodes by their
- * names alone and asks them over the bus, so that nothing it does can hold a socket of a peer up.
+ * The admin port: an HTTP server for operators, on its own event loop. It reaches the nodes only by
+ * name, over the event bus, so it can't stall a peer's socket.
  */
 public final class AdminVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminVerticle.class);
 
-  /** How long the head of a request may take to arrive, and then its body. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** The timeout for a request's header, and again for its body. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final AdminOptions options;
   private final List<String> nodes;
   private final JsonObject configuration;
-  private final Duration patience;
+  private final Duration timeout;
   private @Nullable HttpServer server;
-  private @Nullable AdminRouter site;
+  private @Nullable AdminRouter routes;
 
   /**
-   * The admin port of these nodes, of which the first is meant if a request names none.
+   * Serves these nodes; the first is the default.
    *
-   * @param configuration what the first one was told; what is secret in it is not shown
+   * @param configuration the first node's configuration; secrets are masked
    */
   public AdminVerticle(AdminOptions options, List<String> nodes, JsonObject configuration) {
-    this(options, nodes, configuration, PATIENCE);
+    this(options, nodes, configuration, TIMEOUT);
   }
 
-  /** One with another patience for those who bring their requests slowly. */
+  /** With a custom timeout for slow clients. */
   AdminVerticle(
-      AdminOptions options, List<String> nodes, JsonObject configuration, Duration patience) {
+      AdminOptions options, List<String> nodes, JsonObject configuration, Duration timeout) {
     this.options = options;
     this.nodes = List.copyOf(nodes);
     this.configuration = SecretMasker.of(configuration);
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** The port it listens at, once it has started. */
@@ -57,8 +57,8 @@ public final class AdminVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    AdminRouter built = new AdminRouter(vertx, options, nodes, configuration, patience);
-    site = built;
+    AdminRouter built = new AdminRouter(vertx, options, nodes, configuration, timeout);
+    routes = built;
     return vertx
         .createHttpServer(new HttpServerOptions()
             .setHttp2ClearTextEnabled(false)
@@ -79,7 +79,7 @@ public final class AdminVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    Future<?> ended = site == null ? Future.succeededFuture() : site.close();
+    Future<?> ended = routes == null ? Future.succeededFuture() : routes.close();
     return ended.eventually(() -> server == null ? Future.succeededFuture() : server.close());
   }
 }

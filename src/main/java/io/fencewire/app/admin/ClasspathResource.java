@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** What comes with the jar. */
+/** Reads resources from the jar. */
 final class ClasspathResource {
   private ClasspathResource() {}
 
-  /** The bytes of a resource that must be there; an absolute name, or one beside this class. */
+  /** Reads a required resource. A relative name is resolved against this package. */
   static byte[] bytes(String name) {
     try (InputStream in = ClasspathResource.class.getResourceAsStream(name)) {
       if (in == null) {

@@ -5,7 +5,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Outcome;
 import java.util.Locale;
 
-/** What the reasons and origins of closes mean, in sentences. */
+/** Readable explanations of close reasons, close origins and command outcomes. */
 final class CloseReasonTexts {
   private CloseReasonTexts() {}
 
@@ -14,7 +14,7 @@ final class CloseReasonTexts {
     return origin(origin) + ": " + reason.meaning() + ".";
   }
 
-  /** What it means that a command ended with this word. */
+  /** Explains the outcome with this name. */
   static String ofOutcome(String word) {
     Outcome outcome = Outcome.valueOf(word.toUpperCase(Locale.ROOT));
     return word + ": " + meaning(outcome);

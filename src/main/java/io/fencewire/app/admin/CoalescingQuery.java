@@ -6,22 +6,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A question that many ask: at most one is under way. Whoever asks meanwhile shares the answer to
- * the next one, which begins after he asked, so that no answer is older than its question. To be
- * used from one context.
+ * Coalesces concurrent queries, so that at most one is in flight. Callers that arrive meanwhile
+ * share the next query, so no result is older than its call. Use it from one context.
  *
- * @param <T> the answer
+ * @param <T> the result
  */
 final class CoalescingQuery<T> {
-  private final Supplier<Future<T>> question;
+  private final Supplier<Future<T>> query;
   private @Nullable Future<T> running;
   private @Nullable Promise<T> next;
 
-  CoalescingQuery(Supplier<Future<T>> question) {
-    this.question = question;
+  CoalescingQuery(Supplier<Future<T>> query) {
+    this.query = query;
   }
 
-  /** Asks. */
+  /** Starts a query, or joins the next one. */
   Future<T> ask() {
     if (running == null) {
       return begin();
@@ -33,7 +32,7 @@ final class CoalescingQuery<T> {
   }
 
   private Future<T> begin() {
-    Future<T> asked = question.get();
+    Future<T> asked = query.get();
     running = asked;
     asked.onComplete(done -> {
       running = null;

@@ -13,15 +13,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tells what became of the connections to a peer, and why. */
+/** Reports what happened to a peer's connections, and why. */
 record ConnectionReport(EventHistory history) {
   private static final String PEER = "peer";
   private static final int IDENTITY_DIGITS = 64;
 
-  /** What begins an identity or a token, and is not likely to begin two of them. */
+  /** A prefix of an identity or token that is long enough to be probably unique. */
   private static final Pattern WHO = Pattern.compile("[0-9a-f]{8,64}|[0-9]{1,18}@[0-9a-f]{8,32}");
 
-  /** An event in the form of the bus. The end of a connection has a sentence that explains it. */
+  /** An event as JSON. A close also gets an explanation. */
   static JsonObject of(PeerEvent event) {
     JsonObject json = JsonMapper.of(event);
     if (event instanceof PeerEvent.Disconnected over) {
@@ -33,10 +33,9 @@ record ConnectionReport(EventHistory history) {
   }
 
   /**
-   * What there is now of a peer or of one connection, and what happened before, in words, with the
-   * commands that were refused.
+   * The current state and the timeline of a peer or connection, with refused commands.
    *
-   * @param who the beginning of an identity or of a token
+   * @param who a prefix of an identity or token
    */
   Future<JsonObject> explain(NodeClient node, String who) {
     String start = who.toLowerCase(Locale.ROOT);
@@ -48,25 +47,25 @@ record ConnectionReport(EventHistory history) {
           .with("key", PEER);
     }
     String field = start.indexOf('@') < 0 ? PEER : "token";
-    Predicate<JsonObject> isMeant = json -> json.getString(field, "").startsWith(start);
+    Predicate<JsonObject> matches = json -> json.getString(field, "").startsWith(start);
     return node.peers()
         .compose(all -> node.refusals().map(refusals -> {
           List<JsonObject> now = all.getJsonArray("peers").stream()
               .map(JsonObject.class::cast)
-              .filter(isMeant)
+              .filter(matches)
               .toList();
-          List<JsonObject> before = history.of(node.name(), isMeant);
+          List<JsonObject> before = history.of(node.name(), matches);
           String peer = peer(start, Stream.concat(now.stream(), before.stream()));
           RefusalHistory refused = new RefusalHistory(node.name(), now, before);
           return new JsonObject()
               .put(PEER, peer)
               .put("summary", summary(now, before, !field.equals(PEER)))
               .put("connections", new JsonArray(now))
-              .put("history", new JsonArray(refused.among(refusals, System.currentTimeMillis())));
+              .put("history", new JsonArray(refused.merge(refusals, System.currentTimeMillis())));
         }));
   }
 
-  /** The one identity that all of them are about. */
+  /** The single identity that the prefix matches. */
   private static String peer(String start, Stream<JsonObject> known) {
     Set<String> peers = known.map(json -> json.getString(PEER)).collect(Collectors.toSet());
     if (peers.size() == 1) {

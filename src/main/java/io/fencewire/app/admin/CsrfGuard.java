@@ -11,15 +11,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what a foreign web page could have sent. Any program that reaches the port may use it, and
- * a browser on this machine reaches it for any page that it shows. So the request must name one of
- * our hosts: DNS may lead a foreign name here. What changes anything must come as JSON, which a form
- * can't send, and from no foreign origin. No other origin is allowed to read an answer.
+ * Blocks cross-site request forgery and DNS rebinding. The port has no authentication, and any web
+ * page can reach it through a local browser. So the Host header must name this node. A request that
+ * changes state must be JSON, which a form can't send, and must not be cross-origin. Other origins
+ * can't read responses.
  *
- * @param names our names in lower case, beside IP addresses and localhost
+ * @param names lower-case host names accepted besides IP addresses and localhost
  */
 record CsrfGuard(Set<String> names) {
-  /** What a body may have: an item of the greatest length, in base64. */
+  /** The body size limit: enough for the largest message in base64. */
   static final int BODY_MAX = 256 * 1024;
 
   private static final String POLICY =
@@ -27,30 +27,31 @@ record CsrfGuard(Set<String> names) {
           + " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   /** Lets a request pass, or fails it. */
-  void check(RoutingContext turn) {
-    turn.response()
+  void check(RoutingContext routing) {
+    routing
+        .response()
         .putHeader("Content-Security-Policy", POLICY)
         .putHeader("X-Content-Type-Options", "nosniff")
         .putHeader("Referrer-Policy", "no-referrer")
         .putHeader("Cross-Origin-Resource-Policy", "same-origin")
         .putHeader("Cache-Control", "no-store");
-    HttpProblem problem = fault(turn.request());
+    HttpProblem problem = fault(routing.request());
     if (problem == null) {
-      turn.next();
+      routing.next();
     } else {
-      turn.fail(problem);
+      routing.fail(problem);
     }
   }
 
   private @Nullable HttpProblem fault(HttpServerRequest request) {
     HostAndPort authority = request.authority();
-    if (authority == null || !isOurs(authority.host())) {
+    if (authority == null || !isAllowedHost(authority.host())) {
       return HttpProblem.of(
           421,
           "the Host header must be an IP address, localhost or one of admin.names, not '"
               + (authority == null ? "" : authority.host()) + "'");
     }
-    if (isQuestion(request) && request.getHeader("Upgrade") == null) {
+    if (isRead(request) && request.getHeader("Upgrade") == null) {
       return null;
     }
     String origin = request.getHeader("Origin");
@@ -60,23 +61,23 @@ record CsrfGuard(Set<String> names) {
     return null;
   }
 
-  /** Lets a question pass, and an order in JSON; fails any other. */
-  static void checkType(RoutingContext turn) {
-    @Nullable String type = turn.request().getHeader("Content-Type");
-    if (isQuestion(turn.request())
+  /** Passes reads, and writes with a JSON body; fails all other requests. */
+  static void checkType(RoutingContext routing) {
+    @Nullable String type = routing.request().getHeader("Content-Type");
+    if (isRead(routing.request())
         || (type != null && type.split(";")[0].strip().equalsIgnoreCase(HttpResponder.JSON))) {
-      turn.next();
+      routing.next();
     } else {
-      turn.fail(HttpProblem.of(415, "Content-Type must be application/json, not " + type));
+      routing.fail(HttpProblem.of(415, "Content-Type must be application/json, not " + type));
     }
   }
 
-  private static boolean isQuestion(HttpServerRequest request) {
+  private static boolean isRead(HttpServerRequest request) {
     return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
   }
 
-  /** An IP address is no name, so no name server can have led it here. */
-  private boolean isOurs(String host) {
+  /** IP addresses are safe, because DNS rebinding needs a name. */
+  private boolean isAllowedHost(String host) {
     String name = host.toLowerCase(Locale.ROOT);
     if (name.equals("localhost") || names.contains(name)) {
       return true;

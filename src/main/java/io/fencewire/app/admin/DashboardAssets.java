@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * The page at {@code /} and its files, kept in memory: these and no others are served. Charts are
- * drawn by uPlot, which is a jar of its own.
+ * Serves the dashboard at {@code /} from a fixed set of in-memory files. The charts use uPlot,
+ * which comes from its own jar.
  */
 final class DashboardAssets {
-  /** Where the jar of uPlot has what the page needs of it; the version is that of the pom. */
+  /** The path in uPlot's jar. The version must match the pom. */
   static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
 
   private static final String INDEX = "index.html";
@@ -51,7 +51,7 @@ final class DashboardAssets {
   /**
    * One file.
    *
-   * @param tag by which a browser asks whether what it has is still right
+   * @param tag its ETag
    */
   private record Content(String type, Buffer bytes, String tag) {}
 
@@ -62,22 +62,22 @@ final class DashboardAssets {
   }
 
   void route(Router router) {
-    router.get("/").handler(turn -> answer(turn, INDEX));
-    router.get("/page/:file").handler(turn -> answer(turn, turn.pathParam("file")));
+    router.get("/").handler(routing -> answer(routing, INDEX));
+    router.get("/page/:file").handler(routing -> answer(routing, routing.pathParam("file")));
   }
 
-  private void answer(RoutingContext turn, String file) {
+  private void answer(RoutingContext routing, String file) {
     Content content = files.get(file);
     if (content == null) {
-      turn.fail(404);
+      routing.fail(404);
       return;
     }
-    turn.response().putHeader("ETag", content.tag).putHeader("Cache-Control", "no-cache");
-    String known = turn.request().getHeader("If-None-Match");
+    routing.response().putHeader("ETag", content.tag).putHeader("Cache-Control", "no-cache");
+    String known = routing.request().getHeader("If-None-Match");
     if (known != null && (known.equals("*") || known.contains(content.tag))) {
-      turn.response().setStatusCode(304).end();
+      routing.response().setStatusCode(304).end();
     } else {
-      HttpResponder.send(turn, content.type, content.bytes);
+      HttpResponder.send(routing, content.type, content.bytes);
     }
   }
 }

@@ -6,33 +6,33 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What was announced since the admin port is open: the last entries of all nodes, in order. When it
- * is full the oldest is forgotten.
+ * A bounded history of the connection events of all nodes since the admin port opened. The oldest
+ * entry is evicted first.
  */
 final class EventHistory {
-  /** Entries that are remembered. */
+  /** The maximum number of entries. */
   static final int SIZE_MAX = 4_096;
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private final long first;
   private long sequence;
 
-  /** Its numbers begin after this one, so that those of an earlier start are not taken for them. */
+  /** Numbers start after {@code first}, so they differ from those before a restart. */
   EventHistory(long first) {
     this.first = first;
     this.sequence = first;
   }
 
   /**
-   * One thing that happened.
+   * One event.
    *
-   * @param sequence counts up, without a gap
-   * @param node the node that announced it
-   * @param json what it announced, in the form of the bus, with {@code node} and {@code at}
+   * @param sequence increases without gaps
+   * @param node the node that published it
+   * @param json the event, with {@code node} and {@code at}
    */
   record Entry(long sequence, String node, JsonObject json) {}
 
-  /** Takes in an announcement of a node, with the wall clock in milliseconds. */
+  /** Adds an event, with the wall-clock time in milliseconds. */
   Entry add(String node, JsonObject announced, long atMillis) {
     JsonObject json = announced.put("node", node).put("at", atMillis);
     Entry entry = new Entry(++sequence, node, json);
@@ -43,26 +43,26 @@ final class EventHistory {
     return entry;
   }
 
-  /** Those that came after the one with this number, oldest first. */
+  /** The entries after this sequence number, oldest first. */
   List<Entry> since(long known) {
     return entries.stream().filter(entry -> entry.sequence > known).toList();
   }
 
-  /** Those of one node that fit, oldest first. */
-  List<JsonObject> of(String node, Predicate<JsonObject> fits) {
+  /** The matching events of one node, oldest first. */
+  List<JsonObject> of(String node, Predicate<JsonObject> filter) {
     return entries.stream()
         .filter(entry -> entry.node.equals(node))
         .map(Entry::json)
-        .filter(fits)
+        .filter(filter)
         .toList();
   }
 
-  /** How many are remembered. */
+  /** The number of entries. */
   int size() {
     return entries.size();
   }
 
-  /** How many were forgotten for lack of room. */
+  /** The number of evicted entries. */
   long forgotten() {
     return sequence - first - entries.size();
   }

@@ -6,7 +6,7 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.healthchecks.Status;
 import io.vertx.spi.cluster.hazelcast.ClusterHealthCheck;
 
-/** Whether Hazelcast has a backup of all it keeps; loaded only where it is the cluster manager. */
+/** Checks that all Hazelcast data has a backup. Loaded only if Hazelcast is in use. */
 final class HazelcastHealth {
   static final String MANAGER = "io.vertx.spi.cluster.hazelcast.HazelcastClusterManager";
 

@@ -22,7 +22,7 @@ import java.util.List;
  */
 final class HealthEndpoints {
   /** Beyond what an answer may take, so that the silent part is named. */
-  private static final long PATIENCE_MILLIS = 3 * NodeClient.ANSWER_MILLIS;
+  private static final long TIMEOUT_MILLIS = 3 * NodeClient.ANSWER_MILLIS;
 
   private final HealthChecks live;
   private final HealthChecks ready;
@@ -35,21 +35,21 @@ final class HealthEndpoints {
       ClusterManager manager = VertxInternals.clusterManager(vertx);
       ready.register("cluster/membership", status -> membership(manager, status));
       if (manager.getClass().getName().equals(HazelcastHealth.MANAGER)) {
-        ready.register("cluster/hazelcast", PATIENCE_MILLIS, HazelcastHealth.check(vertx));
+        ready.register("cluster/hazelcast", TIMEOUT_MILLIS, HazelcastHealth.check(vertx));
       }
     }
     for (NodeClient node : nodes) {
-      ready.register(node.name() + "/server", PATIENCE_MILLIS, status -> servers(node, status));
+      ready.register(node.name() + "/server", TIMEOUT_MILLIS, status -> servers(node, status));
       for (Role role : NodeClient.ROLES) {
         ready.register(
-            node.name() + "/" + role.word(), PATIENCE_MILLIS, status -> role(node, role, status));
+            node.name() + "/" + role.word(), TIMEOUT_MILLIS, status -> role(node, role, status));
       }
     }
   }
 
   void route(Router router) {
-    router.get("/health/live").handler(turn -> answer(turn, live.checkStatus()));
-    router.get("/health/ready").handler(turn -> answer(turn, ready.checkStatus()));
+    router.get("/health/live").handler(routing -> answer(routing, live.checkStatus()));
+    router.get("/health/ready").handler(routing -> answer(routing, ready.checkStatus()));
   }
 
   /** Whether this JVM is one of the cluster it sees; one that is alone there may be the first. */
@@ -84,14 +84,14 @@ final class HealthEndpoints {
         .onComplete(answer -> status.tryComplete(
             answer.failed()
                 ? down(String.valueOf(answer.cause().getMessage()))
-                : isInTrouble(answer.result())
+                : isDiskFailing(answer.result())
                     ? Status.OK(new JsonObject()
                         .put("disk", "messages are kept in memory alone; the log says why"))
                     : Status.OK()));
   }
 
   /** Whether a journal can't be written. The node goes on, so it is ready all the same. */
-  private static boolean isInTrouble(NodeMetrics.Part part) {
+  private static boolean isDiskFailing(NodeMetrics.Part part) {
     return part.stats().gauges().getOrDefault("disk_failing", 0L) > 0;
   }
 
@@ -99,10 +99,10 @@ final class HealthEndpoints {
     return Status.KO(new JsonObject().put("reason", reason));
   }
 
-  private static void answer(RoutingContext turn, Future<CheckResult> checked) {
-    checked.onFailure(turn::fail).onSuccess(result -> {
-      turn.response().setStatusCode(CheckResult.isUp(result) ? 200 : 503);
-      HttpResponder.send(turn, HttpResponder.JSON, result.toJson().toBuffer());
+  private static void answer(RoutingContext routing, Future<CheckResult> checked) {
+    checked.onFailure(routing::fail).onSuccess(result -> {
+      routing.response().setStatusCode(CheckResult.isUp(result) ? 200 : 503);
+      HttpResponder.send(routing, HttpResponder.JSON, result.toJson().toBuffer());
     });
   }
 }

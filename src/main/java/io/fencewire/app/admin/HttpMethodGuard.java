@@ -11,14 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/**
- * Which methods a path has. Whoever asks for another one is told those, before anything else is
- * found wrong with his request.
- */
+/** Answers an unsupported HTTP method with the allowed ones, before the request is parsed. */
 final class HttpMethodGuard {
   private final List<Path> paths;
 
-  /** The methods of these routes; each that is read by GET is read by HEAD from now on. */
+  /** Collects the methods of these routes, and adds HEAD to each GET route. */
   HttpMethodGuard(Router router) {
     List<Route> routes =
         router.getRoutes().stream().filter(route -> route.methods() != null).toList();
@@ -36,26 +33,26 @@ final class HttpMethodGuard {
     }
   }
 
-  /** Lets a request pass, answers what may be asked, or fails. */
-  void check(RoutingContext turn) {
-    Set<String> known = of(turn.normalizedPath());
-    HttpMethod asked = turn.request().method();
+  /** Passes the request on, answers OPTIONS, or fails with 404 or 405. */
+  void check(RoutingContext routing) {
+    Set<String> known = of(routing.normalizedPath());
+    HttpMethod asked = routing.request().method();
     if (known.isEmpty()) {
-      turn.fail(404);
+      routing.fail(404);
     } else if (known.contains(asked.name())) {
-      turn.next();
+      routing.next();
     } else {
       known.add(HttpMethod.OPTIONS.name());
-      turn.response().putHeader("Allow", String.join(", ", known));
+      routing.response().putHeader("Allow", String.join(", ", known));
       if (asked.equals(HttpMethod.OPTIONS)) {
-        turn.response().setStatusCode(204).end();
+        routing.response().setStatusCode(204).end();
       } else {
-        turn.fail(405);
+        routing.fail(405);
       }
     }
   }
 
-  /** Those of the routes that name this path; only where none does, of those with parameters. */
+  /** The methods of a path. Literal routes take precedence over those with parameters. */
   private Set<String> of(String path) {
     List<Path> fitting =
         paths.stream().filter(one -> one.pattern.matcher(path).matches()).toList();

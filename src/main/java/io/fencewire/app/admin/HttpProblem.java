@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An error as RFC 9457 has it: {@code status} and {@code title} from HTTP, {@code detail} in the
- * words of the bus, and what else the bus says of it ({@code key}, {@code reason}, {@code
- * outcome}, {@code failure}).
+ * An RFC 9457 problem. It has HTTP's {@code status} and {@code title}, the error message as {@code
+ * detail}, and the event bus's extra fields ({@code key}, {@code reason}, {@code outcome}, {@code
+ * failure}).
  */
 final class HttpProblem extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -40,7 +40,7 @@ final class HttpProblem extends RuntimeException {
     return new HttpProblem(status, String.valueOf(getMessage()), more.copy().put(key, value));
   }
 
-  /** The error that a failed call is. */
+  /** Converts the cause of a failed call. */
   static HttpProblem of(Throwable cause) {
     if (cause instanceof HttpProblem problem) {
       return problem;
@@ -54,49 +54,50 @@ final class HttpProblem extends RuntimeException {
     return new HttpProblem(status(cause), detail, said);
   }
 
-  /** Answers with it. */
-  void answer(RoutingContext turn) {
+  /** Sends this problem as the response. */
+  void answer(RoutingContext routing) {
     JsonObject json = new JsonObject()
         .put("type", "about:blank")
         .put("title", HttpResponseStatus.valueOf(status).reasonPhrase())
         .put("status", status)
         .put("detail", getMessage())
         .mergeIn(more);
-    turn.response().setStatusCode(status);
-    HttpResponder.send(turn, TYPE, json.toBuffer());
+    routing.response().setStatusCode(status);
+    HttpResponder.send(routing, TYPE, json.toBuffer());
   }
 
   /** The failure handler of every route. */
-  static void answerFailure(RoutingContext turn) {
-    if (turn.response().ended() || turn.response().closed()) {
+  static void answerFailure(RoutingContext routing) {
+    if (routing.response().ended() || routing.response().closed()) {
       return;
     }
-    if (turn.response().headWritten()) {
-      AdminConnectionLimiter.cut(turn.request().connection());
+    if (routing.response().headWritten()) {
+      AdminConnectionLimiter.cut(routing.request().connection());
       return;
     }
-    failure(turn).answer(turn);
+    failure(routing).answer(routing);
   }
 
-  private static HttpProblem failure(RoutingContext turn) {
-    Throwable cause = turn.failure();
+  private static HttpProblem failure(RoutingContext routing) {
+    Throwable cause = routing.failure();
     if (cause == null || cause instanceof HttpException) {
-      int status = turn.statusCode() < 400 ? 500 : turn.statusCode();
-      return of(status, words(status, turn));
+      int status = routing.statusCode() < 400 ? 500 : routing.statusCode();
+      return of(status, detail(status, routing));
     }
     HttpProblem problem = of(cause);
     if (problem.status == 500) {
-      LOG.warn("{} {} failed", turn.request().method(), turn.normalizedPath(), cause);
+      LOG.warn("{} {} failed", routing.request().method(), routing.normalizedPath(), cause);
     }
     return problem;
   }
 
-  private static String words(int status, RoutingContext turn) {
+  private static String detail(int status, RoutingContext routing) {
     return switch (status) {
-      case 404 -> "there is no route " + turn.normalizedPath() + "; /openapi.json lists the routes";
+      case 404 ->
+        "there is no route " + routing.normalizedPath() + "; /openapi.json lists the routes";
       case 405 ->
-        turn.request().method() + " is not allowed for " + turn.normalizedPath() + "; allowed: "
-            + turn.response().headers().get("Allow");
+        routing.request().method() + " is not allowed for " + routing.normalizedPath()
+            + "; allowed: " + routing.response().headers().get("Allow");
       case 413 -> "the body is longer than " + CsrfGuard.BODY_MAX + " bytes";
       default -> HttpResponseStatus.valueOf(status).reasonPhrase();
     };

@@ -3,15 +3,16 @@ package io.fencewire.app.admin;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 
-/** A whole answer. It says how long it is, so that HEAD tells what GET would bring. */
+/** Sends a complete response. It sets Content-Length, so that HEAD matches GET. */
 final class HttpResponder {
   static final String JSON = "application/json";
 
   private HttpResponder() {}
 
-  /** Answers with this, and the status that was set before. */
-  static void send(RoutingContext turn, String type, Buffer body) {
-    turn.response()
+  /** Sends this body with the status that is already set. */
+  static void send(RoutingContext routing, String type, Buffer body) {
+    routing
+        .response()
         .putHeader("Content-Type", type)
         .putHeader("Content-Length", String.valueOf(body.length()))
         .end(body);

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much the log of this JVM says, until it ends. Our own loggers and the root may be changed, by
- * their exact names; those of a library belong to the configuration of the log.
+ * Reads and changes log levels until the JVM exits. Only Fencewire's loggers and the root can be
+ * changed, by exact name. Libraries' loggers are left to the logging configuration.
  */
 final class LogLevels {
   private static final Logger LOG = LoggerFactory.getLogger(LogLevels.class);

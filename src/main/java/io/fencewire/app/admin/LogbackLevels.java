@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 
 /**
- * The levels of Logback, loaded only where Logback logs: a program may log with something else. Names
- * are those of Logback, but for the root.
+ * Access to Logback's levels. Loaded only if Logback is the backend, because an embedding program
+ * may use another. Logger names are Logback's, except for the root.
  */
 final class LogbackLevels {
   private final LoggerContext context;

@@ -19,16 +19,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics that the figures of the parts are: {@code fencewire_<part>_<name>}, a counter with
- * {@code _total}. What the parts put behind a dot becomes a label, and the buckets of a {@link
- * Histogram} a histogram in seconds.
+ * Converts the roles' gauges and counters to Prometheus families named {@code
+ * fencewire_<part>_<name>}, with {@code _total} for a counter. A suffix after a dot becomes a
+ * label. The buckets of a {@link Histogram} become a histogram in seconds.
  */
 final class MetricFamilies {
   private static final double NANOS = 1e9;
   private static final String PREFIX = "fencewire_";
   private static final String SECONDS = "_seconds";
 
-  /** The label that stands for what is behind the dot, by what is before it. */
+  /** The label name for the suffix after the dot, by prefix. */
   private static final Map<String, String> LABELS = Map.of(
       "sends",
       "outcome",
@@ -43,7 +43,7 @@ final class MetricFamilies {
       "peers_version",
       "version");
 
-  /** What each family means, by its part and name. */
+  /** The HELP text of each family, by part and name. */
   private static final Properties HELP = help();
 
   private final Map<String, CounterSnapshot.Builder> counters = new TreeMap<>();
@@ -60,7 +60,7 @@ final class MetricFamilies {
     return help;
   }
 
-  /** Adds what one part counts; the labels say whose part it is. */
+  /** Adds the metrics of one part. The labels identify its node and instance. */
   void add(String part, Labels labels, Map<String, Long> levels, Map<String, Long> counts) {
     String prefix = PREFIX + part + "_";
     levels.forEach((name, level) -> {
@@ -87,7 +87,7 @@ final class MetricFamilies {
             .build()));
   }
 
-  /** All of them, in the order of their names. */
+  /** All families, sorted by name. */
   MetricSnapshots snapshots() {
     MetricSnapshots.Builder all = MetricSnapshots.builder();
     counters.forEach((name, family) -> all.metricSnapshot(named(family, name)));
@@ -115,7 +115,7 @@ final class MetricFamilies {
             .build());
   }
 
-  /** The family that a figure belongs to, and which of its figures it is. */
+  /** The family and labels of one value. */
   private record Named(String family, Labels labels) {
     private static Named of(String name, Labels labels) {
       String[] parts = name.split("\\.", 2);
@@ -126,7 +126,7 @@ final class MetricFamilies {
     }
   }
 
-  /** The buckets of one histogram, as they are found among counters. */
+  /** The buckets of one histogram, collected from the counters. */
   private static final class Buckets {
     private final ClassicHistogramBuckets.Builder classic = ClassicHistogramBuckets.builder();
     private long sum;

@@ -29,19 +29,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The metrics of all nodes, asked for when they are read; behind them those of the JVM, and
- * Vert.x's own where it was started with them. Of a node in several JVMs each tells what it counts
- * itself, so that sums over all of them are right.
+ * Serves {@code /metrics}: the nodes' metrics, queried on each scrape, then those of the JVM and,
+ * if enabled, of Vert.x. Each JVM of a clustered node exports only its own values, so sums over the
+ * JVMs are correct.
  */
 final class MetricsEndpoint {
   private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
   private static final int SERVER_DIGITS = 8;
 
-  /**
-   * What Prometheus's own check finds wrong with names of Micrometer: a count that counts nothing,
-   * and a unit.
-   */
-  private static final MeterFilter RIGHT_NAMES = new MeterFilter() {
+  /** Fixes two Micrometer names that Prometheus's linter rejects: a count suffix and a unit. */
+  private static final MeterFilter NAME_FIXES = new MeterFilter() {
     @Override
     public MeterFilterReply accept(Meter.Id id) {
       return id.getName().equals("process.cpu.time")
@@ -65,7 +62,7 @@ final class MetricsEndpoint {
     this.nodes = nodes;
     this.own = own;
     registry.getPrometheusRegistry().register(collected);
-    registry.config().meterFilter(RIGHT_NAMES);
+    registry.config().meterFilter(NAME_FIXES);
     new ClassLoaderMetrics().bindTo(registry);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
@@ -73,7 +70,7 @@ final class MetricsEndpoint {
     new UptimeMetrics().bindTo(registry);
   }
 
-  /** What was asked for last. */
+  /** The values of the latest scrape. */
   private static final class Collected implements MultiCollector {
     private MetricSnapshots last = MetricSnapshots.builder().build();
 
@@ -91,12 +88,12 @@ final class MetricsEndpoint {
     registry.close();
   }
 
-  private void scrape(RoutingContext turn) {
-    Future.all(nodes.stream().map(NodeClient::figuresHere).toList())
-        .onFailure(turn::fail)
+  private void scrape(RoutingContext routing) {
+    Future.all(nodes.stream().map(NodeClient::localMetrics).toList())
+        .onFailure(routing::fail)
         .onSuccess(all -> {
           collected.last = families(all.list());
-          HttpResponder.send(turn, TYPE, Buffer.buffer(registry.scrape() + platform()));
+          HttpResponder.send(routing, TYPE, Buffer.buffer(registry.scrape() + platform()));
         });
   }
 
@@ -122,7 +119,7 @@ final class MetricsEndpoint {
     return families.snapshots();
   }
 
-  /** A reason that has not been seen yet is a zero, so that its first time is an increase. */
+  /** Exports unseen reasons as zero, so that the first occurrence shows as an increase. */
   private static Map<String, Long> withZeros(ServerStats stats) {
     Map<String, Long> counters = new HashMap<>();
     for (CloseReason reason : CloseReason.values()) {

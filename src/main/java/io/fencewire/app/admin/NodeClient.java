@@ -37,12 +37,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One node, as the admin port sees it: asked and told things over the bus, and nothing else. */
+/** The admin port's client for one node. It uses only the event bus. */
 final class NodeClient {
-  /** How long a part of the node may take for its answer. */
+  /** The reply timeout for each part of the node. */
   static final long ANSWER_MILLIS = 2_000;
 
-  /** The roles that are no servers. */
+  /** All roles except the server. */
   static final List<Role> ROLES = List.of(Role.HEARTBEAT, Role.GOSSIP, Role.REFRESH);
 
   private final NodeBus bus;
@@ -51,7 +51,7 @@ final class NodeClient {
   private final JsonCommands commands;
   private final CoalescingQuery<JsonObject> peers;
   private final CoalescingQuery<NodeMetrics> figures;
-  private final CoalescingQuery<NodeMetrics> figuresHere;
+  private final CoalescingQuery<NodeMetrics> localMetrics;
 
   /** The node with this name. */
   NodeClient(Vertx vertx, String node) {
@@ -61,7 +61,7 @@ final class NodeClient {
     this.commands = new JsonCommands(network);
     this.peers = new CoalescingQuery<>(this::askPeers);
     this.figures = new CoalescingQuery<>(this::askAll);
-    this.figuresHere = new CoalescingQuery<>(this::askHere);
+    this.localMetrics = new CoalescingQuery<>(this::askHere);
   }
 
   /** Its name. */
@@ -69,12 +69,12 @@ final class NodeClient {
     return bus.addresses().node();
   }
 
-  /** The node as an application has it. */
+  /** The node's public API. */
   PeerNetwork network() {
     return network;
   }
 
-  /** Carries out a command of the bus's JSON form, whose arguments are the body. */
+  /** Executes a JSON command with these arguments. */
   Future<JsonObject> command(String what, JsonObject arguments) {
     if (arguments.containsKey("do")) {
       return Future.failedFuture(
@@ -88,17 +88,17 @@ final class NodeClient {
     return peers.ask();
   }
 
-  /** What its parts count, in all its JVMs. */
+  /** The node's metrics from all its JVMs. */
   Future<NodeMetrics> figures() {
     return figures.ask();
   }
 
-  /** What its parts in this JVM count; no other JVM is asked, as one may hang. */
-  Future<NodeMetrics> figuresHere() {
-    return figuresHere.ask();
+  /** The node's metrics from this JVM. Other JVMs are not queried, because one may hang. */
+  Future<NodeMetrics> localMetrics() {
+    return localMetrics.ask();
   }
 
-  /** Its topics, with how many items of each were delivered. */
+  /** The topics, with the number of delivered messages of each. */
   Future<JsonObject> topics() {
     return ask(Role.GOSSIP, new RoleQuestion.AskTopics(), TopicsAnswer.class).map(answer -> {
       JsonArray topics = new JsonArray();
@@ -127,8 +127,8 @@ final class NodeClient {
   }
 
   /**
-   * What the flight recorders of its servers hold, line by line, one server after the other. A server
-   * that is gone is left out. Fails if none answers.
+   * The lines of each server's flight record. A server that is gone is omitted. Fails if none
+   * replies.
    */
   Future<List<String>> flight() {
     return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
@@ -151,12 +151,12 @@ final class NodeClient {
             "the " + role.word() + " of node '" + name() + "' did not answer", problem)));
   }
 
-  /** The figures of its servers. A server that is gone is left out. */
+  /** The metrics of its servers. A server that is gone is omitted. */
   Future<Map<ServerId, ServerStats>> servers() {
     return servers(new ServerCommand.AskStats(), ServerStats.class);
   }
 
-  /** The commands that its servers have refused lately, as far as they remember them. */
+  /** The recently refused commands that its servers retain. */
   Future<List<Refusal>> refusals() {
     return servers(new ServerCommand.AskRefusals(), RefusalsAnswer.class)
         .map(answers -> answers.values().stream()
@@ -164,7 +164,7 @@ final class NodeClient {
             .toList());
   }
 
-  /** The list of the bus, with what each connection carries where its server says that. */
+  /** The connection list, with traffic counters where the server reports them. */
   private Future<JsonObject> askPeers() {
     return commands
         .execute(new JsonObject().put("do", "peers"))
@@ -195,7 +195,7 @@ final class NodeClient {
     });
   }
 
-  /** Asks each server that gossip has heard of. Where gossip is silent, there is no answer. */
+  /** Queries each server that gossip knows. The result is empty if gossip does not reply. */
   private <T extends BusRecord> Future<Map<ServerId, T>> servers(
       BusRecord question, Class<T> answer) {
     return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
@@ -203,7 +203,7 @@ final class NodeClient {
         .otherwise(Map.of());
   }
 
-  /** Asks each of these servers. A server that does not answer is left out. */
+  /** Queries these servers. One that does not reply is omitted. */
   private <T extends BusRecord> Future<Map<ServerId, T>> each(
       List<ServerId> servers, BusRecord question, Class<T> answer) {
     Map<ServerId, T> answers = new HashMap<>();
@@ -223,8 +223,8 @@ final class NodeClient {
                 .toList()))
         : Future.join(
             ROLES.stream().map(role -> role(role).onSuccess(parts::add)).toList());
-    Future<?> reach =
-        Future.join(bus.members().stream().map(jvm -> ways(jvm, parts)).toList());
+    Future<?> reach = Future.join(
+        bus.members().stream().map(jvm -> serviceMetrics(jvm, parts)).toList());
     Future<Map<ServerId, ServerStats>> servers = servers();
     return Future.join(roles, reach, servers)
         .transform(all -> Future.succeededFuture(new NodeMetrics(servers.result(), parts)));
@@ -247,12 +247,12 @@ final class NodeClient {
                     .onSuccess(stats -> servers.put(server, stats)))
                 .toList())))
         .toList());
-    return Future.join(roles, ways(bus.jvm(), parts), counted)
+    return Future.join(roles, serviceMetrics(bus.jvm(), parts), counted)
         .transform(all -> Future.succeededFuture(new NodeMetrics(servers, parts)));
   }
 
-  /** What a JVM has counted in the parts that are no roles. */
-  private Future<?> ways(String jvm, List<Part> parts) {
+  /** Adds the metrics of a JVM's services: reach, work and history. */
+  private Future<?> serviceMetrics(String jvm, List<Part> parts) {
     return Future.join(
         counted("reach", jvm, bus.addresses().reach(jvm)).onSuccess(parts::add),
         counted("work", jvm, bus.addresses().work(jvm)).onSuccess(parts::add),
@@ -271,7 +271,7 @@ final class NodeClient {
         .compose(here -> ask(here.instance()));
   }
 
-  /** Asks this role for its figures; fails if no JVM plays it. */
+  /** Queries a role's metrics. Fails if no JVM runs the role. */
   Future<Part> role(Role role) {
     return ask(role, new RoleQuestion.AskStats(), RoleStats.class)
         .map(stats -> new Part(role.word(), "", stats));

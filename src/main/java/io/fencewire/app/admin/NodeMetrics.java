@@ -9,22 +9,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the parts of a node count, as they said when they were asked. A part that did not answer is
- * not there.
+ * A snapshot of a node's metrics. A part that did not reply is omitted.
  *
- * @param servers by server
- * @param parts of the others; in a cluster one for each instance of a part
+ * @param servers the metrics by server
+ * @param parts those of the other parts; in a cluster, one per instance
  */
 record NodeMetrics(Map<ServerId, ServerStats> servers, List<Part> parts) {
   /**
-   * What one instance of a part counts.
+   * The metrics of one instance of a role or service.
    *
-   * @param name the role's word, or {@code reach}
-   * @param instance which one, or empty outside of a cluster, where there is one
+   * @param name the name of the role or service
+   * @param instance its id; empty for a role outside a cluster
    */
   record Part(String name, String instance, RoleStats stats) {}
 
-  /** All of them, in the order of their names. */
+  /** All metrics, sorted by name. */
   JsonObject toJson() {
     Map<String, ServerStats> named = new TreeMap<>();
     servers.forEach((server, stats) -> named.put(server.toString(), stats));
@@ -37,7 +36,7 @@ record NodeMetrics(Map<ServerId, ServerStats> servers, List<Part> parts) {
     return json;
   }
 
-  /** What one part counts. */
+  /** The metrics of one part. */
   static JsonObject json(RoleStats stats) {
     return json(stats.gauges(), stats.counters());
   }

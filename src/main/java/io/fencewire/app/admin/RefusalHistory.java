@@ -11,51 +11,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Puts what the fence has refused among what became of the connections that were meant. */
+/** Merges the commands that the fence refused into the timeline of their connections. */
 final class RefusalHistory {
   private static final long MILLI_NANOS = 1_000_000;
 
   private final String node;
   private final List<JsonObject> before;
-  private final Map<String, JsonObject> meant = new HashMap<>();
+  private final Map<String, JsonObject> connections = new HashMap<>();
   private final Map<String, Long> ends = new HashMap<>();
 
   /**
-   * For a story of these connections.
+   * Selects the connections.
    *
-   * @param now those that are there, in the form of the bus
-   * @param before what was announced of them and of earlier ones, oldest first
+   * @param now the open connections, as JSON
+   * @param before the events of these and earlier connections, oldest first
    */
   RefusalHistory(String node, List<JsonObject> now, List<JsonObject> before) {
     this.node = node;
     this.before = before;
     Stream.concat(now.stream(), before.stream())
         .filter(json -> json.containsKey("token"))
-        .forEach(json -> meant.put(json.getString("token"), json));
+        .forEach(json -> connections.put(json.getString("token"), json));
     before.stream()
         .filter(json -> json.containsKey("reason") && json.containsKey("token"))
         .forEach(json -> ends.put(json.getString("token"), json.getLong("at")));
   }
 
-  /** All that happened in order, with the wall clock in milliseconds. */
-  List<JsonObject> among(List<Refusal> refusals, long nowMillis) {
+  /** Events and refusals in order, with wall-clock times in milliseconds. */
+  List<JsonObject> merge(List<Refusal> refusals, long nowMillis) {
     List<JsonObject> all = new ArrayList<>(before);
     for (Refusal refusal : refusals) {
-      JsonObject connection = meant.get(refusal.token().text());
+      JsonObject connection = connections.get(refusal.token().text());
       if (connection != null) {
-        all.add(told(refusal, connection, nowMillis));
+        all.add(entry(refusal, connection, nowMillis));
       }
     }
-    all.sort(Comparator.comparing(json -> json.getLong("at"))); // equal ones stay as they are
+    all.sort(Comparator.comparing(json -> json.getLong("at"))); // a stable sort
     return all;
   }
 
-  private JsonObject told(Refusal refusal, JsonObject connection, long nowMillis) {
+  private JsonObject entry(Refusal refusal, JsonObject connection, long nowMillis) {
     String token = refusal.token().text();
     String outcome = EnumNames.of(refusal.outcome());
     long at = nowMillis - refusal.ageNanos() / MILLI_NANOS;
     if (refusal.outcome() == Outcome.STALE) {
-      // The end was heard of over the bus, some time after it came about; this came after it.
+      // The close event arrived late over the bus, but this refusal came after the close.
       at = Math.max(at, ends.getOrDefault(token, at));
     }
     String often = refusal.times() == 1 ? "" : " " + refusal.times() + " times";

@@ -19,36 +19,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked and ordered under {@code /api/v1}. Commands are those of the bus's JSON form, with
- * their words; a bound holds for what is under way, so that a crowd here can't be one on the bus.
+ * The REST routes under {@code /api/v1}. Commands map to the event bus's JSON commands. Requests in
+ * flight are limited, so that HTTP load can't flood the bus.
  */
 final class RestRoutes {
-  /** Questions and commands under way; a further one is refused. */
-  static final int UNDER_WAY_MAX = 64;
+  /** The limit of requests in flight; further ones are refused. */
+  static final int IN_FLIGHT_MAX = 64;
 
-  /** Those that wait for the answer of a peer, which may take an hour: others must find room. */
-  static final int ASKING_MAX = UNDER_WAY_MAX / 2;
+  /** Requests that wait for a peer may take an hour, so they get only half the permits. */
+  static final int ASKING_MAX = IN_FLIGHT_MAX / 2;
 
   private static final String ROOT = "/api/v1";
   private static final String NODE = "node";
   private static final String LINES = "application/x-ndjson";
 
   private final Map<String, NodeClient> nodes;
-  private final ConnectionReport story;
+  private final ConnectionReport report;
   private final JsonObject configuration;
   private final JsonObject version;
-  private int underWay;
+  private int inFlight;
   private int asking;
   private long refused;
 
-  /** Answers for these nodes, of which the first is meant if none is named. */
+  /** Serves these nodes; the first is the default. */
   RestRoutes(
       List<NodeClient> nodes,
-      ConnectionReport story,
+      ConnectionReport report,
       JsonObject configuration,
       JsonObject version) {
     this.nodes = index(nodes);
-    this.story = story;
+    this.report = report;
     this.configuration = configuration;
     this.version = version;
   }
@@ -56,57 +56,58 @@ final class RestRoutes {
   /** Adds the routes; those of event streams must be there already. */
   void route(Router router) {
     router.route(ROOT + "/*").handler(BodyHandler.create(false).setBodyLimit(CsrfGuard.BODY_MAX));
-    router.route(ROOT + "/*").handler(this::bound); // who brings a body slowly takes no place
-    question(router.get(ROOT + "/version"), turn -> Future.succeededFuture(version));
-    question(router.get(ROOT + "/nodes"), turn -> Future.succeededFuture(names()));
-    question(router.get(ROOT + "/config"), turn -> Future.succeededFuture(configuration));
-    ofNode(router.get(ROOT + "/peers"), (node, turn) -> node.peers());
-    ofNode(router.get(ROOT + "/peers/:peer"), (node, turn) -> one(node, peer(turn)));
+    router.route(ROOT + "/*").handler(this::bound); // a slow upload holds no permit
+    question(router.get(ROOT + "/version"), routing -> Future.succeededFuture(version));
+    question(router.get(ROOT + "/nodes"), routing -> Future.succeededFuture(names()));
+    question(router.get(ROOT + "/config"), routing -> Future.succeededFuture(configuration));
+    ofNode(router.get(ROOT + "/peers"), (node, routing) -> node.peers());
+    ofNode(router.get(ROOT + "/peers/:peer"), (node, routing) -> one(node, peer(routing)));
     ofNode(
         router.get(ROOT + "/peers/:peer/explain"),
-        (node, turn) -> story.explain(node, turn.pathParam("peer")));
-    ofNode(router.get(ROOT + "/topics"), (node, turn) -> node.topics());
+        (node, routing) -> report.explain(node, routing.pathParam("peer")));
+    ofNode(router.get(ROOT + "/topics"), (node, routing) -> node.topics());
     ofNode(
         router.delete(ROOT + "/topics/:topic"),
-        (node, turn) ->
-            node.command("forget", new JsonObject().put("topic", turn.pathParam("topic"))));
-    ofNode(router.get(ROOT + "/book"), (node, turn) -> node.book());
+        (node, routing) ->
+            node.command("forget", new JsonObject().put("topic", routing.pathParam("topic"))));
+    ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);
-    ofNode(router.post(ROOT + "/publish"), (node, turn) -> publish(node, body(turn)));
-    ofNode(router.post(ROOT + "/flush"), (node, turn) -> ask(node, "flush", body(turn)));
-    ofNode(router.post(ROOT + "/request"), (node, turn) -> ask(node, "request", body(turn)));
+    ofNode(router.post(ROOT + "/publish"), (node, routing) -> publish(node, body(routing)));
+    ofNode(router.post(ROOT + "/flush"), (node, routing) -> ask(node, "flush", body(routing)));
+    ofNode(router.post(ROOT + "/request"), (node, routing) -> ask(node, "request", body(routing)));
     command(router, "/peers/connect", "connect");
     command(router, "/peers/disconnect", "disconnect");
     command(router, "/peers/ban", "ban");
   }
 
-  /** Adds the route of what is counted, here and in the nodes. */
-  void routeFigures(Router router, AdminMetrics own) {
+  /** Adds the route for the metrics of the nodes and the admin port. */
+  void routeMetrics(Router router, AdminMetrics own) {
     ofNode(
         router.get(ROOT + "/figures"),
-        (node, turn) -> node.figures()
+        (node, routing) -> node.figures()
             .map(figures -> figures.toJson().put("admin", NodeMetrics.json(own.read()))));
   }
 
   /** Adds the routes of the log. */
   void routeLog(Router router, LogLevels levels) {
-    question(router.get(ROOT + "/log"), turn -> Future.succeededFuture(levels.list()));
-    question(router.put(ROOT + "/log"), turn -> Future.succeededFuture(levels.change(body(turn))));
+    question(router.get(ROOT + "/log"), routing -> Future.succeededFuture(levels.list()));
+    question(
+        router.put(ROOT + "/log"), routing -> Future.succeededFuture(levels.change(body(routing))));
   }
 
-  /** How many requests are under way. */
-  int underWay() {
-    return underWay;
+  /** The number of requests in flight. */
+  int inFlight() {
+    return inFlight;
   }
 
-  /** How many were refused because too many were under way. */
+  /** The number of requests refused at the limit. */
   long refusedCount() {
     return refused;
   }
 
   /** The node that a request means. */
-  NodeClient node(RoutingContext turn) {
-    @Nullable String named = turn.request().getParam(NODE);
+  NodeClient node(RoutingContext routing) {
+    @Nullable String named = routing.request().getParam(NODE);
     NodeClient node = named == null ? nodes.values().iterator().next() : nodes.get(named);
     if (node == null) {
       throw HttpProblem.of(
@@ -116,25 +117,25 @@ final class RestRoutes {
     return node;
   }
 
-  private void bound(RoutingContext turn) {
-    if (underWay >= UNDER_WAY_MAX) {
+  private void bound(RoutingContext routing) {
+    if (inFlight >= IN_FLIGHT_MAX) {
       refused++;
-      turn.response().putHeader("Retry-After", "1");
+      routing.response().putHeader("Retry-After", "1");
       throw HttpProblem.of(
-          503, UNDER_WAY_MAX + " requests are in flight, which is the limit; retry later");
+          503, IN_FLIGHT_MAX + " requests are in flight, which is the limit; retry later");
     }
-    underWay++;
-    turn.addEndHandler(done -> underWay--);
-    turn.next();
+    inFlight++;
+    routing.addEndHandler(done -> inFlight--);
+    routing.next();
   }
 
-  /** One that writes a file of it writes lines, which {@code fencewire replay} reads. */
-  private void flight(RoutingContext turn) {
-    node(turn)
+  /** Responds with the lines that {@code fencewire replay} reads. */
+  private void flight(RoutingContext routing) {
+    node(routing)
         .flight()
-        .onFailure(turn::fail)
+        .onFailure(routing::fail)
         .onSuccess(lines ->
-            HttpResponder.send(turn, LINES, Buffer.buffer(String.join("\n", lines) + "\n")));
+            HttpResponder.send(routing, LINES, Buffer.buffer(String.join("\n", lines) + "\n")));
   }
 
   private Future<JsonObject> publish(NodeClient node, JsonObject message) {
@@ -157,25 +158,25 @@ final class RestRoutes {
   private void command(Router router, String path, String what) {
     ofNode(
         router.post(ROOT + path),
-        (node, turn) -> node.command(what, body(turn)).map(RestRoutes::done));
+        (node, routing) -> node.command(what, body(routing)).map(RestRoutes::done));
   }
 
   private void ofNode(
       Route route, BiFunction<NodeClient, RoutingContext, Future<JsonObject>> answer) {
-    question(route, turn -> answer.apply(node(turn), turn));
+    question(route, routing -> answer.apply(node(routing), routing));
   }
 
   private static void question(Route route, Function<RoutingContext, Future<JsonObject>> answer) {
-    route.handler(turn -> answer
-        .apply(turn)
-        .onFailure(turn::fail)
-        .onSuccess(json -> HttpResponder.send(turn, HttpResponder.JSON, json.toBuffer())));
+    route.handler(routing -> answer
+        .apply(routing)
+        .onFailure(routing::fail)
+        .onSuccess(json -> HttpResponder.send(routing, HttpResponder.JSON, json.toBuffer())));
   }
 
   /** The arguments of a command. */
-  private static JsonObject body(RoutingContext turn) {
+  private static JsonObject body(RoutingContext routing) {
     try {
-      Buffer body = turn.body().buffer();
+      Buffer body = routing.body().buffer();
       Object value = body == null ? null : Json.decodeValue(body);
       if (value instanceof JsonObject json) {
         return json;
@@ -183,14 +184,14 @@ final class RestRoutes {
     } catch (DecodeException noJson) {
       String why = String.valueOf(noJson.getMessage())
           .replaceAll(
-              "\\[Source: [^;]*; (line: \\d+, column: \\d+)]", "$1"); // the parser's own matters
+              "\\[Source: [^;]*; (line: \\d+, column: \\d+)]", "$1"); // drop the parser's internals
       throw HttpProblem.of(400, "the body is not valid JSON: " + why);
     }
     throw HttpProblem.of(400, "the body must be a JSON object: { … }");
   }
 
-  private static PeerId peer(RoutingContext turn) {
-    String text = turn.pathParam("peer");
+  private static PeerId peer(RoutingContext routing) {
+    String text = routing.pathParam("peer");
     try {
       return PeerId.parse(text);
     } catch (IllegalArgumentException e) {
@@ -199,7 +200,7 @@ final class RestRoutes {
     }
   }
 
-  /** An outcome other than written is a refusal here: whoever asks by HTTP looks at the status. */
+  /** Turns any outcome but written into an error, because HTTP clients check the status. */
   private static JsonObject done(JsonObject answer) {
     String outcome = answer.getString("outcome");
     if (outcome == null || outcome.equals("written")) {

@@ -3,7 +3,7 @@ package io.fencewire.app.admin;
 import io.vertx.core.json.JsonObject;
 import java.util.regex.Pattern;
 
-/** Hides what nobody may read in a configuration that is shown. */
+/** Masks secrets in a configuration before it is shown. */
 final class SecretMasker {
   private static final String MASK = "***";
   private static final Pattern SECRET = Pattern.compile(

@@ -14,46 +14,44 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The clients of server-sent events. There are so many at most, and each has a bounded queue: one
- * that does not read is dropped when its queue is full, and comes back with the number of the last
- * event it has seen. To be used from one context.
+ * The clients of server-sent events. Their number is limited, and each has a bounded queue. A
+ * client whose queue is full is dropped, and can resume from its last event id. Use it from one
+ * context.
  */
 final class SseClientRegistry {
-  /** Clients at a time; a further one is refused. */
+  /** The client limit; further ones are refused. */
   static final int CLIENTS_MAX = 64;
 
-  /** Of these, the ones at one address. */
+  /** The client limit per IP address. */
   static final int ADDRESS_MAX = 32;
 
-  /** Bytes that may wait for one client, beyond what the sockets of both ends hold. */
+  /** The queue limit of one client, beyond the socket buffers. */
   static final int QUEUE_BYTES = 512 * 1024;
 
-  private static final Buffer STILL_HERE = Buffer.buffer(": still here\n\n");
+  private static final Buffer KEEP_ALIVE = Buffer.buffer(": still here\n\n");
 
   private final Set<Client> clients = new LinkedHashSet<>();
   private long opened;
   private long refused;
   private long dropped;
 
-  /** One who listens. */
+  /** One connected client. */
   final class Client {
     private final String address;
     private final HttpConnection connection;
     private final HttpServerResponse response;
     private final Predicate<String> wants;
-    private final Runnable whenGone;
+    private final Runnable onClose;
 
-    private Client(HttpServerRequest request, Predicate<String> wants, Runnable whenGone) {
+    private Client(HttpServerRequest request, Predicate<String> wants, Runnable onClose) {
       this.address = request.remoteAddress().hostAddress();
       this.connection = request.connection();
       this.response = request.response();
       this.wants = wants;
-      this.whenGone = whenGone;
+      this.onClose = onClose;
     }
 
-    /**
-     * Sends one event to this client alone, and pauses where it came from while there is no room.
-     */
+    /** Sends an event to this client, with backpressure: a full queue pauses the source. */
     void send(Buffer event, ReadStream<?> source) {
       if (response.closed() || response.ended()) {
         gone(this);
@@ -74,7 +72,7 @@ final class SseClientRegistry {
       }
     }
 
-    /** Sends one event to this client alone; it is dropped if that finds no room. */
+    /** Sends an event to this client, or drops the client if its queue is full. */
     void send(Buffer event) {
       if (response.closed() || response.ended()) {
         gone(this);
@@ -89,14 +87,14 @@ final class SseClientRegistry {
   }
 
   /**
-   * Begins a stream.
+   * Opens a stream.
    *
-   * @param wants which kinds of events are for this client
-   * @param whenGone is called once, when it is over
-   * @throws HttpProblem if there are too many
+   * @param wants selects the kinds of events for this client
+   * @param onClose called once, when the stream closes
+   * @throws HttpProblem if a client limit is reached
    */
-  Client open(RoutingContext turn, Predicate<String> wants, Runnable whenGone) {
-    String address = turn.request().remoteAddress().hostAddress();
+  Client open(RoutingContext routing, Predicate<String> wants, Runnable onClose) {
+    String address = routing.request().remoteAddress().hostAddress();
     if (clients.size() >= CLIENTS_MAX) {
       refused++;
       throw HttpProblem.of(
@@ -108,10 +106,10 @@ final class SseClientRegistry {
           503,
           ADDRESS_MAX + " clients at " + address + " are listening to events, which is the limit");
     }
-    HttpServerResponse response = turn.response().putHeader("Content-Type", "text/event-stream");
-    Client client = new Client(turn.request(), wants, whenGone);
-    if (turn.request().method().equals(HttpMethod.HEAD)) {
-      whenGone.run();
+    HttpServerResponse response = routing.response().putHeader("Content-Type", "text/event-stream");
+    Client client = new Client(routing.request(), wants, onClose);
+    if (routing.request().method().equals(HttpMethod.HEAD)) {
+      onClose.run();
       response.end();
       return client;
     }
@@ -123,7 +121,7 @@ final class SseClientRegistry {
     return client;
   }
 
-  /** Sends an event to all who want its kind; it is written down once. */
+  /** Sends an encoded event to all clients that want its kind. */
   void send(String kind, Buffer event) {
     List.copyOf(clients).stream()
         .filter(client -> client.wants.test(kind))
@@ -131,13 +129,13 @@ final class SseClientRegistry {
   }
 
   /**
-   * Tells everybody, and whatever stands between, that the stream is alive; not those for whom
-   * something waits: if they take nothing of that, {@link AdminConnectionLimiter} ends them.
+   * Sends a keep-alive for clients and proxies. Clients with a full queue are skipped: {@link
+   * AdminConnectionLimiter} closes them if they stop reading.
    */
   void keepAlive() {
     List.copyOf(clients).stream()
         .filter(client -> !client.response.writeQueueFull())
-        .forEach(client -> client.send(STILL_HERE));
+        .forEach(client -> client.send(KEEP_ALIVE));
   }
 
   /** Whether anybody wants this kind. */
@@ -153,23 +151,23 @@ final class SseClientRegistry {
     });
   }
 
-  /** An event with a number, which a client says again when it comes back. */
+  /** Encodes an event with an id, from which a client can resume. */
   static Buffer event(String kind, long number, JsonObject json) {
     return Buffer.buffer(
         "event: " + kind + "\nid: " + number + "\ndata: " + json.encode() + "\n\n");
   }
 
-  /** An event without one. */
+  /** Encodes an event without an id. */
   static Buffer event(String kind, JsonObject json) {
     return Buffer.buffer("event: " + kind + "\ndata: " + json.encode() + "\n\n");
   }
 
-  /** How many listen. */
+  /** The number of clients. */
   int size() {
     return clients.size();
   }
 
-  /** How many have come since the start. */
+  /** The number of streams opened since startup. */
   long openedCount() {
     return opened;
   }
@@ -186,7 +184,7 @@ final class SseClientRegistry {
 
   private void gone(Client client) {
     if (clients.remove(client)) {
-      client.whenGone.run();
+      client.onClose.run();
     }
   }
 }

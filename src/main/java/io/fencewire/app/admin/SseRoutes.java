@@ -22,9 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event streams: what happens to the connections of all nodes, with what happened before for
- * those who come back; a picture of all figures every second for those who ask for it; the messages
- * of one topic.
+ * The routes for server-sent events: resumable connection events of all nodes, optional metrics
+ * snapshots every second, and the messages of a topic.
  */
 final class SseRoutes {
   private static final String FIGURES = "figures";
@@ -35,7 +34,7 @@ final class SseRoutes {
   private final EventHistory history;
   private final SseClientRegistry streams;
   private final List<Subscription> subscriptions = new ArrayList<>();
-  private boolean drawing;
+  private boolean collecting;
 
   SseRoutes(List<NodeClient> nodes, EventHistory history, SseClientRegistry streams) {
     this.nodes = nodes;
@@ -46,52 +45,54 @@ final class SseRoutes {
   /** Adds the routes. */
   void route(Router router, RestRoutes rest) {
     router.get("/api/v1/events").handler(this::events);
-    router.get("/api/v1/topics/:topic/messages").handler(turn -> messages(turn, rest.node(turn)));
+    router
+        .get("/api/v1/topics/:topic/messages")
+        .handler(routing -> messages(routing, rest.node(routing)));
   }
 
-  /** Hears what the nodes announce, from now on. */
+  /** Subscribes to the nodes' events. */
   void listen() {
     for (NodeClient node : nodes) {
-      subscriptions.add(node.network().onEvent(event -> heard(node, event)));
+      subscriptions.add(node.network().onEvent(event -> onEvent(node, event)));
     }
   }
 
   /** To be called every second. */
   void everySecond() {
-    if (streams.isWanted(FIGURES) && !drawing) {
-      drawing = true;
-      picture().onComplete(drawn -> {
-        drawing = false;
-        if (drawn.succeeded()) {
-          streams.send(FIGURES, SseClientRegistry.event(FIGURES, drawn.result()));
+    if (streams.isWanted(FIGURES) && !collecting) {
+      collecting = true;
+      snapshot().onComplete(collected -> {
+        collecting = false;
+        if (collected.succeeded()) {
+          streams.send(FIGURES, SseClientRegistry.event(FIGURES, collected.result()));
         }
       });
     }
   }
 
-  /** Ends all streams, and hears no more. */
+  /** Closes all streams and subscriptions. */
   Future<?> close() {
     streams.close();
     return Future.join(subscriptions.stream().map(Subscription::cancel).toList());
   }
 
-  private void heard(NodeClient node, PeerEvent event) {
+  private void onEvent(NodeClient node, PeerEvent event) {
     EventHistory.Entry entry =
         history.add(node.name(), ConnectionReport.of(event), System.currentTimeMillis());
     String kind = entry.json().getString("event");
     streams.send(kind, SseClientRegistry.event(kind, entry.sequence(), entry.json()));
   }
 
-  private void events(RoutingContext turn) {
-    String figures = turn.request().getParam(FIGURES, "false");
+  private void events(RoutingContext routing) {
+    String figures = routing.request().getParam(FIGURES, "false");
     if (!figures.equals("true") && !figures.equals("false")) {
       throw HttpProblem.of(400, "figures must be true or false, not '" + figures + "'")
           .with("key", FIGURES);
     }
     boolean wanted = figures.equals("true");
-    long known = lastSeen(turn);
+    long known = lastSeen(routing);
     SseClientRegistry.Client client = streams.open(
-        turn, kind -> KINDS.contains(kind) || (wanted && kind.equals(FIGURES)), () -> {});
+        routing, kind -> KINDS.contains(kind) || (wanted && kind.equals(FIGURES)), () -> {});
     for (EventHistory.Entry entry :
         known < 0 ? List.<EventHistory.Entry>of() : history.since(known)) {
       client.send(
@@ -100,12 +101,12 @@ final class SseRoutes {
   }
 
   /**
-   * The number of the last event that the client has seen; negative if it has seen none. A page that
-   * connects anew can't set the header.
+   * The client's last event id; negative if it has none. It may be a parameter, because a page
+   * can't set the header on a new connection.
    */
-  private static long lastSeen(RoutingContext turn) {
-    @Nullable String header = turn.request().getHeader("Last-Event-ID");
-    @Nullable String said = header == null ? turn.request().getParam(AFTER) : header;
+  private static long lastSeen(RoutingContext routing) {
+    @Nullable String header = routing.request().getHeader("Last-Event-ID");
+    @Nullable String said = header == null ? routing.request().getParam(AFTER) : header;
     if (said == null) {
       return -1;
     }
@@ -119,12 +120,12 @@ final class SseRoutes {
     }
   }
 
-  private void messages(RoutingContext turn, NodeClient node) {
-    String topic = turn.pathParam("topic");
-    From from = from(turn.request());
+  private void messages(RoutingContext routing, NodeClient node) {
+    String topic = routing.pathParam("topic");
+    From from = from(routing.request());
     MessageStream<Buffer> messages =
         from == null ? node.network().subscribe(topic) : node.network().replay(topic, from);
-    SseClientRegistry.Client client = streams.open(turn, kind -> false, messages::cancel);
+    SseClientRegistry.Client client = streams.open(routing, kind -> false, messages::cancel);
     messages.exceptionHandler(client::fail);
     messages.caughtUpHandler(all -> client.send(
         SseClientRegistry.event("complete", new JsonObject().put("topic", topic)), messages));
@@ -133,7 +134,7 @@ final class SseRoutes {
         gap -> client.send(SseClientRegistry.event("gap", JsonCommands.gap(topic, gap)), messages));
   }
 
-  /** Where the client wants to begin; null for now. */
+  /** The start of the replay; null for new messages only. */
   private static @Nullable From from(HttpServerRequest request) {
     @Nullable String start = request.getParam("from");
     @Nullable String last = request.getParam("last");
@@ -163,20 +164,20 @@ final class SseRoutes {
   }
 
   /**
-   * All connections and figures of all nodes; a node that does not answer is there without them.
+   * The connections and metrics of all nodes. A node that does not reply is listed without them.
    */
-  private Future<JsonObject> picture() {
+  private Future<JsonObject> snapshot() {
     long at = System.currentTimeMillis();
-    return Future.join(nodes.stream().map(SseRoutes::picture).toList())
+    return Future.join(nodes.stream().map(SseRoutes::snapshot).toList())
         .map(all -> new JsonObject().put("at", at).put("nodes", new JsonArray(all.list())));
   }
 
-  private static Future<JsonObject> picture(NodeClient node) {
-    JsonObject drawn = new JsonObject().put("node", node.name());
+  private static Future<JsonObject> snapshot(NodeClient node) {
+    JsonObject collected = new JsonObject().put("node", node.name());
     Future<JsonObject> peers = node.peers().otherwise(absent -> new JsonObject());
     Future<JsonObject> figures = node.figures().map(NodeMetrics::toJson);
     return Future.join(peers, figures)
-        .transform(all -> Future.succeededFuture(drawn
+        .transform(all -> Future.succeededFuture(collected
             .put("peers", peers.result().getJsonArray("peers"))
             .put("figures", figures.result())));
   }

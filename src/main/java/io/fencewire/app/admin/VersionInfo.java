@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
-/** Which version of what runs here. */
+/** The versions of the running software. */
 final class VersionInfo {
   private VersionInfo() {}
 

@@ -10,31 +10,33 @@ import io.vertx.ext.web.handler.sockjs.SockJSHandler;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Lets programs in other languages speak with the nodes: they see the JSON addresses alone. */
+/** Bridges the event bus to a WebSocket for other languages. Only JSON addresses are exposed. */
 record WebSocketBridge(Vertx vertx, List<String> nodes, AdminConnectionLimiter connections) {
-  /** Clients at a time; a further one is refused. */
+  /** The client limit; further ones are refused. */
   static final int CLIENTS_MAX = 64;
 
   private static final String PATH = "/bus/websocket";
 
-  /** The library would have clients say that they are there; {@link AdminConnectionLimiter} sees that. */
+  /**
+   * In effect disables the library's ping timeout; {@link AdminConnectionLimiter} handles timeouts.
+   */
   private static final long SILENCE_MILLIS = 24 * 3_600_000L;
 
-  /** Whether a client that has asked for this listens there now. */
+  /** Whether this request is an open or pending WebSocket. */
   static boolean isOpen(HttpServerRequest request) {
     return PATH.equals(request.path()) && request.response().getStatusCode() < 400;
   }
 
-  private void check(RoutingContext turn) {
-    if (turn.request().getHeader("Upgrade") == null) {
-      turn.response().putHeader("Upgrade", "websocket");
-      turn.fail(HttpProblem.of(
+  private void check(RoutingContext routing) {
+    if (routing.request().getHeader("Upgrade") == null) {
+      routing.response().putHeader("Upgrade", "websocket");
+      routing.fail(HttpProblem.of(
           426, "this is the address of a WebSocket; docs/JSON.md says how to use it"));
-    } else if (connections.ofBus() > CLIENTS_MAX) { // this one is among them
-      turn.fail(HttpProblem.of(
+    } else if (connections.webSocketCount() > CLIENTS_MAX) { // the count includes this client
+      routing.fail(HttpProblem.of(
           503, CLIENTS_MAX + " WebSocket clients are connected, which is the limit"));
     } else {
-      turn.next();
+      routing.next();
     }
   }
 
@@ -46,7 +48,7 @@ record WebSocketBridge(Vertx vertx, List<String> nodes, AdminConnectionLimiter c
           .addInboundPermitted(new PermittedOptions().setAddressRegex(json))
           .addOutboundPermitted(new PermittedOptions().setAddressRegex(json + "\\..+"));
     }
-    router.get(PATH).handler(this::check); // the library's other paths are refused: Methods
+    router.get(PATH).handler(this::check); // HttpMethodGuard refuses the other SockJS paths
     router.route("/bus*").subRouter(SockJSHandler.create(vertx).bridge(options));
   }
 }

@@ -1,5 +1,6 @@
 /**
- * What an operator uses: HTTP on a port of its own, with REST, events, health, metrics and a page.
+ * The admin port: an HTTP server for operators, with REST, server-sent events, health checks,
+ * metrics and the dashboard.
  */
 @NullMarked
 package io.fencewire.app.admin;

@@ -38,21 +38,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the admin port of a running node, with a bound of time and one of size. What comes to
- * nothing is an {@link IOException} in words for a person; what the node calls wrong is an {@link
- * IllegalArgumentException} with the node's words.
+ * HTTP client for the admin port of a running node, with a timeout and a response size limit. A
+ * failure is an {@link IOException} with a readable message. A request that the node rejects as
+ * invalid is an {@link IllegalArgumentException} with the node's message.
  */
 final class AdminClient {
-  /** What an answer may have: the list of 10,000 peers takes some 6 MiB. */
+  /** The size limit of a JSON response. A list of 10,000 peers takes about 6 MiB. */
   static final int ANSWER_MAX = 16 * 1024 * 1024;
 
-  /** What a text may have: the flight recorders of 16 loops have some 40 MiB when they are full. */
+  /** The size limit of a text response. Full flight recorders of 16 loops take about 40 MiB. */
   private static final int TEXT_MAX = 128 * 1024 * 1024;
 
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
   private static final int DONE = 200;
 
-  /** Bad request, content too large, misdirected request: another question would be right. */
+  /** Bad request, content too large, misdirected request: the caller's mistakes. */
   private static final Set<Integer> ASKED_WRONGLY = Set.of(400, 413, 421);
 
   private final DialTarget target;
@@ -60,7 +60,7 @@ final class AdminClient {
   private final Duration timeout;
   private final HttpClient http;
 
-  /** One for this address; null means the first node there. */
+  /** A null {@code node} means the first node at this address. */
   AdminClient(DialTarget target, @Nullable String node, Duration timeout) {
     this.target = target;
     this.node = node;
@@ -72,26 +72,23 @@ final class AdminClient {
         .build();
   }
 
-  /** Asks for something. */
+  /** Sends a GET request. */
   JsonObject get(String path) throws IOException {
     return result(ask(request(path).GET().build(), ANSWER_MAX, ""));
   }
 
-  /** Asks what there is of a peer or of one connection. */
+  /** Gets the report on a peer or a connection. */
   JsonObject explain(String who) throws IOException {
     return get("/peers/" + URLEncoder.encode(who, UTF_8) + "/explain");
   }
 
-  /** Asks for a text, as it is. */
+  /** Gets a response as unparsed text. */
   String text(String path) throws IOException {
     Answer answer = ask(request(path).GET().build(), TEXT_MAX, "");
     return answer.status == DONE ? answer.body.toString(UTF_8) : result(answer).encode();
   }
 
-  /**
-   * Gives every event that comes to a listener, until that wants no more; the node sends them for as
-   * long as it runs.
-   */
+  /** Passes each server-sent event to the listener, until the listener returns false. */
   void events(String path, BiPredicate<String, JsonObject> listener) throws IOException {
     try {
       HttpResponse<InputStream> response =
@@ -133,12 +130,12 @@ final class AdminClient {
     return event;
   }
 
-  /** Has something done. */
+  /** Sends a POST request. */
   JsonObject post(String path, JsonObject body) throws IOException {
     return command("POST", path, body);
   }
 
-  /** Has something be so. */
+  /** Sends a PUT request. */
   JsonObject put(String path, JsonObject body) throws IOException {
     return command("PUT", path, body);
   }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The options of all commands for a running node: where it is, and how its answer is shown. */
+/** Options shared by the commands that use a running node: its address and the output format. */
 final class AdminPortMixin {
   private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -50,21 +50,21 @@ final class AdminPortMixin {
   @Option(names = "--json", description = "Print the admin port's JSON response.")
   private boolean json;
 
-  /** Without an option, this environment says where the node is. */
+  /** The environment gives the address if {@code --admin} is missing. */
   AdminPortMixin(Map<String, String> environment) {
     this.environment = environment;
   }
 
   /**
-   * Asks the node that the options name.
+   * A client for the node that the options name.
    *
-   * @throws IllegalArgumentException if the options can't be meant
+   * @throws IllegalArgumentException if the options are invalid
    */
   AdminClient client() {
     return client(Duration.ZERO);
   }
 
-  /** The same for a question that the node itself gives up in time, and this long to hear of it. */
+  /** For a request that the node itself times out; {@code grace} lets its error arrive. */
   AdminClient client(Duration grace) {
     if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException("--timeout must be 100ms to 1h");
@@ -72,17 +72,17 @@ final class AdminPortMixin {
     return new AdminClient(target(), node, timeout.plus(grace));
   }
 
-  /** How long an answer may take. */
+  /** The request timeout. */
   Duration timeout() {
     return timeout;
   }
 
-  /** Prints an answer as it was asked for. */
+  /** Prints a response as JSON or as text. */
   void print(JsonObject answer, Function<JsonObject, String> forPeople) {
     line().getOut().println(json ? answer.encodePrettily() : forPeople.apply(answer));
   }
 
-  /** Whether the answer is to be JSON. */
+  /** Whether {@code --json} was given. */
   boolean json() {
     return json;
   }
@@ -107,7 +107,7 @@ final class AdminPortMixin {
     return target == null ? reachable(NodeSettings.admin(environment)) : target;
   }
 
-  /** A node that listens everywhere is asked on loopback. */
+  /** Replaces a wildcard address with loopback. */
   private static ListenAddress reachable(ListenAddress listening) {
     if (listening.port() == 0) {
       throw new IllegalArgumentException(

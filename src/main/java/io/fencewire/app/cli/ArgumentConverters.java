@@ -14,16 +14,16 @@ import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** How the words of a command line are read. The type of the option's field chooses the reader. */
+/** Converters for command-line arguments. The type of an option's field selects the converter. */
 final class ArgumentConverters {
   private static final Pattern PERCENTAGE = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?%");
 
   private ArgumentConverters() {}
 
-  /** Makes this command line and its subcommands read words so. */
+  /** Registers the converters with this command line and its subcommands. */
   static void register(CommandLine line) {
     NetworkProfile[] networks = NetworkProfile.values();
-    // The launcher's own options are Integer and Long, and keep its readers.
+    // The launcher's own options are Integer and Long, and keep the default converters.
     line.registerConverter(int.class, or("is not a whole number such as 5", Integer::valueOf))
         .registerConverter(long.class, or("is not a whole number of 64 bits", Long::valueOf))
         .registerConverter(
@@ -53,7 +53,7 @@ final class ArgumentConverters {
     line.getErr().println("warning: '" + text + "': " + why);
   }
 
-  /** Reads a word, or says what is wrong with it. */
+  /** Wraps a converter so that a failure has this message. */
   private static <T> ITypeConverter<T> or(String otherwise, ITypeConverter<T> reader) {
     return text -> {
       try {

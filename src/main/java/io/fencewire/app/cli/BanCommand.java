@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire ban}: has a running node refuse a peer for a while. */
+/** {@code fencewire ban}: bans a peer on a running node for a time. */
 @Command(
     name = "ban",
     description = "Disconnects a peer from a running node and bans it for a time. A new ban "

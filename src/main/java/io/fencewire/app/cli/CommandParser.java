@@ -118,7 +118,8 @@ public final class CommandParser implements Callable<Integer> {
   /** The parser, with one line for a person who mistyped something. */
   static CommandLine commandLine(Surroundings around, ToIntFunction<Launch> launcher) {
     CommandLine line = new CommandLine(
-        new CommandParser(around, launcher), new Ground(around, CommandLine.defaultFactory()));
+        new CommandParser(around, launcher),
+        new CommandFactory(around, CommandLine.defaultFactory()));
     ArgumentConverters.register(line);
     launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
     for (String speaking : List.of("publish", "request")) {
@@ -130,7 +131,7 @@ public final class CommandParser implements Callable<Integer> {
         .setExpandAtFiles(false) // "@alice" is one, too
         .setAllowSubcommandsAsOptionParameters(true)
         .setExecutionStrategy(parsed -> execute(parsed, around))
-        .setParameterExceptionHandler(CommandParser::misused)
+        .setParameterExceptionHandler(CommandParser::usageError)
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
   }
 
@@ -186,16 +187,16 @@ public final class CommandParser implements Callable<Integer> {
     return OptionSpec.builder(option).paramLabel(label).build();
   }
 
-  private static int misused(ParameterException problem, String[] args) {
+  private static int usageError(ParameterException problem, String[] args) {
     String message = Arrays.stream(args)
         .filter(InvisibleCharacters::areLost)
         .findFirst()
         .map(lost -> "'" + lost + "' " + InvisibleCharacters.LOST)
         .orElseGet(() -> message(problem));
-    return misused(problem.getCommandLine(), message);
+    return usageError(problem.getCommandLine(), message);
   }
 
-  private static int misused(CommandLine command, String why) {
+  private static int usageError(CommandLine command, String why) {
     command.getErr().println("fencewire: " + why.replaceAll("\\R", " "));
     command.getErr().flush();
     return CommandLine.ExitCode.USAGE;
@@ -227,7 +228,7 @@ public final class CommandParser implements Callable<Integer> {
   /** A command that finds an argument wrong throws an {@link IllegalArgumentException}. */
   private static int failed(Exception problem, CommandLine command) {
     if (problem instanceof IllegalArgumentException) {
-      return misused(command, String.valueOf(problem.getMessage()));
+      return usageError(command, String.valueOf(problem.getMessage()));
     }
     String why =
         problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;
@@ -237,10 +238,10 @@ public final class CommandParser implements Callable<Integer> {
   }
 
   /** Makes the commands, and gives the environment to those that need it. */
-  private record Ground(Surroundings around, CommandLine.IFactory others)
+  private record CommandFactory(Surroundings around, CommandLine.IFactory others)
       implements CommandLine.IFactory {
     /** The commands that talk to a running node. */
-    private static final Map<Class<?>, Function<AdminPortMixin, ?>> TALKING = Map.of(
+    private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.of(
         PeersCommand.class, PeersCommand::new,
         PublishCommand.class, PublishCommand::new,
         SubscribeCommand.class, SubscribeCommand::new,
@@ -256,10 +257,10 @@ public final class CommandParser implements Callable<Integer> {
       if (type == ConfigCommand.class) {
         return type.cast(new ConfigCommand(around.environment()));
       }
-      Function<AdminPortMixin, ?> talking = TALKING.get(type);
-      return talking == null
+      Function<AdminPortMixin, ?> constructor = ADMIN_COMMANDS.get(type);
+      return constructor == null
           ? others.create(type)
-          : type.cast(talking.apply(new AdminPortMixin(around.environment())));
+          : type.cast(constructor.apply(new AdminPortMixin(around.environment())));
     }
   }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code fencewire config}: what a node would be told at its start, and where it came from. */
+/** {@code fencewire config}: prints the effective configuration and the source of each value. */
 @Command(
     name = "config",
     description = "Prints the effective configuration as JSON that -conf accepts: the file, "

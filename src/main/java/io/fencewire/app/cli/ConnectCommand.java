@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire connect}: has a running node dial an address. */
+/** {@code fencewire connect}: makes a running node dial an address. */
 @Command(
     name = "connect",
     description = "Makes a running node dial an address, waits until the connection is live, "

@@ -22,15 +22,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code fencewire peers --crawl}, and how they are carried out. */
+/** The options of {@code fencewire peers --crawl}, and the code that runs the crawl. */
 final class CrawlCommandOptions {
-  /** What starting, the last visits and the goodbyes may add to the time of a crawl. */
+  /** The time allowed for startup, the last visits and shutdown, beyond {@code --for}. */
   private static final Duration OVERHEAD_MAX = Duration.ofMinutes(1);
 
-  private static final Duration GOODBYES_MAX = Duration.ofSeconds(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** As long as the end of a node by a signal may take. */
-  private static final long GOODBYE_MILLIS = 4_500;
+  /** The same as a node's shutdown timeout after a signal. */
+  private static final long SHUTDOWN_MILLIS = 4_500;
 
   @Option(
       names = "--crawl",
@@ -92,11 +92,11 @@ final class CrawlCommandOptions {
   private int atOnce = 8;
 
   /**
-   * Walks, and reports.
+   * Runs the crawl and prints the report.
    *
-   * @param reports makes the report, from the message version of an Aleo network, or null
-   * @throws IllegalArgumentException if it was asked for wrongly
-   * @throws IOException if the key can't be read, or nobody was reached
+   * @param reports creates the report from the message version of an Aleo network, or null
+   * @throws IllegalArgumentException if an option is invalid
+   * @throws IOException if the key can't be read, or no node was reached
    */
   void run(Function<@Nullable Long, CrawlReport> reports) throws IOException {
     CrawlOptions options = new CrawlOptions(starts, limit, time, atOnce, network.isAleo());
@@ -110,7 +110,7 @@ final class CrawlCommandOptions {
     Thread signalled = new Thread(() -> endEarly(crawler, reported));
     Runtime.getRuntime().addShutdownHook(signalled);
     try {
-      CrawlProgress end = walk(crawler);
+      CrawlProgress end = crawl(crawler);
       report.end(end);
       if (end.reached() == 0) {
         throw new IOException("no node of the network was reached");
@@ -122,10 +122,10 @@ final class CrawlCommandOptions {
     }
   }
 
-  /** A signal has come: peers are told, and what was found is printed. */
+  /** On a signal: disconnects from the peers, and prints the results so far. */
   private static void endEarly(CrawlerNode crawler, CompletableFuture<Void> reported) {
     crawler.end();
-    reported.completeOnTimeout(null, GOODBYE_MILLIS, TimeUnit.MILLISECONDS).join();
+    reported.completeOnTimeout(null, SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS).join();
   }
 
   private JsonObject network() {
@@ -139,12 +139,12 @@ final class CrawlCommandOptions {
     return keys;
   }
 
-  private CrawlProgress walk(CrawlerNode crawler) throws IOException {
+  private CrawlProgress crawl(CrawlerNode crawler) throws IOException {
     Vertx vertx = Vertx.vertx(VertxFileSettings.alone(new VertxOptions()));
     try {
       return await(crawler.run(vertx), time.plus(OVERHEAD_MAX));
     } finally {
-      await(vertx.close(), GOODBYES_MAX);
+      await(vertx.close(), CLOSE_TIMEOUT);
     }
   }
 
@@ -152,13 +152,13 @@ final class CrawlCommandOptions {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException theProcessEnds) {
-      // then it has run, or does
+      // the hook has run, or is running
     }
   }
 
-  private static <T> T await(Future<T> future, Duration patience) throws IOException {
+  private static <T> T await(Future<T> future, Duration timeout) throws IOException {
     try {
-      return future.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return future.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
       throw new IOException("the crawl timed out", late);
     }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a crawl has found, as a table at its end, or as a line of JSON as soon as it is known. */
+/** Prints the results of a crawl: a table at the end, or one JSON line per result. */
 final class CrawlReport implements CrawlListener {
   private static final List<String> HEAD =
       List.of("ADDRESS", "PEER", "TYPE", "VERSION", "HEIGHT", "RTT", "PEERS", "WHY");
@@ -33,7 +33,7 @@ final class CrawlReport implements CrawlListener {
   private final PrintWriter err;
   private final boolean json;
   private final boolean full;
-  private final boolean terminal = TerminalInfo.isThere();
+  private final boolean terminal = TerminalInfo.isTerminal();
   private final List<CrawlResult> findings = new ArrayList<>();
   private final ForkDetector chains = new ForkDetector();
   private final @Nullable Long version;

@@ -18,14 +18,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that walks a network and belongs to none: the composition root of a crawl. It has the
- * usual server and the usual heartbeat, whose handshakes and pings are those of every node, and a
- * {@link CrawlVerticle} where others have a refresher. It listens on loopback and lets nobody in.
+ * The composition root of a crawl: a node that visits a network without joining it. It has the
+ * usual server and heartbeat, and a {@link CrawlVerticle} in place of the refresher. It listens on
+ * loopback and accepts no inbound peers.
  */
 public final class CrawlerNode {
   private static final String NODE = "crawl";
 
-  /** A visit has no time to lose: a lost Ping is followed by the next one soon. */
+  /** Visits are short, so a lost Ping must be repeated soon. */
   private static final HeartbeatOptions PINGS = new HeartbeatOptions(Duration.ofMillis(800), 0);
 
   private final CrawlVerticle crawl;
@@ -33,9 +33,9 @@ public final class CrawlerNode {
   private final HeartbeatVerticle heartbeat;
 
   /**
-   * A crawler that has not begun.
+   * Creates a crawler.
    *
-   * @param node what {@link #options} has made
+   * @param node the result of {@link #options}
    */
   public CrawlerNode(
       NodeOptions node, SigningIdentity identity, CrawlOptions options, CrawlListener listener) {
@@ -45,11 +45,11 @@ public final class CrawlerNode {
   }
 
   /**
-   * What its node is told.
+   * The options of a crawler's node.
    *
-   * @param network the keys of a configuration that begin with {@code network.}
-   * @param transport what the nodes there speak over; null for what they do if nobody says
-   * @throws IllegalArgumentException if that can't be meant; the message names the key
+   * @param network the {@code network} group of a configuration
+   * @param transport the network's transport; null for its default
+   * @throws IllegalArgumentException if a value is invalid; the message names the key
    */
   public static NodeOptions options(JsonObject network, @Nullable Transport transport) {
     JsonObject listen = new JsonObject().put("host", "127.0.0.1").put("port", 0);
@@ -64,9 +64,7 @@ public final class CrawlerNode {
         .put("peers", peers));
   }
 
-  /**
-   * Walks; completes when there is nothing left to do. Closing the Vert.x says goodbye to the rest.
-   */
+  /** Runs the crawl to its end. Closing Vert.x closes the remaining connections. */
   public Future<CrawlProgress> run(Vertx vertx) {
     return vertx
         .deployVerticle(heartbeat)
@@ -75,7 +73,7 @@ public final class CrawlerNode {
         .compose(done -> crawl.over());
   }
 
-  /** Ends it before its time, once it runs; any thread may call this. */
+  /** Stops a running crawl early. Thread-safe. */
   public void end() {
     crawl.end();
   }

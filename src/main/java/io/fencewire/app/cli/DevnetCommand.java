@@ -22,7 +22,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code fencewire devnet}: runs many nodes in this process, shows them, and judges the run. */
+/**
+ * {@code fencewire devnet}: runs many nodes in this process, shows progress, and audits the run.
+ */
 @Command(
     name = "devnet",
     description = "Runs a network of full nodes in this process, over TCP on loopback. Then "
@@ -144,9 +146,9 @@ public final class DevnetCommand implements Callable<Integer> {
     Runnable logsAsBefore = TerminalInfo.quiet();
     Vertx vertx = Vertx.vertx(VertxFileSettings.alone(new VertxOptions()));
     try {
-      Duration patience = options.time().plus(OVERHEAD_MAX);
-      return DevnetRunner.run(vertx, options, out, TerminalInfo.isThere())
-          .await(patience.toMillis(), TimeUnit.MILLISECONDS);
+      Duration timeout = options.time().plus(OVERHEAD_MAX);
+      return DevnetRunner.run(vertx, options, out, TerminalInfo.isTerminal())
+          .await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } finally {
       vertx.close().await(10, TimeUnit.SECONDS);
       logsAsBefore.run();

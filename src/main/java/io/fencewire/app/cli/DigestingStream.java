@@ -8,31 +8,31 @@ import io.vertx.core.streams.WriteStream;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
-/** Hands a file's bytes on, and knows how many they were and what their SHA-256 is. */
+/** Forwards a file's bytes, and computes their count and SHA-256. */
 final class DigestingStream implements WriteStream<Buffer> {
   private final WriteStream<Buffer> to;
   private final ProgressBar bar;
   private final MessageDigest digest = Sha256.begin();
   private long bytes;
 
-  /** Hands them on to this, and shows it. */
+  /** Writes to {@code to}, and reports progress to {@code bar}. */
   DigestingStream(WriteStream<Buffer> to, ProgressBar bar) {
     this.to = to;
     this.bar = bar;
   }
 
-  /** How many there were. */
+  /** The number of bytes written. */
   long bytes() {
     return bytes;
   }
 
-  /** Their SHA-256; to be asked once, at the end. */
-  Buffer sum() {
+  /** The SHA-256. Call it once, at the end. */
+  Buffer checksum() {
     return Buffer.buffer(digest.digest());
   }
 
-  /** How many there were and how fast, for people. */
-  String told() {
+  /** Ends the progress bar, and returns the size and throughput as text. */
+  String summary() {
     return bar.end(bytes);
   }
 

@@ -11,8 +11,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code fencewire disconnect}: has a running node close one connection. A token names one
- * generation, so that a connection which has replaced it meanwhile is left alone.
+ * {@code fencewire disconnect}: closes one connection of a running node. A token names one
+ * generation, so a connection that has replaced it stays open.
  */
 @Command(
     name = "disconnect",

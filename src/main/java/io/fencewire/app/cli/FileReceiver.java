@@ -19,21 +19,21 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Receives one file in three steps: the sender offers it, streams its bytes, and at last says their
- * SHA-256. Only then does the file get its name. A try that breaks off leaves nothing, and another
- * one may follow.
+ * Receives one file in three steps: the sender offers it, streams its bytes, and sends their
+ * SHA-256. Only then does the file get its name. An interrupted attempt leaves nothing behind, and
+ * can be retried.
  */
 final class FileReceiver {
-  /** A request: {@code name} and {@code bytes} in JSON. It is refused if there is no room. */
+  /** A request: {@code name} and {@code bytes} in JSON. Refused if disk space is short. */
   static final String OFFER = "offer";
 
   /** A stream: the bytes. */
   static final String BYTES = "bytes";
 
-  /** A request: their SHA-256. The answer is the name that the file has got. */
-  static final String SUM = "sum";
+  /** A request: the SHA-256. The reply is the file's final name. */
+  static final String CHECKSUM = "sum";
 
-  /** How long the sender has to take the answer and hang up. */
+  /** How long the sender has to read the reply and disconnect. */
   private static final long KNOWN_SECONDS = 5;
 
   private final Vertx vertx;
@@ -46,7 +46,7 @@ final class FileReceiver {
   private Path part;
   private Future<DigestingStream> arriving = Future.failedFuture("nothing was sent");
 
-  /** Puts the file into this folder. */
+  /** Saves the file in this directory. */
   FileReceiver(Vertx vertx, Path folder, PrintWriter out) {
     this.vertx = vertx;
     this.folder = folder;
@@ -54,7 +54,7 @@ final class FileReceiver {
     this.part = folder;
   }
 
-  /** Waits for it from now on. */
+  /** Registers the handlers. */
   Future<?> listen(PeerNetwork network) {
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Disconnected && done.future().isComplete()) {
@@ -64,10 +64,10 @@ final class FileReceiver {
     return Future.all(
         network.handle(OFFER, this::offered),
         network.onStream(BYTES, this::take),
-        network.handle(SUM, this::compare));
+        network.handle(CHECKSUM, this::compare));
   }
 
-  /** A line for people, when it is there and the sender knows it. */
+  /** Completes with a summary when the file is saved and the sender has the reply. */
   Future<String> received() {
     return done.future()
         .compose(line -> Future.any(known.future(), vertx.timer(KNOWN_SECONDS, TimeUnit.SECONDS))
@@ -76,38 +76,38 @@ final class FileReceiver {
 
   private Future<Buffer> offered(PeerRequest request) {
     JsonObject offer = request.body().toJsonObject();
-    name = SafeFileName.plain(offer.getString("name"));
+    name = SafeFileName.sanitize(offer.getString("name"));
     size = offer.getLong("bytes");
     long arrived = part.equals(folder) ? 0 : part.toFile().length(); // a pipe is offered again
-    long room = folder.toFile().getUsableSpace() + arrived;
-    return fits(size, room)
+    long freeBytes = folder.toFile().getUsableSpace() + arrived;
+    return fits(size, freeBytes)
         ? Future.succeededFuture(Buffer.buffer())
         : Future.failedFuture("the file has " + TerminalFormat.bytes(size)
-            + ", and the receiver's free space is " + TerminalFormat.bytes(room));
+            + ", and the receiver's free space is " + TerminalFormat.bytes(freeBytes));
   }
 
-  /** A folder with room for nothing is most likely one that doesn't say how much there is. */
-  static boolean fits(long size, long room) {
-    return size <= room || room <= 0;
+  /** A file system that reports no free space most likely does not report it at all. */
+  static boolean fits(long size, long freeBytes) {
+    return size <= freeBytes || freeBytes <= 0;
   }
 
   private void take(PeerStream stream) {
-    stream.end(); // the answers to requests are all we have to say
+    stream.end(); // this side only replies to requests
     Path file = folder.resolve(".fencewire-" + UUID.randomUUID() + ".part");
     file.toFile().deleteOnExit();
     part = file;
-    ProgressBar bar = new ProgressBar(out, TerminalInfo.isThere(), size, System::nanoTime);
+    ProgressBar bar = new ProgressBar(out, TerminalInfo.isTerminal(), size, System::nanoTime);
     arriving = vertx
         .fileSystem()
         .open(file.toString(), new OpenOptions().setCreateNew(true))
         .onFailure(problem -> out.println(name + " can't be saved: " + problem.getMessage()))
         .compose(opened -> {
-          DigestingStream measured = new DigestingStream(opened, bar);
+          DigestingStream digesting = new DigestingStream(opened, bar);
           return stream
-              .pipeTo(measured)
-              .map(measured)
-              .onFailure(problem -> out.println(name + " was interrupted after " + measured.told()
-                  + ": " + problem.getMessage() + "; it can be sent again"));
+              .pipeTo(digesting)
+              .map(digesting)
+              .onFailure(problem -> out.println(name + " was interrupted after "
+                  + digesting.summary() + ": " + problem.getMessage() + "; it can be sent again"));
         })
         .onFailure(problem -> {
           stream.reset(0);
@@ -116,16 +116,16 @@ final class FileReceiver {
   }
 
   private Future<Buffer> compare(PeerRequest request) {
-    return arriving.map(measured -> {
-      String told = measured.told();
+    return arriving.map(digesting -> {
+      String summary = digesting.summary();
       try {
-        if (measured.bytes() != size || !measured.sum().equals(request.body())) {
+        if (digesting.bytes() != size || !digesting.checksum().equals(request.body())) {
           Files.delete(part);
           throw new IllegalStateException("the size or checksum differs from the offer: received "
-              + measured.bytes() + " bytes of " + size + "; has the file changed meanwhile?");
+              + digesting.bytes() + " bytes of " + size + "; has the file changed meanwhile?");
         }
-        Path file = SafeFileName.give(part, name);
-        done.complete("received " + file + ": " + told);
+        Path file = SafeFileName.moveToFreeName(part, name);
+        done.complete("received " + file + ": " + summary);
         return Buffer.buffer(file.getFileName().toString());
       } catch (IOException problem) {
         throw new UncheckedIOException(problem);

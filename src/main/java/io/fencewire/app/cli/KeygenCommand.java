@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code fencewire keygen}: makes a key and says which identity it gives. */
+/** {@code fencewire keygen}: generates a key and prints its identity. */
 @Command(
     name = "keygen",
     description = "Generates a node's private key and prints its public identity. Never "

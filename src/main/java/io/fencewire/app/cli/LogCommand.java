@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire log}: how much a running node logs, and another level if one is given. */
+/** {@code fencewire log}: shows or changes the log levels of a running node. */
 @Command(
     name = "log",
     description = "Shows the log levels of a running node, or changes one until it stops.",

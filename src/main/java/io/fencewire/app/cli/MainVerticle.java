@@ -8,10 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
 
-/**
- * What the program runs: a node, and then its admin port. So there is a node behind each admin port
- * that is open.
- */
+/** Deploys a node, then its admin port. So an open admin port always has a node behind it. */
 final class MainVerticle extends VerticleBase {
   private final NodeOptions node;
   private final AdminOptions admin;

@@ -21,13 +21,14 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A word that a person carries from one machine to the other, so that the two find each other and
- * nobody else. The keys of both ends come from it: each knows whom to expect, and TLS has both
- * prove it. The word itself is never sent. Who sees a key can only try all words, and each takes so
- * long that this is hopeless.
+ * A short shared secret that a user copies from one machine to the other.
+ *
+ * <p>Both keys are derived from it, so each side knows which identity to expect, and TLS
+ * authenticates both. The code is never sent. An observer of a public key can only brute-force it,
+ * which the slow key derivation makes impractical.
  */
 final class PairingCode {
-  /** None that could be taken for another one. */
+  /** Without characters that are easily confused. */
   private static final String LETTERS = "0123456789abcdefghjkmnpqrstvwxyz";
 
   private static final int LENGTH = 10;
@@ -47,14 +48,14 @@ final class PairingCode {
     this.sender = Ed25519Identity.fromSeed(Arrays.copyOfRange(seeds, half, 2 * half));
   }
 
-  /** A new one. */
+  /** Generates a random code. */
   static PairingCode draw(SecureRandom random) {
     StringBuilder text = new StringBuilder();
     random.ints(LENGTH, 0, LETTERS.length()).forEach(i -> text.append(LETTERS.charAt(i)));
     return new PairingCode(text.toString());
   }
 
-  /** The one that a person has typed; an {@link IllegalArgumentException} if it can be none. */
+  /** Parses a typed code; throws {@link IllegalArgumentException} if it is malformed. */
   static PairingCode parse(String typed) {
     String text =
         typed.toLowerCase(Locale.ROOT).replace('o', '0').replace('i', '1').replace('l', '1');

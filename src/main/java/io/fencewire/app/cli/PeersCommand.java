@@ -18,8 +18,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code fencewire peers}: the connections of a running node, the story of one peer, or with {@code
- * --crawl} the nodes of a whole network.
+ * {@code fencewire peers}: lists a running node's connections, or the timeline of one peer. With
+ * {@code --crawl} it lists the nodes of a network.
  */
 @Command(
     name = "peers",
@@ -59,7 +59,7 @@ public final class PeersCommand implements Callable<Integer> {
     } else if (who == null) {
       admin.print(admin.client().get("/peers"), list -> table(list.getJsonArray("peers")));
     } else {
-      admin.print(admin.client().explain(who), this::story);
+      admin.print(admin.client().explain(who), this::timeline);
     }
     return 0;
   }
@@ -104,10 +104,11 @@ public final class PeersCommand implements Callable<Integer> {
         bytes(connection, "queuedBytes"));
   }
 
-  private String story(JsonObject story) {
+  private String timeline(JsonObject timeline) {
     List<String> parts = new ArrayList<>();
-    parts.add(TerminalFormat.line(story.getString("peer") + ": " + story.getString("summary")));
-    JsonArray history = story.getJsonArray("history");
+    parts.add(
+        TerminalFormat.line(timeline.getString("peer") + ": " + timeline.getString("summary")));
+    JsonArray history = timeline.getJsonArray("history");
     if (!history.isEmpty()) {
       List<List<String>> rows = new ArrayList<>(List.of(List.of("AT", "EVENT", "TOKEN", "WHY")));
       history.forEach(event -> rows.add(eventRow((JsonObject) event)));

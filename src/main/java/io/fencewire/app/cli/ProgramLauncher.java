@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ExitCode;
 
 /**
- * The program: a subcommand if the first word is one, else the Vert.x launcher with all its options
- * and a node as the main verticle, after a check of everything it was given.
+ * The program's entry point. It runs a subcommand, or validates all input and starts the Vert.x
+ * launcher with a node as the main verticle.
  */
 public abstract class ProgramLauncher extends VertxApplication implements VertxApplicationHooks {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramLauncher.class);

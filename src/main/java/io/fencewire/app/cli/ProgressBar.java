@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/** How far a file has come: on a terminal a line that changes, elsewhere nothing until the end. */
+/** Shows the progress of a file transfer on a terminal. Elsewhere it prints nothing. */
 final class ProgressBar {
   private static final int WIDTH = 24;
   private static final long PAUSE_NANOS = 200_000_000;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire publish}: gives an item to the network, by way of a running node. */
+/** {@code fencewire publish}: publishes a message through a running node. */
 @Command(
     name = "publish",
     description = "Publishes a message through a running node and prints its id. The body is "
@@ -109,7 +109,7 @@ public final class PublishCommand implements Callable<Integer> {
     }
   }
 
-  /** Reads one byte more than an item may have: that is enough to refuse it. */
+  /** Reads at most one byte beyond the size limit, which is enough to refuse the body. */
   private static byte[] start(InputStream in) throws IOException {
     return in.readNBytes(WireLimits.PRIVATE_BODY_MAX + 1);
   }

@@ -5,10 +5,10 @@ import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Takes the next word as it is, also one that begins as an option does: {@code -hello}. */
+/** Takes the next argument literally, even if it looks like an option: {@code -hello}. */
 final class RawArgumentConsumer implements IParameterConsumer {
   @Override
-  @SuppressWarnings("JdkObsolete") // the parser hands its words over in one
+  @SuppressWarnings("JdkObsolete") // picocli's interface uses Stack
   public void consumeParameters(Stack<String> words, ArgSpec text, CommandSpec command) {
     text.setValue(words.pop());
   }

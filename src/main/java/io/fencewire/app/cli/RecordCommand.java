@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire record}: writes down what the flight recorders of a running node hold. */
+/** {@code fencewire record}: saves the flight record of a running node. */
 @Command(
     name = "record",
     description = "Saves the flight record of a running node, for 'fencewire replay'. Never "

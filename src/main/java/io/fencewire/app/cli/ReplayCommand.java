@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code fencewire replay}: tells a flight record as a story and checks what it shows. */
+/** {@code fencewire replay}: prints a flight record as timelines and checks its invariants. */
 @Command(
     name = "replay",
     description = "Prints the timeline of each connection in a flight record, and checks the "
@@ -60,29 +60,32 @@ public final class ReplayCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     FlightFile flight = read();
-    List<Chapter> chapters =
-        flight.records().stream().map(record -> Chapter.of(record, lower(who))).toList();
-    if (!who.isEmpty() && chapters.stream().allMatch(chapter -> chapter.tales.isEmpty())) {
+    List<ServerReport> reports = flight.records().stream()
+        .map(record -> ServerReport.of(record, lower(who)))
+        .toList();
+    if (!who.isEmpty() && reports.stream().allMatch(report -> report.timelines.isEmpty())) {
       throw new IllegalArgumentException("nothing in " + file + " is about '" + who + "'");
     }
     var out = Objects.requireNonNull(spec).commandLine().getOut();
-    out.println(json ? json(flight, chapters) : text(flight, chapters));
-    return chapters.stream().allMatch(chapter -> chapter.breaches.isEmpty()) ? 0 : BROKEN;
+    out.println(json ? json(flight, reports) : text(flight, reports));
+    return reports.stream().allMatch(report -> report.violations.isEmpty()) ? 0 : BROKEN;
   }
 
-  /** The record of one server: its tales as far as they are asked for, and all that is wrong. */
-  private record Chapter(
-      FlightRecord record, List<ConnectionTimeline> tales, List<InvariantViolation> breaches) {
-    private static Chapter of(FlightRecord record, String who) {
-      List<ConnectionTimeline> tales = ConnectionTimeline.of(record).stream()
-          .filter(tale -> tale.isAbout(who))
+  /** One server's record: the selected timelines, and all invariant violations. */
+  private record ServerReport(
+      FlightRecord record,
+      List<ConnectionTimeline> timelines,
+      List<InvariantViolation> violations) {
+    private static ServerReport of(FlightRecord record, String who) {
+      List<ConnectionTimeline> timelines = ConnectionTimeline.of(record).stream()
+          .filter(timeline -> timeline.isAbout(who))
           .toList();
-      return new Chapter(record, tales, FlightInvariant.check(record));
+      return new ServerReport(record, timelines, FlightInvariant.check(record));
     }
 
     private List<InvariantViolation> at(FlightEntry entry) {
-      return breaches.stream()
-          .filter(breach -> breach.entry().number() == entry.number())
+      return violations.stream()
+          .filter(violation -> violation.entry().number() == entry.number())
           .toList();
     }
   }
@@ -95,13 +98,13 @@ public final class ReplayCommand implements Callable<Integer> {
     }
   }
 
-  private String text(FlightFile flight, List<Chapter> chapters) {
+  private String text(FlightFile flight, List<ServerReport> reports) {
     List<String> lines = new ArrayList<>();
     int broken = 0;
-    for (Chapter chapter : chapters) {
-      lines.add(heading(chapter.record));
-      chapter.tales.forEach(tale -> tell(chapter, tale, lines));
-      broken += chapter.breaches.size();
+    for (ServerReport report : reports) {
+      lines.add(heading(report.record));
+      report.timelines.forEach(timeline -> addLines(report, timeline, lines));
+      broken += report.violations.size();
     }
     if (flight.torn()) {
       lines.add("The last line is torn, and was skipped: the writer crashed.");
@@ -126,20 +129,21 @@ public final class ReplayCommand implements Callable<Integer> {
         header.wallMillis() - TimeUnit.NANOSECONDS.toMillis(header.at() - at));
   }
 
-  private static void tell(Chapter chapter, ConnectionTimeline tale, List<String> lines) {
+  private static void addLines(
+      ServerReport report, ConnectionTimeline timeline, List<String> lines) {
     lines.add("");
-    lines.add("connection " + Objects.requireNonNullElse(tale.token(), "without a token")
-        + ", peer " + Objects.requireNonNullElse(tale.peer(), "not authenticated"));
-    long begin = tale.entries().get(0).at();
-    lines.add("  from " + wallTime(chapter.record.header(), begin) + " on");
+    lines.add("connection " + Objects.requireNonNullElse(timeline.token(), "without a token")
+        + ", peer " + Objects.requireNonNullElse(timeline.peer(), "not authenticated"));
+    long begin = timeline.entries().get(0).at();
+    lines.add("  from " + wallTime(report.record.header(), begin) + " on");
     int same = 0;
-    for (int i = 0; i < tale.entries().size(); i++) {
-      FlightEntry entry = tale.entries().get(i);
+    for (int i = 0; i < timeline.entries().size(); i++) {
+      FlightEntry entry = timeline.entries().get(i);
       String says = EntryFormatter.of(entry);
-      List<InvariantViolation> breaches = chapter.at(entry);
-      boolean more = i + 1 < tale.entries().size()
-          && breaches.isEmpty()
-          && EntryFormatter.of(tale.entries().get(i + 1)).equals(says);
+      List<InvariantViolation> violations = report.at(entry);
+      boolean more = i + 1 < timeline.entries().size()
+          && violations.isEmpty()
+          && EntryFormatter.of(timeline.entries().get(i + 1)).equals(says);
       same++;
       if (!more) {
         lines.add(String.format(
@@ -150,40 +154,42 @@ public final class ReplayCommand implements Callable<Integer> {
             same > 1 ? " (" + same + " times)" : ""));
         same = 0;
       }
-      breaches.forEach(breach -> lines.add("  !! " + breach.invariant() + ": " + breach.says()));
+      violations.forEach(
+          violation -> lines.add("  !! " + violation.invariant() + ": " + violation.says()));
     }
   }
 
-  private String json(FlightFile flight, List<Chapter> chapters) {
+  private String json(FlightFile flight, List<ServerReport> reports) {
     JsonArray records = new JsonArray();
-    chapters.forEach(chapter -> records.add(json(chapter)));
+    reports.forEach(report -> records.add(json(report)));
     return new JsonObject().put("torn", flight.torn()).put("records", records).encodePrettily();
   }
 
-  private static JsonObject json(Chapter chapter) {
+  private static JsonObject json(ServerReport report) {
     JsonArray connections = new JsonArray();
-    for (ConnectionTimeline tale : chapter.tales) {
+    for (ConnectionTimeline timeline : report.timelines) {
       JsonArray steps = new JsonArray();
-      tale.entries()
+      timeline
+          .entries()
           .forEach(entry -> steps.add(new JsonObject()
               .put("number", entry.number())
               .put("at", entry.at())
               .put("says", EntryFormatter.of(entry))));
       connections.add(new JsonObject()
-          .put("token", tale.token() == null ? null : tale.token().text())
-          .put("peer", tale.peer() == null ? null : tale.peer().toString())
+          .put("token", timeline.token() == null ? null : timeline.token().text())
+          .put("peer", timeline.peer() == null ? null : timeline.peer().toString())
           .put("steps", steps));
     }
     JsonArray broken = new JsonArray();
-    chapter.breaches.forEach(breach -> broken.add(new JsonObject()
-        .put("invariant", lower(breach.invariant().name()))
-        .put("number", breach.entry().number())
-        .put("says", breach.says())));
+    report.violations.forEach(violation -> broken.add(new JsonObject()
+        .put("invariant", lower(violation.invariant().name()))
+        .put("number", violation.entry().number())
+        .put("says", violation.says())));
     return new JsonObject()
-        .put("node", chapter.record.header().node())
-        .put("server", chapter.record.header().server())
-        .put("at", chapter.record.header().at())
-        .put("wallMillis", chapter.record.header().wallMillis())
+        .put("node", report.record.header().node())
+        .put("server", report.record.header().server())
+        .put("at", report.record.header().at())
+        .put("wallMillis", report.record.header().wallMillis())
         .put("connections", connections)
         .put("broken", broken);
   }

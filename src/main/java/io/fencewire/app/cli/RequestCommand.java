@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire request}: asks a node of a private network, and prints its answer. */
+/** {@code fencewire request}: sends a request to a node and prints the reply. */
 @Command(
     name = "request",
     description = "Sends a request to a node and prints the reply. The body is TEXT or standard"
@@ -242,7 +242,7 @@ public final class RequestCommand implements Callable<Integer> {
       System.out.flush();
       return;
     }
-    out.print(TerminalInfo.isThere() ? TerminalFormat.lines(read) : read);
+    out.print(TerminalInfo.isTerminal() ? TerminalFormat.lines(read) : read);
     if (!read.endsWith("\n")) {
       out.println();
     }

@@ -10,21 +10,21 @@ import java.nio.file.StandardCopyOption;
 import java.util.regex.Pattern;
 
 /**
- * What a file is called here that somebody else has named: it never leaves its folder, and never
- * takes the place of another one.
+ * Sanitizes a file name chosen by a peer. The file can't leave its directory or replace another
+ * file.
  */
 final class SafeFileName {
-  /** What moves a cursor, or means something to a file system. */
+  /** Control characters, and those with a meaning to a file system. */
   private static final Pattern FORBIDDEN =
       Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}:*?\"<>|]");
 
-  /** With four bytes each, and a number behind it, a file system still takes it. */
+  /** Fits a file system's limit with four bytes per character and a numeric suffix. */
   private static final int LENGTH_MAX = 60;
 
   private SafeFileName() {}
 
-  /** The last part of a name, as a name that is no path, not hidden, and not too long. */
-  static String plain(String told) {
+  /** The last path element, made visible and cut to the length limit. */
+  static String sanitize(String told) {
     String last = told.substring(Math.max(told.lastIndexOf('/'), told.lastIndexOf('\\')) + 1);
     String name = FORBIDDEN.matcher(last).replaceAll("_").strip();
     name = name.substring(Math.max(0, name.length() - LENGTH_MAX));
@@ -38,24 +38,22 @@ final class SafeFileName {
     }
   }
 
-  /**
-   * Gives a file this name in its folder, or with a number if there is one; answers where it is.
-   */
-  static Path give(Path file, String name) throws IOException {
+  /** Renames a file, adding a number if the name is in use. Returns the new path. */
+  static Path moveToFreeName(Path file, String name) throws IOException {
     int dot = name.lastIndexOf('.');
     int stem = dot < 0 ? name.length() : dot;
     for (int i = 1; ; i++) {
       String free = i == 1 ? name : name.substring(0, stem) + " (" + i + ")" + name.substring(stem);
-      Path place = file.resolveSibling(free);
+      Path target = file.resolveSibling(free);
       try {
-        Files.createFile(place); // from here on it is ours
+        Files.createFile(target); // reserves the name
       } catch (FileAlreadyExistsException taken) {
         continue;
       }
       try {
-        return Files.move(file, place, StandardCopyOption.ATOMIC_MOVE);
+        return Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
       } catch (AtomicMoveNotSupportedException severalDrivesAsOne) {
-        return Files.move(file, place, StandardCopyOption.REPLACE_EXISTING);
+        return Files.move(file, target, StandardCopyOption.REPLACE_EXISTING);
       }
     }
   }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code fencewire send-file}: brings a file to the machine where {@code receive} waits. */
+/** {@code fencewire send-file}: sends a file to a machine that runs {@code receive}. */
 @Command(
     name = "send-file",
     description = "Sends a file to a machine that runs 'fencewire receive', and exits when its "
@@ -36,7 +36,7 @@ public final class SendFileCommand implements Callable<Integer> {
   private static final long UNKNOWN = 0;
 
   /** The other end may have much to write before it can answer. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration CHECKSUM_TIMEOUT = Duration.ofMinutes(10);
 
   @Spec
   private @Nullable CommandSpec spec;
@@ -112,7 +112,7 @@ public final class SendFileCommand implements Callable<Integer> {
   private String send(TemporaryNode node, PeerId receiver, InputStream in, PrintWriter out)
       throws IOException {
     long size = Files.isRegularFile(file) ? Files.size(file) : UNKNOWN;
-    ProgressBar bar = new ProgressBar(out, TerminalInfo.isThere(), size, System::nanoTime);
+    ProgressBar bar = new ProgressBar(out, TerminalInfo.isTerminal(), size, System::nanoTime);
     try {
       node.await(network -> network.request(receiver, FileReceiver.OFFER, offer(size)));
       DigestingStream sent = new DigestingStream(
@@ -125,10 +125,10 @@ public final class SendFileCommand implements Callable<Integer> {
       if (size == UNKNOWN) {
         node.await(network -> network.request(receiver, FileReceiver.OFFER, offer(sent.bytes())));
       }
-      String there = node.await(
-              network -> network.request(receiver, FileReceiver.SUM, sent.sum(), PATIENCE))
+      String there = node.await(network ->
+              network.request(receiver, FileReceiver.CHECKSUM, sent.checksum(), CHECKSUM_TIMEOUT))
           .toString();
-      return "sent " + file + ": " + sent.told()
+      return "sent " + file + ": " + sent.summary()
           + (there.equals(name()) ? "" : "; it is '" + TerminalFormat.line(there) + "' there");
     } catch (IOException problem) {
       bar.end(0);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire subscribe}: prints the messages of a topic, by way of a running node. */
+/** {@code fencewire subscribe}: prints the messages of a topic through a running node. */
 @Command(
     name = "subscribe",
     description = "Prints the messages of a topic, one per line, until interrupted. Starts with"

@@ -38,22 +38,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that a command has for itself, for as long as it runs: it dials only the
- * addresses that the command names, and keeps nothing.
+ * A node that lives as long as one command. It dials only the addresses that the command names, and
+ * persists nothing.
  */
 final class TemporaryNode implements AutoCloseable {
   private static final String NAME = "command";
-  /** A process that has just begun is slow at its first handshake, and so may be the other one. */
+  /** The first handshake of a cold JVM is slow, and the peer may be cold too. */
   private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(15);
 
-  private static final Duration GOODBYES_MAX = Duration.ofSeconds(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** It chooses no peers itself, so none is exchanged. */
-  private static final RefreshOptions NOBODY =
+  /** No automatic dials, so no rotation. */
+  private static final RefreshOptions NO_REFRESH =
       new RefreshOptions(0, Duration.ofDays(365), List.of(), List.of(), null, false);
 
-  /** It is gone in a moment, so others had nothing of what it passes on. */
-  private static final ReachOptions FOR_ITSELF = new ReachOptions(Ask.NETWORK, 0, Tells.PEERS);
+  /** It is too short-lived to be a useful relay. */
+  private static final ReachOptions NO_RELAYING = new ReachOptions(Ask.NETWORK, 0, Tells.PEERS);
 
   private final Runnable logsAsBefore = TerminalInfo.quiet();
   private final Vertx vertx = Vertx.vertx(VertxFileSettings.alone(new VertxOptions()));
@@ -61,7 +61,7 @@ final class TemporaryNode implements AutoCloseable {
   private final PeerNetwork network = PeerNetwork.of(vertx, NAME);
   private final NodeVerticle node;
 
-  /** Starts it. */
+  /** Starts the node. */
   TemporaryNode(ServerOptions server, SigningIdentity identity) throws IOException {
     node = new NodeVerticle(
         new NodeOptions(
@@ -71,8 +71,8 @@ final class TemporaryNode implements AutoCloseable {
             server.withTime(Time.HANDSHAKE, HANDSHAKE_MAX),
             HeartbeatOptions.DEFAULT,
             GossipOptions.of(server.profile().genesis().slice(0, 32)),
-            NOBODY,
-            FOR_ITSELF,
+            NO_REFRESH,
+            NO_RELAYING,
             JournalOptions.NONE,
             NodeOptions.DRAIN),
         identity);
@@ -85,7 +85,7 @@ final class TemporaryNode implements AutoCloseable {
   }
 
   /**
-   * The identity of this file, or without one an identity that is kept nowhere.
+   * The identity in this key file, or a temporary one if {@code key} is null.
    *
    * @throws IllegalArgumentException if there is no such file
    */
@@ -110,14 +110,14 @@ final class TemporaryNode implements AutoCloseable {
     return vertx;
   }
 
-  /** Dials an address; the result is the identity that was met there. */
+  /** Dials an address and returns the peer's identity. */
   PeerId connect(DialTarget target) throws IOException {
     return await(network -> network.connect(target.toString()).map(PeerConnection::peer));
   }
 
   /**
-   * Does something on the node's own context, and waits for its end. A failure is an {@link
-   * IOException} in its words, or as it is if an argument was wrong.
+   * Runs an operation on the node's context and waits for it. An {@link IllegalArgumentException}
+   * is rethrown; other failures become an {@link IOException} with the same message.
    */
   <T> T await(Function<PeerNetwork, Future<T>> work) throws IOException {
     Promise<T> done = Promise.promise();
@@ -131,11 +131,11 @@ final class TemporaryNode implements AutoCloseable {
     }
   }
 
-  /** Says goodbye to its peers. */
+  /** Closes the connections gracefully. */
   @Override
   public void close() throws IOException {
     try {
-      vertx.close().await(GOODBYES_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      vertx.close().await(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
       throw new IOException("stopping the temporary node timed out", late);
     } finally {

@@ -7,30 +7,28 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * What a person sees on a terminal: columns, durations and sizes, and nothing that moves a cursor.
- */
+/** Formats tables, durations and sizes for a terminal, and removes control characters. */
 final class TerminalFormat {
-  /** Control and format characters, which could forge a line or turn the writing round. */
+  /** Control and format characters, which could forge a line or reverse the text direction. */
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+");
 
   private static final String GAP = "  ";
 
   private TerminalFormat() {}
 
-  /** A text of somebody else as part of one line. */
+  /** Sanitizes untrusted text into one line. */
   static String line(String text) {
     return UNPRINTABLE.matcher(text).replaceAll(" ");
   }
 
-  /** A text of somebody else, with its lines. */
+  /** Sanitizes untrusted text, and keeps its line breaks. */
   static String lines(String text) {
     return text.lines()
         .map(TerminalFormat::line)
         .collect(Collectors.joining(System.lineSeparator()));
   }
 
-  /** Rows of as many cells each, the first row being the head, in columns. */
+  /** Aligns rows of equal length in columns. The first row is the header. */
   static String table(List<List<String>> rows) {
     List<List<String>> clean = rows.stream()
         .map(row -> row.stream().map(TerminalFormat::line).toList())

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** What a command that runs for a while needs to know of where it is watched. */
+/** Terminal support for commands: detection, output encoding, and quiet logging. */
 final class TerminalInfo {
   private static final Map<Logger, @Nullable Level> BEFORE = new HashMap<>();
   private static int quiet;
@@ -31,8 +31,8 @@ final class TerminalInfo {
   private TerminalInfo() {}
 
   /**
-   * The table is the output; logs speak up only when something is wrong, until this is undone. Of
-   * several who want that at a time, the last one gives the levels back.
+   * Limits logging to warnings until the returned action runs. With concurrent callers, the last
+   * one restores the levels.
    */
   static synchronized Runnable quiet() {
     if (quiet++ == 0) {
@@ -43,18 +43,18 @@ final class TerminalInfo {
         }
       }
     }
-    return TerminalInfo::loud;
+    return TerminalInfo::restoreLevels;
   }
 
-  private static synchronized void loud() {
+  private static synchronized void restoreLevels() {
     if (--quiet == 0) {
       BEFORE.forEach(Logger::setLevel);
     }
   }
 
   /**
-   * Prints there in the encoding of the system. Where that is ASCII, as without a locale, it is UTF-8,
-   * like the log; what another encoding doesn't have is spelt as its code, and never a question mark.
+   * A writer in the system encoding. ASCII, as without a locale, is replaced with UTF-8, like the
+   * log. A character that the encoding lacks is escaped, never printed as a question mark.
    */
   static PrintWriter writer(PrintStream stream, Map<String, String> properties) {
     String name = Stream.of("stdout.encoding", "sun.stdout.encoding", "native.encoding")
@@ -65,21 +65,21 @@ final class TerminalInfo {
     Charset system = Charset.isSupported(name) ? Charset.forName(name) : UTF_8;
     Charset charset = system.equals(US_ASCII) ? UTF_8 : system;
     Writer out = new OutputStreamWriter(stream, charset);
-    return new PrintWriter(charset.equals(UTF_8) ? out : new Spelling(out, charset), true);
+    return new PrintWriter(charset.equals(UTF_8) ? out : new EscapingWriter(out, charset), true);
   }
 
-  /** Writes the code of a letter that the encoding doesn't have. */
-  private static final class Spelling extends FilterWriter {
+  /** Escapes characters that the encoding lacks. */
+  private static final class EscapingWriter extends FilterWriter {
     private final CharsetEncoder encoder;
 
-    private Spelling(Writer out, Charset charset) {
+    private EscapingWriter(Writer out, Charset charset) {
       super(out);
       this.encoder = charset.newEncoder();
     }
 
     @Override
-    public void write(int letter) throws IOException {
-      write(Character.toString((char) letter));
+    public void write(int character) throws IOException {
+      write(Character.toString((char) character));
     }
 
     @Override
@@ -89,18 +89,19 @@ final class TerminalInfo {
 
     @Override
     public void write(String text, int from, int length) throws IOException {
-      StringBuilder spelt = new StringBuilder();
-      text.substring(from, from + length).codePoints().forEach(letter -> {
-        String one = Character.toString(letter);
-        spelt.append(encoder.canEncode(one) ? one : String.format(Locale.ROOT, "\\u%04x", letter));
+      StringBuilder escaped = new StringBuilder();
+      text.substring(from, from + length).codePoints().forEach(character -> {
+        String one = Character.toString(character);
+        escaped.append(
+            encoder.canEncode(one) ? one : String.format(Locale.ROOT, "\\u%04x", character));
       });
-      out.write(spelt.toString());
+      out.write(escaped.toString());
     }
   }
 
-  /** From JDK 22 on there may be a console without a terminal, and it can be asked. */
+  /** Whether output goes to a terminal. From JDK 22 on, a console may exist without one. */
   @SuppressWarnings("SystemConsoleNull")
-  static boolean isThere() {
+  static boolean isTerminal() {
     Console console = System.console();
     if (console == null || System.getenv("TERM") == null) {
       return false;

@@ -1,4 +1,4 @@
-/** The subcommands of the command line. */
+/** The command line: argument parsing, the subcommands and the program's entry point. */
 @NullMarked
 package io.fencewire.app.cli;
 

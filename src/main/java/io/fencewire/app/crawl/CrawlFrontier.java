@@ -17,111 +17,108 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The edge of what a crawl knows: the addresses that wait to be visited, and which of them is next.
- * None is visited twice. Those who told addresses take turns, so that nobody who tells many, or
- * invents them, keeps the crawl from the others.
+ * The addresses that a crawl has yet to visit. None is visited twice. Sources are served
+ * round-robin, so a node that returns many or fake addresses can't starve the others.
  */
 final class CrawlFrontier {
   /**
-   * Addresses that wait. Of what is told beyond that, those lose who have told most: their last
-   * ones are dropped, and may be told again.
+   * The limit of queued addresses. Beyond it, the largest source loses its newest ones; they may be
+   * added again later.
    */
   static final int WAITING_MAX = 10_000;
 
-  /** Addresses that are taken in of one IP address, unless it is loopback; the rest is refused. */
+  /** The limit of addresses per IP address, except for loopback. */
   static final int PER_IP_MAX = 16;
 
   /** How often one IP address is dialled within the window, loopback excepted. */
   static final int DIALS_MAX = 8;
 
-  /** The 10 s in which snarkOS counts, and a little more: the socket opens later than we ask. */
+  /** A little over snarkOS's 10 s window, because the socket opens after the dial starts. */
   static final Duration DIALS_WINDOW = Duration.ofSeconds(12);
 
   private final int limit;
   private final Attempts dials = new Attempts(DIALS_MAX, DIALS_WINDOW);
   private final Set<DialTarget> known = new HashSet<>();
   private final Map<String, Integer> perIp = new HashMap<>();
-  private final Queue<Deque<CrawlTarget>> lines = new ArrayDeque<>();
+  private final Queue<Deque<CrawlTarget>> queues = new ArrayDeque<>();
   private int waiting;
   private int begun;
   private long refused;
 
-  /** Nothing is known; at most {@code limit} addresses will be visited. */
+  /** Creates an empty frontier. At most {@code limit} addresses will be visited. */
   CrawlFrontier(int limit) {
     this.limit = limit;
   }
 
-  /** An operator names these: they are visited wherever they lie. */
+  /** Adds the operator's start addresses, without filtering. */
   void start(List<DialTarget> targets) {
-    Deque<CrawlTarget> line = new ArrayDeque<>();
+    Deque<CrawlTarget> queue = new ArrayDeque<>();
     for (DialTarget target : targets) {
       if (known.add(target)) {
-        line.add(new CrawlTarget(target, null));
+        queue.add(new CrawlTarget(target, null));
       }
     }
-    waiting += line.size();
-    lines.add(line);
+    waiting += queue.size();
+    queues.add(queue);
   }
 
   /**
-   * A node told these.
+   * Adds the addresses that a node returned.
    *
-   * @param source the address by which it was visited
-   * @param teller where it is; null if that is not known
+   * @param source the address at which that node was visited
+   * @param teller its resolved address; null if unknown
    */
   void told(DialTarget source, @Nullable ListenAddress teller, List<ListenAddress> addresses) {
-    Deque<CrawlTarget> line = new ArrayDeque<>();
-    lines.add(line);
+    Deque<CrawlTarget> queue = new ArrayDeque<>();
+    queues.add(queue);
     for (ListenAddress address : addresses) {
       if (known.contains(address)) {
         continue;
       }
-      if (mayBelieve(teller, address) && mayHaveMore(address) && hasRoom(line)) {
+      if (isUsable(teller, address) && mayHaveMore(address) && ensureCapacity(queue)) {
         known.add(address);
         perIp.merge(address.ip(), 1, Integer::sum);
-        line.add(new CrawlTarget(address, source));
+        queue.add(new CrawlTarget(address, source));
         waiting++;
       } else {
         refused++;
       }
     }
-    if (line.isEmpty()) {
-      lines.remove(line);
+    if (queue.isEmpty()) {
+      queues.remove(queue);
     }
   }
 
-  /**
-   * A host name led here: it need not be visited by its address too, and counts as a dial of it.
-   */
+  /** A host name resolved to this address. It counts as dialled, and is not visited again. */
   void reached(ListenAddress address, long now) {
     dials.take(address, now);
     if (!known.add(address)) {
-      for (Deque<CrawlTarget> line : lines) {
-        waiting -= line.removeIf(lead -> lead.address().equals(address)) ? 1 : 0;
+      for (Deque<CrawlTarget> queue : queues) {
+        waiting -= queue.removeIf(target -> target.address().equals(address)) ? 1 : 0;
       }
-      lines.removeIf(Deque::isEmpty);
+      queues.removeIf(Deque::isEmpty);
     }
   }
 
-  /** The address to visit now, which counts as begun; null if there is none for the moment. */
+  /** Takes the next address to visit; null if none is available now. */
   @Nullable
   CrawlTarget next(long now) {
-    for (int left = begun < limit ? lines.size() : 0; left > 0; left--) {
-      Deque<CrawlTarget> line = lines.remove();
-      CrawlTarget lead = takeFree(line, now);
-      if (!line.isEmpty()) {
-        lines.add(line);
+    for (int left = begun < limit ? queues.size() : 0; left > 0; left--) {
+      Deque<CrawlTarget> queue = queues.remove();
+      CrawlTarget target = takeFree(queue, now);
+      if (!queue.isEmpty()) {
+        queues.add(queue);
       }
-      if (lead != null) {
+      if (target != null) {
         waiting--;
         begun++;
-        return lead;
+        return target;
       }
     }
     return null;
   }
 
-  /** Whether nothing will ever be visited any more, unless something is told. */
+  /** Whether the queue is empty or the visit limit is reached. */
   boolean isExhausted() {
     return waiting == 0 || begun == limit;
   }
@@ -131,16 +128,16 @@ final class CrawlFrontier {
     return waiting;
   }
 
-  /** Addresses that were told and not taken in. */
+  /** The number of addresses that were refused or evicted. */
   long refusedCount() {
     return refused;
   }
 
   /**
-   * Whether an address can be meant for us. What is private or loopback means something only within
-   * the walls of whoever says it, and is believed of those alone who are within the same.
+   * Whether the address is usable from here. A private or loopback address is accepted only from a
+   * node in the same scope.
    */
-  private static boolean mayBelieve(@Nullable ListenAddress teller, ListenAddress address) {
+  private static boolean isUsable(@Nullable ListenAddress teller, ListenAddress address) {
     return address.port() != 0
         && (teller == null
             ? AddressKind.of(address) == AddressKind.PUBLIC
@@ -152,38 +149,38 @@ final class CrawlFrontier {
         || perIp.getOrDefault(address.ip(), 0) < PER_IP_MAX;
   }
 
-  /** Where there is none, whoever has told most of what waits loses the last of it. */
-  private boolean hasRoom(Deque<CrawlTarget> line) {
+  /** If the queue is full, evicts the newest address of the largest source. */
+  private boolean ensureCapacity(Deque<CrawlTarget> queue) {
     if (waiting < WAITING_MAX) {
       return true;
     }
-    Deque<CrawlTarget> longest = line;
-    for (Deque<CrawlTarget> other : lines) {
+    Deque<CrawlTarget> longest = queue;
+    for (Deque<CrawlTarget> other : queues) {
       boolean told = !other.isEmpty() && other.getLast().source() != null;
       longest = told && other.size() > longest.size() ? other : longest;
     }
-    if (longest.size() <= line.size() + 1) {
+    if (longest.size() <= queue.size() + 1) {
       return false;
     }
     drop(longest.removeLast());
     return true;
   }
 
-  private void drop(CrawlTarget lead) {
-    known.remove(lead.address());
-    if (lead.address() instanceof ListenAddress address) {
+  private void drop(CrawlTarget target) {
+    known.remove(target.address());
+    if (target.address() instanceof ListenAddress address) {
       perIp.computeIfPresent(address.ip(), (ip, count) -> count == 1 ? null : count - 1);
     }
     waiting--;
     refused++;
   }
 
-  private @Nullable CrawlTarget takeFree(Deque<CrawlTarget> line, long now) {
-    for (Iterator<CrawlTarget> leads = line.iterator(); leads.hasNext(); ) {
-      CrawlTarget lead = leads.next();
-      if (!(lead.address() instanceof ListenAddress address) || dials.take(address, now)) {
-        leads.remove();
-        return lead;
+  private @Nullable CrawlTarget takeFree(Deque<CrawlTarget> queue, long now) {
+    for (Iterator<CrawlTarget> targets = queue.iterator(); targets.hasNext(); ) {
+      CrawlTarget target = targets.next();
+      if (!(target.address() instanceof ListenAddress address) || dials.take(address, now)) {
+        targets.remove();
+        return target;
       }
     }
     return null;

@@ -1,6 +1,6 @@
 package io.fencewire.app.crawl;
 
-/** Hears of a crawl while it is under way, on its event loop. */
+/** Receives the results and progress of a crawl, on its event loop. */
 public interface CrawlListener {
   /** A visit has ended, or is about to. */
   void found(CrawlResult finding);

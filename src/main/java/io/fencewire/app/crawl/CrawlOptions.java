@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a crawl is told at its start.
+ * The options of a crawl.
  *
- * @param starts where it begins
- * @param limit how many addresses are visited at the most, whatever comes of it
- * @param time after this no visit begins, and those under way end
- * @param atOnce how many visits are under way at the most
- * @param blocks whether nodes of this network say in their Pings how far their chain has come
+ * @param starts the start addresses
+ * @param limit the maximum number of visits, including failed ones
+ * @param time the time limit; it also ends the visits in flight
+ * @param atOnce the maximum number of concurrent visits
+ * @param blocks whether this network's Pings carry a block height
  */
 public record CrawlOptions(
     List<DialTarget> starts, int limit, Duration time, int atOnce, boolean blocks) {

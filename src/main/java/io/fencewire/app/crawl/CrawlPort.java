@@ -3,7 +3,7 @@ package io.fencewire.app.crawl;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 
-/** What a crawl does to the world. None of these calls back in the same turn. */
+/** The side effects of a crawl. No method calls back synchronously. */
 interface CrawlPort {
   /** Dials; how that ended is told to {@link CrawlScheduler#dialled}. */
   void dial(DialTarget target);

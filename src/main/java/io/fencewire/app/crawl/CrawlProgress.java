@@ -1,12 +1,11 @@
 package io.fencewire.app.crawl;
 
 /**
- * How far a crawl has come.
+ * The progress of a crawl.
  *
- * @param reached nodes that were found
- * @param unreached addresses where none was
- * @param underWay visits that have not ended
- * @param waiting addresses that are known and not visited, the unfinished visits of a crawl that
- *     was ended among them
+ * @param reached nodes found
+ * @param unreached addresses without a node
+ * @param underWay visits in flight
+ * @param waiting known addresses not yet visited, including unfinished visits of a stopped crawl
  */
 public record CrawlProgress(int reached, int unreached, int underWay, int waiting) {}

@@ -7,20 +7,20 @@ import io.fencewire.protocol.wire.BlockLocators.Locator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a visit to one address has found. */
+/** The result of a visit to one address. */
 public sealed interface CrawlResult {
-  /** The address, and who told it. */
+  /** The address and its source. */
   CrawlTarget lead();
 
   /**
-   * A node that has proven who it is.
+   * An authenticated node.
    *
-   * @param height how far it says its chain has come; null if it has not said it
-   * @param landmarks blocks by which its chain is told from others; empty if it has named none
-   * @param rttNanos from our Ping to its Pong; null if there was none
-   * @param connectNanos from the dial to the end of the handshake: the round trip takes less
-   * @param told how many addresses it told; null if it has not answered
-   * @param end why it ended the connection by itself; null if we took our leave
+   * @param height its announced block height; null if it announced none
+   * @param landmarks blocks that identify its chain; empty if it named none
+   * @param rttNanos the round-trip time of a Ping; null without a Pong
+   * @param connectNanos the time of dial and handshake, an upper bound of the round-trip time
+   * @param told the number of addresses it returned; null if it did not reply
+   * @param end why the node closed the connection; null if the crawler did
    */
   record Node(
       CrawlTarget lead,
@@ -35,10 +35,10 @@ public sealed interface CrawlResult {
       implements CrawlResult {}
 
   /**
-   * No connection came of it.
+   * No connection was established.
    *
-   * @param reason why; null if nothing was dialled
-   * @param detail a sentence for people, or empty
+   * @param reason the cause; null if nothing was dialled
+   * @param detail a readable explanation, or empty
    */
   record Nobody(CrawlTarget lead, @Nullable CloseReason reason, String detail)
       implements CrawlResult {}

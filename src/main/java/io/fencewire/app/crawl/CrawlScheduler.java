@@ -16,23 +16,23 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The decisions of one crawl: whom to visit, what to wait for, when to leave. It visits a few
- * addresses at a time, each at most once, and stays no longer than it takes to be answered.
+ * The state machine of a crawl. It visits a few addresses concurrently, each at most once, and
+ * disconnects as soon as it has the replies.
  */
 final class CrawlScheduler {
-  /** How long a node has to answer our questions, from LIVE on. */
-  static final long STAY_NANOS = 3_000_000_000L;
+  /** The reply timeout, from the time the connection is LIVE. */
+  static final long REPLY_TIMEOUT_NANOS = 3_000_000_000L;
 
   /**
-   * After this a node that has told nothing is asked once more: a snarkOS node loses what arrives
-   * together with the last message of its handshake.
+   * After this time an unanswered request is retried once. A snarkOS node loses data that arrives
+   * together with the last handshake message.
    */
-  static final long PATIENCE_NANOS = 1_000_000_000L;
+  static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** How long the end of a connection may take before its place is given to another visit. */
+  /** How long a close may take before its slot goes to another visit. */
   static final long LEAVE_NANOS = 2_000_000_000L;
 
-  /** Connections announced before the word on their dial came; the oldest is forgotten. */
+  /** The limit of connections announced before their dial result; the oldest is evicted. */
   private static final int EARLY_MAX = 2 * CrawlOptions.AT_ONCE_MAX;
 
   private final CrawlOptions options;
@@ -47,7 +47,7 @@ final class CrawlScheduler {
   private int unreached;
   private int undecided;
 
-  /** A crawl that has visited nobody; the time that it is given begins now. */
+  /** Creates a crawl. Its time limit starts now. */
   CrawlScheduler(CrawlOptions options, CrawlPort port, long now) {
     this.options = options;
     this.port = port;
@@ -56,7 +56,7 @@ final class CrawlScheduler {
     frontier.start(options.starts());
   }
 
-  /** Ends what has had its time, and begins what there is room for; to be called often. */
+  /** Handles timeouts, and starts visits while slots are free. Call it often. */
   void tick(long now) {
     if (now - until >= 0) {
       end(now);
@@ -65,7 +65,7 @@ final class CrawlScheduler {
       ConnectionToken token = visit.token();
       if (visit.isOverdue(now)) {
         overdue(visit, now);
-      } else if (token != null && visit.takeUnanswered(now)) {
+      } else if (token != null && visit.takeRetry(now)) {
         port.ask(token);
       }
     }
@@ -79,7 +79,7 @@ final class CrawlScheduler {
     }
   }
 
-  /** Begins no more visits, leaves the nodes that are being asked, and waits for no dial. */
+  /** Starts no more visits, closes the open ones, and abandons dials in flight. */
   void end(long now) {
     if (stopping) {
       return;
@@ -122,7 +122,7 @@ final class CrawlScheduler {
     }
   }
 
-  /** The server has announced a connection; that may come before the word on its dial. */
+  /** The server announced a connection. This may precede the dial result. */
   void connected(PeerConnection facts, long now) {
     CrawlVisit visit = live.get(facts.token());
     if (visit != null) {
@@ -133,11 +133,11 @@ final class CrawlScheduler {
     early.put(facts.token(), facts);
   }
 
-  /** A node has told addresses. */
+  /** A node returned addresses. */
   void told(ConnectionToken token, List<ListenAddress> addresses, long now) {
     ask(token, now, visit -> {
       visit.told(addresses.size());
-      frontier.told(visit.target(), visit.place(), addresses);
+      frontier.told(visit.target(), visit.resolvedAddress(), addresses);
     });
   }
 
@@ -146,12 +146,12 @@ final class CrawlScheduler {
     ask(token, now, visit -> visit.rtt(rttNanos));
   }
 
-  /** A node has said how far its chain has come, and which it is. */
+  /** A node announced its height and chain. */
   void announced(ConnectionToken token, long height, List<Locator> landmarks, long now) {
     ask(token, now, visit -> visit.chain(height, landmarks));
   }
 
-  /** A connection is over, by whomever. */
+  /** A connection was closed, by either side. */
   void ended(ConnectionToken token, CloseReason reason) {
     CrawlVisit visit = live.get(token);
     if (visit == null) {
@@ -163,7 +163,7 @@ final class CrawlScheduler {
     forget(visit, reason.name());
   }
 
-  /** Whether anybody is being asked, so that it is of use to look what was measured. */
+  /** Whether any visit awaits replies, so that polling for measurements is useful. */
   boolean isAsking() {
     return live.values().stream().anyMatch(visit -> visit.is(State.ASKING));
   }
@@ -173,7 +173,7 @@ final class CrawlScheduler {
     return visits.isEmpty() && (stopping || frontier.isExhausted());
   }
 
-  /** How far it has come. */
+  /** The current progress. */
   CrawlProgress progress() {
     return new CrawlProgress(reached, unreached, visits.size(), frontier.waiting() + undecided);
   }
@@ -188,9 +188,9 @@ final class CrawlScheduler {
 
   private void know(CrawlVisit visit, PeerConnection facts, long now) {
     visit.facts(facts);
-    ListenAddress place = visit.place();
-    if (visit.target() instanceof HostAddress && place != null) {
-      frontier.reached(place, now);
+    ListenAddress resolvedAddress = visit.resolvedAddress();
+    if (visit.target() instanceof HostAddress && resolvedAddress != null) {
+      frontier.reached(resolvedAddress, now);
     }
   }
 

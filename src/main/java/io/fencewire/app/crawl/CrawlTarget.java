@@ -4,8 +4,8 @@ import io.fencewire.peer.DialTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address to be visited.
+ * An address to visit.
  *
- * @param source the address whose node told it first; null if the crawl begins there
+ * @param source the node that first returned it; null for a start address
  */
 public record CrawlTarget(DialTarget address, @Nullable DialTarget source) {}

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link CrawlScheduler} on the bus, as the refresher of a node that has one server and a heartbeat:
- * the server dials and says goodbye, the heartbeat pings, and what nodes tell of others comes here.
+ * Runs {@link CrawlScheduler} on the event bus, in the refresher's role of a node with one server.
+ * The server dials and closes, the heartbeat pings, and address responses come here.
  */
 public final class CrawlVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(CrawlVerticle.class);

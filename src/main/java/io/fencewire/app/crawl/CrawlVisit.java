@@ -10,17 +10,17 @@ import io.fencewire.protocol.wire.BlockLocators.Locator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The visit to one address, and what is known of its node so far. */
+/** The state of a visit to one address, and the facts collected so far. */
 final class CrawlVisit {
   /** Where a visit is. */
   enum State {
-    /** The server dials, and proves with the other end who both are. */
+    /** The dial or the handshake is in progress. */
     DIALING,
     /** The connection is LIVE; the node was asked for addresses, and is pinged. */
     ASKING,
-    /** What was found is told; the goodbye is on its way. */
+    /** The result is reported, and the connection is closing. */
     LEAVING,
-    /** There is no connection, or none of ours any more. */
+    /** The visit has no connection any more. */
     OVER
   }
 
@@ -62,19 +62,19 @@ final class CrawlVisit {
   void live(ConnectionToken drawn, long now) {
     token = drawn;
     connectNanos = now - begunAt;
-    dueAt = now + CrawlScheduler.STAY_NANOS;
-    askAgainAt = now + CrawlScheduler.PATIENCE_NANOS;
+    dueAt = now + CrawlScheduler.REPLY_TIMEOUT_NANOS;
+    askAgainAt = now + CrawlScheduler.RETRY_NANOS;
     become(State.ASKING, "live");
   }
 
-  /** What the server tells of the connection. */
+  /** Records the server's description of the connection. */
   void facts(PeerConnection announced) {
     facts = announced;
   }
 
-  /** Where the node was met; null if that is not known. */
+  /** The node's resolved address; null if unknown. */
   @Nullable
-  ListenAddress place() {
+  ListenAddress resolvedAddress() {
     if (target() instanceof ListenAddress address) {
       return address;
     }
@@ -96,14 +96,14 @@ final class CrawlVisit {
     told = addresses;
   }
 
-  /** Whether the question seems to be lost, which is said once. */
-  boolean takeUnanswered(long now) {
+  /** Whether the request should be retried. True at most once. */
+  boolean takeRetry(long now) {
     boolean lost = state == State.ASKING && told == null && !askedAgain && now - askAgainAt >= 0;
     askedAgain |= lost;
     return lost;
   }
 
-  /** Whether all is known that can be; a node that says nothing of its chain is not waited for. */
+  /** Whether all facts are collected. A node type without a chain needs no height. */
   boolean isComplete(boolean blocks) {
     return facts != null
         && told != null
@@ -111,12 +111,12 @@ final class CrawlVisit {
         && (height != null || !blocks || !hasChain(facts.traits().nodeType()));
   }
 
-  /** Whether the node, or the end of the connection, has had its time. */
+  /** Whether the replies or the close have timed out. */
   boolean isOverdue(long now) {
     return (state == State.ASKING || state == State.LEAVING) && now - dueAt >= 0;
   }
 
-  /** The goodbye is said; it may take until then. */
+  /** Starts the close, with this deadline. */
   void leave(long until) {
     dueAt = until;
     become(State.LEAVING, "asked");
@@ -126,7 +126,7 @@ final class CrawlVisit {
     become(State.OVER, why);
   }
 
-  /** What there is to tell; {@code end} is null unless the node has ended the connection. */
+  /** The result; {@code end} is null unless the node closed the connection. */
   CrawlResult finding(@Nullable CloseReason end) {
     return facts == null
         ? new CrawlResult.Nobody(lead, end, "the connection closed before the peer was identified")
@@ -142,7 +142,7 @@ final class CrawlVisit {
             end);
   }
 
-  /** What there is to tell if no connection came of it. */
+  /** The result of a failed dial. */
   CrawlResult nobody(@Nullable CloseReason reason, String detail) {
     boolean saysMore = reason == null || !detail.equals(reason.name());
     return new CrawlResult.Nobody(lead, reason, saysMore ? detail : "");

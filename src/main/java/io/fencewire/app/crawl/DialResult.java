@@ -5,10 +5,10 @@ import io.fencewire.peer.ConnectionToken;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a dial has ended.
+ * The result of a dial.
  *
- * @param token of the LIVE connection; null if there is none
- * @param refusal why there is none; null with a token, and where nothing was dialled
- * @param detail a sentence for people, or empty
+ * @param token the LIVE connection; null on failure
+ * @param refusal the cause of a failure; null on success, or if nothing was dialled
+ * @param detail a readable explanation, or empty
  */
 record DialResult(@Nullable ConnectionToken token, @Nullable CloseReason refusal, String detail) {}

@@ -1,6 +1,6 @@
 /**
- * Walks a network: visits its nodes, asks each for others, and says what it found. Takes the
- * refresher's place on the bus.
+ * The network crawler: visits nodes, requests their peers' addresses, and reports what it finds. It
+ * takes the refresher's role on the event bus.
  */
 @NullMarked
 package io.fencewire.app.crawl;

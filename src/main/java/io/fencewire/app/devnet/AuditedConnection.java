@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One connection as both of its ends tell it: the auditor's record. */
+/** The auditor's record of one connection, as reported by both ends. */
 final class AuditedConnection {
   private final long number;
   private final List<End> ends = new ArrayList<>(2);
   private boolean judged;
 
-  /** A connection of which nobody has said anything yet. */
+  /** Creates an empty record. */
   AuditedConnection(long number) {
     this.number = number;
   }
 
-  /** What a node says, or empty if it is a third one. */
+  /** The end at this node; empty if two other nodes are the ends. */
   Optional<End> at(int node, PeerId self, PeerId peer) {
     for (End end : ends) {
       if (end.node == node) {
@@ -36,7 +36,7 @@ final class AuditedConnection {
     return Optional.of(end);
   }
 
-  /** One or two of them, in the order in which they were first heard of. */
+  /** One or two ends, in the order of their first events. */
   List<End> ends() {
     return ends;
   }
@@ -51,7 +51,7 @@ final class AuditedConnection {
     return ends.stream().anyMatch(end -> end.connection != null);
   }
 
-  /** The end that closed it: the one that did so of its own accord, the earlier one if both did. */
+  /** The close of the end that initiated it; the earlier one if both did. */
   Optional<Close> closed() {
     Close chosen = null;
     for (End end : ends) {
@@ -73,7 +73,7 @@ final class AuditedConnection {
     return ends.get(0).pair().equals(other.ends.get(0).pair());
   }
 
-  /** Whether it ran through a third node, and the other one connects that with one of its ends. */
+  /** Whether it was relayed over the other connection. */
   boolean runsOver(AuditedConnection other) {
     Set<PeerId> link = other.ends.get(0).pair();
     return isRelayed()
@@ -86,14 +86,14 @@ final class AuditedConnection {
         .anyMatch(end -> end.connection != null && end.connection.address().isThrough(node));
   }
 
-  /** Whether it ran through a third node. */
+  /** Whether it was relayed. */
   private boolean isRelayed() {
     return ends.stream()
         .anyMatch(end -> end.connection != null && end.connection.address().isThrough());
   }
 
-  /** Whether each end names the other one, and one of them says that it dialled. */
-  boolean isOfOneMind() {
+  /** Whether the ends agree on the pair of nodes and on who dialled. */
+  boolean endsAgree() {
     if (ends.size() < 2) {
       return true;
     }
@@ -111,14 +111,14 @@ final class AuditedConnection {
     return ends.stream().mapToLong(End::last).max().orElseThrow();
   }
 
-  /** Marks it as judged; true the first time. */
+  /** Marks it as checked; true the first time. */
   boolean judge() {
     boolean before = judged;
     judged = true;
     return !before;
   }
 
-  /** Whether it was marked so. */
+  /** Whether it was checked. */
   boolean isJudged() {
     return judged;
   }
@@ -139,7 +139,7 @@ final class AuditedConnection {
    * @param at when the auditor heard of it
    */
   record Close(CloseReason reason, CloseOrigin origin, long at) {
-    /** Whether this end closed of its own accord, rather than being told by peer or socket. */
+    /** Whether this end initiated the close. */
     boolean isOwn() {
       return origin == CloseOrigin.COMMAND || origin == CloseOrigin.SERVER;
     }
@@ -149,7 +149,7 @@ final class AuditedConnection {
     }
   }
 
-  /** One node's side of the story. */
+  /** The connection as one node reported it. */
   static final class End {
     private final int node;
     private final PeerId self;
@@ -169,13 +169,13 @@ final class AuditedConnection {
       return node;
     }
 
-    /** Says that it is LIVE. */
+    /** Records that it is LIVE. */
     void live(PeerConnection told, long now) {
       connection = told;
       liveAt = now;
     }
 
-    /** Says that it is over. */
+    /** Records the close. */
     void close(Close told) {
       close = told;
     }

@@ -13,24 +13,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Says whether the end of a connection is explained: both ends must tell it, agree on it, and name
- * a reason for which a healthy network closes connections. Where they don't, it says whether the
- * machine was so late that a sound node could do no better.
+ * Checks that a close is explained: both ends must report it, agree, and give a reason that occurs
+ * in a healthy network. Otherwise it checks whether machine lag accounts for it.
  *
  * @param shutdownAt when the devnet began to shut down
  * @param rival whether the same two nodes had another connection at the same time
- * @param relayLost whether it ran through another node that lost one of the two at that time
- * @param machine how late the machine was, and when
+ * @param relayLost whether its relay lost one of the two ends at that time
+ * @param machine the machine's lag over time
  */
 record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLag machine) {
   /** How far apart two closes may be that count as made at the same moment, in nanoseconds. */
   static final long SAME_MOMENT_NANOS = 2_000_000_000L;
 
-  /** What a machine that is late can do to a connection of two sound nodes. */
+  /** The effects of machine lag on a connection between correct nodes. */
   enum Excuse {
     /** One end said why it closes, and the other found the socket closed before it read that. */
     LOST_GOODBYE,
-    /** The handshake took longer than an end waits. */
+    /** The handshake timed out. */
     SLOW_HANDSHAKE
   }
 
@@ -48,12 +47,12 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
       CloseReason.ALREADY_CONNECTED,
       CloseReason.ALREADY_CONNECTING);
 
-  private static final Set<CloseReason> ROOM_MADE =
+  private static final Set<CloseReason> SLOT_FREED =
       EnumSet.of(CloseReason.ROTATION, CloseReason.SURPLUS, CloseReason.EVICTED);
 
   /** Why it is not explained; empty if it is. */
   Optional<String> objection(AuditedConnection session) {
-    if (isAttemptCutShort(session) || isCutOnItsWay(session)) {
+    if (isAttemptCutShort(session) || isCutByRelayLoss(session)) {
       return Optional.empty();
     }
     if (session.ends().size() < 2) {
@@ -70,8 +69,8 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
   }
 
   /**
-   * Whether a dialer gave up, for a good reason, after it knew who answers and before the other end
-   * knew who dials: then only the dialer can name this connection, which was LIVE nowhere.
+   * Whether the dialer gave up, for a valid reason, before the other end had authenticated it. Only
+   * the dialer can report such a connection, and it was never LIVE.
    */
   private boolean isAttemptGivenUp(AuditedConnection session) {
     Close close = session.ends().get(0).close();
@@ -82,7 +81,7 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
   }
 
   /** Whether its relay lost an end, and each end says so or had a good reason of its own. */
-  private boolean isCutOnItsWay(AuditedConnection session) {
+  private boolean isCutByRelayLoss(AuditedConnection session) {
     return relayLost
         && session.ends().stream()
             .map(End::close)
@@ -132,7 +131,7 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
 
   private Optional<String> objectionTo(Close close) {
     CloseReason reason = close.reason();
-    if (ROOM_MADE.contains(reason)) {
+    if (SLOT_FREED.contains(reason)) {
       return Optional.empty();
     }
     if (reason == CloseReason.SHUTDOWN) {
@@ -144,10 +143,7 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
     return Optional.of(reason + " is no reason of a healthy network");
   }
 
-  /**
-   * What a late machine made of a connection whose end is not explained; empty if it was not late
-   * then, or if that explains nothing.
-   */
+  /** The effect of lag that explains an otherwise unexplained close; empty if there is none. */
   Optional<Excuse> excuse(AuditedConnection session) {
     List<Close> closes = new ArrayList<>();
     for (End end : session.ends()) {

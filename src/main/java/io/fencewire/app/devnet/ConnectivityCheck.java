@@ -5,41 +5,41 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the nodes have found each other: each has enough peers, and all of them are one
- * network. Only connections that are LIVE at both ends count. What is reported is how it was when
- * the network had formed, or at the deadline if it had not by then.
+ * Checks that the network has formed: every node has enough peers, and there is no partition. Only
+ * connections that are LIVE at both ends count. The report shows the state when the network formed,
+ * or at the deadline.
  */
 final class ConnectivityCheck {
-  /** However late the machine is, the deadline comes by then, in nanoseconds. */
+  /** The upper bound of the deadline, regardless of machine lag. */
   private static final long LONGEST_NANOS = 60_000_000_000L;
 
   private final int peersMin;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final ThreadLagMonitor lateness;
   private final int[][] connections;
   private final BitSet[] peers;
   private boolean begun;
   private long begunAt;
   private @Nullable Double seconds;
-  private @Nullable Census reported;
+  private @Nullable Connectivity reported;
   private double reportedAfter;
 
   /**
-   * A network that has not begun.
+   * Creates the check.
    *
    * @param peersMin how many peers are enough
-   * @param patienceNanos how long it may take, not counting the time in which the machine was late
+   * @param timeoutNanos the time limit, excluding machine lag
    */
-  ConnectivityCheck(int nodes, int peersMin, long patienceNanos, ThreadLagMonitor lateness) {
+  ConnectivityCheck(int nodes, int peersMin, long timeoutNanos, ThreadLagMonitor lateness) {
     this.peersMin = peersMin;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
     this.lateness = lateness;
     this.connections = new int[nodes][nodes];
     this.peers = Stream.generate(() -> new BitSet(nodes)).limit(nodes).toArray(BitSet[]::new);
   }
 
-  /** How the nodes are connected at one time; those that are alone have too few peers as well. */
-  record Census(int alone, int belowMin, boolean oneNetwork) {
+  /** The connectivity at one time. {@code belowMin} includes the nodes without peers. */
+  record Connectivity(int alone, int belowMin, boolean oneNetwork) {
     boolean isFormed() {
       return belowMin == 0 && oneNetwork;
     }
@@ -49,7 +49,7 @@ final class ConnectivityCheck {
   void begins(long now) {
     begun = true;
     begunAt = now;
-    look(now);
+    evaluate(now);
   }
 
   /** A connection of these two has become LIVE at both ends. */
@@ -57,51 +57,51 @@ final class ConnectivityCheck {
     change(one, other, 1, now);
   }
 
-  /** One that was, is no more. */
+  /** Such a connection has closed. */
   void disconnected(int one, int other, long now) {
     change(one, other, -1, now);
   }
 
   private void change(int one, int other, int difference, long now) {
-    look(now); // the deadline may have passed since the last change
+    evaluate(now); // the deadline may have passed since the last change
     connections[one][other] += difference;
     connections[other][one] += difference;
     peers[one].set(other, connections[one][other] > 0);
     peers[other].set(one, connections[other][one] > 0);
-    look(now);
+    evaluate(now);
   }
 
-  /** Whether it is known what to report; to be asked now and then, for the deadline's sake. */
+  /** Whether the result is final. Poll it, so that the deadline is noticed. */
   boolean isDecided(long now) {
-    look(now);
+    evaluate(now);
     return reported != null;
   }
 
-  private void look(long now) {
+  private void evaluate(long now) {
     if (!begun || seconds != null) {
       return;
     }
-    Census census = census();
+    Connectivity connectivity = connectivity();
     long taken = now - begunAt;
-    if (census.isFormed()) {
+    if (connectivity.isFormed()) {
       seconds = Math.round(taken / 1e6) / 1e3;
     }
-    boolean isOver = taken - lateness.within(begunAt, now) >= patienceNanos;
-    if (reported == null && (census.isFormed() || isOver || taken >= LONGEST_NANOS)) {
-      reported = census;
+    boolean isOver = taken - lateness.within(begunAt, now) >= timeoutNanos;
+    if (reported == null && (connectivity.isFormed() || isOver || taken >= LONGEST_NANOS)) {
+      reported = connectivity;
       reportedAfter = Math.round(taken / 1e6) / 1e3;
     }
   }
 
-  /** How it is now. */
-  Census census() {
+  /** The current connectivity. */
+  Connectivity connectivity() {
     int alone = 0;
     int belowMin = 0;
     for (BitSet known : peers) {
       alone += known.isEmpty() ? 1 : 0;
       belowMin += known.cardinality() < peersMin ? 1 : 0;
     }
-    return new Census(alone, belowMin, isOneNetwork());
+    return new Connectivity(alone, belowMin, isOneNetwork());
   }
 
   private boolean isOneNetwork() {
@@ -119,8 +119,13 @@ final class ConnectivityCheck {
 
   /** What the report says of it. */
   DevnetReport.Formed report() {
-    Census census = reported == null ? census() : reported;
+    Connectivity connectivity = reported == null ? connectivity() : reported;
     return new DevnetReport.Formed(
-        seconds, reportedAfter, census.alone, census.belowMin, census.oneNetwork, peersMin);
+        seconds,
+        reportedAfter,
+        connectivity.alone,
+        connectivity.belowMin,
+        connectivity.oneNetwork,
+        peersMin);
   }
 }

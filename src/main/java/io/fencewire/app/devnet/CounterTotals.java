@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the roles of all nodes counted, added up after they were drained. */
+/** The metrics of each role, summed over all nodes after the drain. */
 record CounterTotals(Map<Role, RoleStats> roles) {
   private static final String UNKNOWN = "unknown";
 
-  /** Those of nodes, each of which tells what its roles count. */
+  /** Sums the metrics of these nodes. */
   static CounterTotals of(List<Map<Role, RoleStats>> nodes) {
     Map<Role, RoleStats> sums = new EnumMap<>(Role.class);
     nodes.forEach(node -> node.forEach((role, stats) -> sums.merge(role, stats, RoleStats::plus)));
@@ -31,7 +31,7 @@ record CounterTotals(Map<Role, RoleStats> roles) {
     return gauge("timers");
   }
 
-  /** What all roles together say of this gauge. */
+  /** The sum of this gauge over all roles. */
   private long gauge(String name) {
     return roles.values().stream()
         .mapToLong(stats -> stats.gauges().getOrDefault(name, 0L))
@@ -46,7 +46,7 @@ record CounterTotals(Map<Role, RoleStats> roles) {
       String word = EnumNames.of(outcome);
       sends.put(word, counters.getOrDefault("server.sends." + word, 0L));
     }
-    // Only a sender can say that it was told nothing.
+    // Only the sender knows that it got no reply.
     sends.put(
         UNKNOWN,
         roles.values().stream()

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * The book of one run's items: which node was given which, how often and how late. Exact: one bit per item
- * and node; an item's body and time are kept until every node has it.
+ * Records every delivery of a run, with duplicates and latency. It is exact: one bit per message
+ * and node. A message's body and time are retained until every node has it.
  */
 final class DeliveryLedger {
   private final BitSet[] received;
@@ -20,7 +20,7 @@ final class DeliveryLedger {
   private long twice;
   private long corrupt;
 
-  /** An empty book for this many nodes. */
+  /** Creates an empty ledger for this many nodes. */
   DeliveryLedger(int nodes) {
     received = new BitSet[nodes];
     deliveredTo = new long[nodes];
@@ -29,7 +29,7 @@ final class DeliveryLedger {
     }
   }
 
-  /** A node gives its item to the network; numbers begin at 0 and have no gaps. */
+  /** Records a publish. Numbers start at 0 and have no gaps. */
   void published(int number, int publisher, Bytes body, long now) {
     if (number != published) {
       throw new IllegalArgumentException("the next message is " + published + ", not " + number);
@@ -38,7 +38,7 @@ final class DeliveryLedger {
     open.put(number, new Open(publisher, body, now));
   }
 
-  /** A subscriber at a node was given an item. */
+  /** Records a delivery to a node's subscriber. */
   void delivered(int number, int node, Bytes body, long now) {
     if (number < 0 || number >= published) {
       corrupt++;
@@ -68,17 +68,17 @@ final class DeliveryLedger {
     }
   }
 
-  /** Items given to the network. */
+  /** The number of published messages. */
   int published() {
     return published;
   }
 
-  /** How many deliveries there must be: each item once at every node but its publisher. */
+  /** The expected deliveries: each message once at every node but its publisher. */
   long expected() {
     return published * (received.length - 1L);
   }
 
-  /** How many there were, of items that others published, each counted once. */
+  /** The distinct deliveries at nodes other than the publisher. */
   long delivered() {
     return delivered;
   }
@@ -88,12 +88,12 @@ final class DeliveryLedger {
     return deliveredTo[node];
   }
 
-  /** Deliveries of an item to a subscriber that had it already. */
+  /** The number of duplicate deliveries. */
   long twice() {
     return twice;
   }
 
-  /** Deliveries of something that nobody published, or not so. */
+  /** The deliveries of unknown or altered messages. */
   long corrupt() {
     return corrupt;
   }
@@ -103,7 +103,7 @@ final class DeliveryLedger {
     return latencyMicros.getValueAtPercentile(percentile) / 1e3;
   }
 
-  /** An item that not every node has. */
+  /** A message that some node still lacks. */
   private static final class Open {
     private final int publisher;
     private final Bytes body;

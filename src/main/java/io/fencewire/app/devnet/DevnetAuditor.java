@@ -15,25 +15,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Believes nobody: hears what every node announces, keeps both ends' stories of each connection
- * side by side, and accepts a close only if they agree and the reason is a good one. A connection
- * counts once, whichever end speaks first. A closed connection is judged when its other end has had
- * time to notice, and forgotten when no other judgement can need it.
+ * Cross-checks the connection events of all nodes. A close is accepted only if both ends agree on a
+ * valid reason.
+ *
+ * <p>A connection counts once, whichever end reports it first. A closed connection is checked after
+ * the other end has had time to notice, and evicted when no other check can need it.
  */
 public final class DevnetAuditor {
-  /** How long the other end of a closed connection has to tell of it, in nanoseconds. */
+  /** How long the other end has to report a close. */
   static final long GRACE_NANOS = 10_000_000_000L;
 
   /** How far apart the lives of rivals may lie: a handshake and its preparation, in nanoseconds. */
   static final long RIVAL_SLACK_NANOS = 5_000_000_000L;
 
   private static final long KEPT_NANOS = 2 * GRACE_NANOS + RIVAL_SLACK_NANOS;
-  private static final int TOLD_MAX = 20;
+  private static final int DESCRIPTIONS_MAX = 20;
 
   private final List<PeerId> nodes;
   private final ConnectivityCheck formation;
   private final MachineLag machine;
-  private final NodeCounters[] tallies;
+  private final NodeCounters[] nodeCounters;
   private final Map<Long, AuditedConnection> sessions = new HashMap<>();
   private final Map<CloseReason, Integer> closes = new EnumMap<>(CloseReason.class);
   private final Map<Excuse, Integer> excused = new EnumMap<>(Excuse.class);
@@ -47,22 +48,22 @@ public final class DevnetAuditor {
   private long shutdownAt = Long.MAX_VALUE;
 
   /**
-   * An auditor of the nodes with these identities, in their order.
+   * Audits the nodes with these identities, in node order.
    *
-   * @param formation is told which nodes are connected
-   * @param machine how late the machine was, and when
+   * @param formation receives the changes in connectivity
+   * @param machine the machine's lag over time
    */
   DevnetAuditor(List<PeerId> nodes, ConnectivityCheck formation, MachineLag machine) {
     this.nodes = List.copyOf(nodes);
     this.formation = formation;
     this.machine = machine;
-    this.tallies = new NodeCounters[nodes.size()];
-    for (int node = 0; node < tallies.length; node++) {
-      tallies[node] = new NodeCounters();
+    this.nodeCounters = new NodeCounters[nodes.size()];
+    for (int node = 0; node < nodeCounters.length; node++) {
+      nodeCounters[node] = new NodeCounters();
     }
   }
 
-  /** A node announces something. */
+  /** Records a node's event. */
   public void hear(int node, PeerEvent event, long now) {
     if (event instanceof PeerEvent.Connected connected) {
       connected(node, connected.connection(), now);
@@ -79,7 +80,7 @@ public final class DevnetAuditor {
       return;
     }
     if (end.get().connection() != null || end.get().close() != null) {
-      lie(node, "connected twice, or after its end", connection.session());
+      inconsistent(node, "connected twice, or after its end", connection.session());
       return;
     }
     AuditedConnection session = session(connection.session());
@@ -88,14 +89,15 @@ public final class DevnetAuditor {
     relayed += session.wasLive() || isPeer ? 0 : 1;
     end.get().live(connection, now);
     if (isPeer) {
-      tallies[node].connected(connection.direction());
+      nodeCounters[node].connected(connection.direction());
     }
     if (session.isLive() && isPeer) {
       live.add(1);
       formation.connected(session.ends().get(0).node(), session.ends().get(1).node(), now);
     }
-    if (!session.isOfOneMind()) {
-      lie(node, "does not agree with the other end on who dialled whom", connection.session());
+    if (!session.endsAgree()) {
+      inconsistent(
+          node, "does not agree with the other end on who dialled whom", connection.session());
     }
   }
 
@@ -106,10 +108,11 @@ public final class DevnetAuditor {
     }
     PeerConnection before = end.get().connection();
     if (before == null || !before.token().equals(connection.token())) {
-      lie(node, "disconnected a generation that it had never connected", connection.session());
+      inconsistent(
+          node, "disconnected a generation that it had never connected", connection.session());
       end.get().close(close);
     } else if (end.get().close() != null) {
-      lie(node, "disconnected twice", connection.session());
+      inconsistent(node, "disconnected twice", connection.session());
     } else {
       AuditedConnection session = session(connection.session());
       boolean isPeer = !connection.address().isThrough();
@@ -121,7 +124,7 @@ public final class DevnetAuditor {
       }
       end.get().close(close);
       if (isPeer) {
-        tallies[node].disconnected(before.direction(), close);
+        nodeCounters[node].disconnected(before.direction(), close);
       }
     }
   }
@@ -129,7 +132,7 @@ public final class DevnetAuditor {
   private void abandoned(int node, PeerEvent.Abandoned event, long now) {
     Optional<End> end = end(node, event.session(), event.peer());
     if (end.isPresent() && (end.get().connection() != null || end.get().close() != null)) {
-      lie(node, "abandoned what had been connected or had ended", event.session());
+      inconsistent(node, "abandoned what had been connected or had ended", event.session());
     } else {
       end.ifPresent(mine -> mine.close(new Close(event.reason(), event.origin(), now)));
     }
@@ -138,7 +141,7 @@ public final class DevnetAuditor {
   private Optional<End> end(int node, long number, PeerId peer) {
     Optional<End> end = session(number).at(node, nodes.get(node), peer);
     if (end.isEmpty()) {
-      lie(node, "claims a connection of two others", number);
+      inconsistent(node, "claims a connection of two others", number);
     }
     return end;
   }
@@ -147,12 +150,12 @@ public final class DevnetAuditor {
     return sessions.computeIfAbsent(number, AuditedConnection::new);
   }
 
-  /** From now on a close for SHUTDOWN is nothing strange. */
+  /** From now on SHUTDOWN is a valid close reason. */
   public void shutdownBegins(long now) {
     shutdownAt = now;
   }
 
-  /** Judges what is old enough, and forgets what no judgement can need any more. */
+  /** Checks the closes that are old enough, and evicts records that are no longer needed. */
   public void sweep(long now) {
     for (AuditedConnection session : sessions.values()) {
       session
@@ -166,7 +169,7 @@ public final class DevnetAuditor {
             && session.closed().filter(close -> now - close.at() > KEPT_NANOS).isPresent());
   }
 
-  /** Judges everything, at the end, when no connection may be left. */
+  /** Checks all remaining records at the end, when every connection must be closed. */
   public void finish() {
     for (AuditedConnection session : sessions.values()) {
       session
@@ -195,7 +198,7 @@ public final class DevnetAuditor {
             .excuse(session)
             .ifPresentOrElse(excuse -> excused.merge(excuse, 1, Integer::sum), () -> {
               unexplained++;
-              tell(objection + ": " + session);
+              describe(objection + ": " + session);
             }));
   }
 
@@ -218,18 +221,18 @@ public final class DevnetAuditor {
         });
   }
 
-  private void lie(int node, String what, long session) {
+  private void inconsistent(int node, String what, long session) {
     contradiction("node " + node + " " + what + ": session " + Long.toHexString(session));
   }
 
   private void contradiction(String what) {
     contradictions++;
-    tell(what);
+    describe(what);
   }
 
-  /** Keeps the first few for people; all of them are counted. */
-  private void tell(String what) {
-    if (told.size() < TOLD_MAX) {
+  /** Retains the first few descriptions for the report. */
+  private void describe(String what) {
+    if (told.size() < DESCRIPTIONS_MAX) {
       told.add(what);
     }
   }
@@ -237,22 +240,22 @@ public final class DevnetAuditor {
   /** Begins to watch how many connections there are, and how many peers each node has. */
   public void watchBegins() {
     live.watchBegins();
-    for (NodeCounters tally : tallies) {
-      tally.peers().watchBegins();
+    for (NodeCounters counters : nodeCounters) {
+      counters.peers().watchBegins();
     }
   }
 
   /** Ends that. */
   public void watchEnds() {
     live.watchEnds();
-    for (NodeCounters tally : tallies) {
-      tally.peers().watchEnds();
+    for (NodeCounters counters : nodeCounters) {
+      counters.peers().watchEnds();
     }
   }
 
   /** What is known of one node. */
-  public NodeCounters tally(int node) {
-    return tallies[node];
+  public NodeCounters counters(int node) {
+    return nodeCounters[node];
   }
 
   /** How many connections of peers are LIVE at both ends, those through other nodes not counted. */
@@ -290,12 +293,12 @@ public final class DevnetAuditor {
     return excused.getOrDefault(excuse, 0);
   }
 
-  /** How often nodes contradicted themselves, each other, or the facts. */
+  /** The number of inconsistent events. */
   public int contradictions() {
     return contradictions;
   }
 
-  /** The first few of what was unexplained or contradictory, for people. */
+  /** Descriptions of the first few unexplained closes and contradictions. */
   public List<String> told() {
     return List.copyOf(told);
   }

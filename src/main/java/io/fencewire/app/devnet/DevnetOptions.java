@@ -8,21 +8,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a devnet is told at its start. The checks name the options of the command line, because that
- * is where the values come from.
+ * The options of a devnet. Errors name the command-line options that the values come from.
  *
- * @param nodes how many full nodes
- * @param hidden how many of them nobody can dial, as if they were behind a router
- * @param time how long items are published
- * @param rate items per second, over all nodes together
+ * @param nodes the number of nodes
+ * @param hidden how many of them are not dialable, as if behind NAT
+ * @param time how long messages are published
+ * @param rate messages per second, over all nodes together
  * @param rotateEvery the rotation interval of every node
- * @param late the share of sends that is held back at the sender, 0 to 1
- * @param transport what the nodes speak over
- * @param loops how many servers, each with an event loop of its own, every node has
- * @param adminPort where the page is, or {@link #NO_ADMIN}; a free port if it is taken
- * @param seed where everything random in the devnet comes from
- * @param input a file whose lines are published instead of numbered items, or null
- * @param report where the report is written as JSON, or null
+ * @param late the share of sends that are delayed at the sender, 0 to 1
+ * @param transport the transport between the nodes
+ * @param loops the servers per node, each with its own event loop
+ * @param adminPort the dashboard's port, or {@link #NO_ADMIN}; a free port if it is in use
+ * @param seed the random seed
+ * @param input a file whose lines are published instead of numbered messages, or null
+ * @param report the file for the JSON report, or null
  */
 public record DevnetOptions(
     int nodes,
@@ -37,10 +36,10 @@ public record DevnetOptions(
     long seed,
     @Nullable Path input,
     @Nullable Path report) {
-  /** No page. */
+  /** No dashboard. */
   public static final int NO_ADMIN = -1;
 
-  /** What one run may publish: the auditor remembers one bit of each item for each node. */
+  /** The message limit of a run. The ledger needs one bit per message and node. */
   private static final long ITEMS_MAX = 10_000_000;
 
   /** From this many nodes on each is told the defaults of the README. */

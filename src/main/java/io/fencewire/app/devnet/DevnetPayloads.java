@@ -13,12 +13,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items a devnet publishes, by number. A body is the number in eight digits, a blank, and a
- * text: the number makes every body different, also where two lines of a file are equal, and gives
- * a solution its eight-byte id.
+ * The messages that a devnet publishes, by number. A body is an eight-digit number, a space and a
+ * text. The number makes equal input lines distinct, and gives a solution its eight-byte id.
  */
 final class DevnetPayloads {
-  /** The topics of the network; most items travel on the first. */
+  /** The topics. Most messages use the first. */
   static final List<String> TOPICS = List.of("devnet", "transactions", "solutions");
 
   /** The longest line of an input file, in bytes. */
@@ -33,7 +32,7 @@ final class DevnetPayloads {
     this.lines = lines;
   }
 
-  /** As many items as anybody wants, with nothing in them but their number. */
+  /** An endless sequence of numbered messages. */
   static DevnetPayloads numbered() {
     return new DevnetPayloads(null);
   }
@@ -82,12 +81,12 @@ final class DevnetPayloads {
     return new IllegalArgumentException("--input " + file + ": " + what);
   }
 
-  /** Whether there is an item with this number. */
+  /** Whether there is a message with this number. */
   boolean has(int number) {
     return lines == null || number < lines.size();
   }
 
-  /** The topic of an item: every tenth is a transaction, every tenth a solution. */
+  /** The topic of a message: one in ten is a transaction, and one in ten a solution. */
   String topic(int number) {
     return TOPICS.get(
         switch (number % 10) {
@@ -97,14 +96,14 @@ final class DevnetPayloads {
         });
   }
 
-  /** What is published. */
+  /** The body of a message. */
   Bytes body(int number) {
     String text = lines == null ? "item" : lines.get(number);
     String body = String.format(Locale.ROOT, "%0" + DIGITS + "d %s", number, text);
     return Bytes.wrap(body.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The number of the item with this body, or -1 if it is no item of a devnet. */
+  /** The number of the message with this body, or -1 if it is not a devnet message. */
   static int number(Bytes body) {
     if (body.size() <= DIGITS) {
       return -1;

@@ -12,22 +12,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run of a devnet has shown.
+ * The result of a devnet run.
  *
- * @param options what it was told
- * @param seconds how long items were published
- * @param formed how the nodes found each other
- * @param connections how many there were, each counted once
- * @param gossip what became of the items
- * @param requests what became of the requests
- * @param sends how commands to the servers ended, by outcome
- * @param late what became of the sends that were held back
- * @param closes why connections were closed, each counted once
- * @param findings what the auditor did not like
- * @param machine what is due to a machine that was late
- * @param leaks what was left when everything had been closed
+ * @param options the run's options
+ * @param seconds how long messages were published
+ * @param formed how the network formed
+ * @param connections connection counts, each connection counted once
+ * @param gossip message counts and latency
+ * @param requests request counts and latency
+ * @param sends commands to the servers, by outcome
+ * @param late the outcomes of delayed sends
+ * @param closes closes by reason, each counted once
+ * @param findings the auditor's findings
+ * @param machine the effects of machine lag
+ * @param leaks what remained after shutdown
  * @param counters every counter of every role, summed over the nodes
- * @param mishaps what else went wrong, one sentence each
+ * @param mishaps other failures, one sentence each
  */
 public record DevnetReport(
     DevnetOptions options,

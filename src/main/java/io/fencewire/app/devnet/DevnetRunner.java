@@ -19,9 +19,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Many full nodes in one process, over real TCP on loopback: starts them, lets them find each other
- * through the first one, gives them items to pass on, and judges what happened. Lives on one event
- * loop; the nodes have theirs.
+ * Runs many full nodes in one process, over TCP on loopback. It bootstraps them from the first
+ * node, generates load, and audits the result. It runs on one event loop; the nodes have their own.
  */
 public final class DevnetRunner {
   private static final long CONNECT_MILLIS = 60_000;
@@ -62,7 +61,8 @@ public final class DevnetRunner {
     SplittableRandom random = new SplittableRandom(options.seed());
     List<PeerNetwork> networks = nodes.stream().map(DevnetNode::network).toList();
     this.traffic = new PublishGenerator(vertx, networks, items, random.split());
-    this.requests = new RequestGenerator(vertx, networks, peers, this::unrest, random.split());
+    this.requests =
+        new RequestGenerator(vertx, networks, peers, this::disturbances, random.split());
     long holdMaxMillis = 2 * options.rotateEvery().toMillis();
     this.late = new SendDelayer(vertx, options.late(), holdMaxMillis, random.split());
     this.ending = new DevnetShutdown(vertx, nodes, this::mishap);
@@ -101,7 +101,7 @@ public final class DevnetRunner {
         .watchLoops(vertx, this::sinceBegun)
         .compose(watched -> start())
         .compose(started -> requests.handle())
-        .compose(started -> openPage())
+        .compose(started -> openDashboard())
         .compose(started -> everyoneConnects())
         .compose(connected -> {
           isFormationDecided().onSuccess(decided -> requests.begin());
@@ -123,7 +123,7 @@ public final class DevnetRunner {
     traffic.subscribe();
   }
 
-  /** One after the other: the first one is the others' way in. */
+  /** Starts the nodes in order. The first is the bootstrap node of the others. */
   private Future<Void> start() {
     Future<Void> started = nodes
         .get(0)
@@ -138,14 +138,14 @@ public final class DevnetRunner {
     return started.onSuccess(all -> formation.begins(sinceBegun()));
   }
 
-  private Future<Void> openPage() {
+  private Future<Void> openDashboard() {
     if (options.adminPort() == DevnetOptions.NO_ADMIN) {
       return Future.succeededFuture();
     }
-    return openPage(options.adminPort()).recover(taken -> openPage(0)).mapEmpty();
+    return openDashboard(options.adminPort()).recover(taken -> openDashboard(0)).mapEmpty();
   }
 
-  private Future<String> openPage(int port) {
+  private Future<String> openDashboard(int port) {
     List<String> names = nodes.stream().map(DevnetNode::name).toList();
     AdminVerticle page = new AdminVerticle(AdminOptions.at(port), names, new JsonObject());
     return vertx
@@ -155,12 +155,12 @@ public final class DevnetRunner {
 
   private Future<Void> everyoneConnects() {
     return ConditionPoller.isTrue(
-            vertx, CONNECT_MILLIS, () -> formation.census().alone() == 0)
+            vertx, CONNECT_MILLIS, () -> formation.connectivity().alone() == 0)
         .map(all -> {
           if (!all) {
-            mishap(
-                "after " + CONNECT_MILLIS / 1_000 + " s " + formation.census().alone()
-                    + " nodes still had no peer, and messages were published anyway");
+            mishap("after " + CONNECT_MILLIS / 1_000 + " s "
+                + formation.connectivity().alone()
+                + " nodes still had no peer, and messages were published anyway");
           }
           return null;
         });
@@ -208,7 +208,7 @@ public final class DevnetRunner {
         formation.report(),
         connections(),
         gossip(),
-        requests.book().report(),
+        requests.ledger().report(),
         totals.sends(),
         late.counts(),
         auditor.closes(),
@@ -225,7 +225,7 @@ public final class DevnetRunner {
   private DevnetReport.Connections connections() {
     int closed = auditor.closes().values().stream().mapToInt(Integer::intValue).sum();
     List<MinMaxGauge> peers = IntStream.range(0, nodes.size())
-        .mapToObj(node -> auditor.tally(node).peers())
+        .mapToObj(node -> auditor.counters(node).peers())
         .toList();
     return new DevnetReport.Connections(
         auditor.opened(),
@@ -238,29 +238,29 @@ public final class DevnetRunner {
   }
 
   private DevnetReport.Gossip gossip() {
-    DeliveryLedger book = traffic.book();
+    DeliveryLedger ledger = traffic.ledger();
     return new DevnetReport.Gossip(
-        book.published(),
-        book.expected(),
-        book.delivered(),
-        book.twice(),
-        book.corrupt(),
-        book.latencyMillis(50),
-        book.latencyMillis(99));
+        ledger.published(),
+        ledger.expected(),
+        ledger.delivered(),
+        ledger.twice(),
+        ledger.corrupt(),
+        ledger.latencyMillis(50),
+        ledger.latencyMillis(99));
   }
 
   private void everySecond() {
     auditor.sweep(sinceBegun());
     sayWhenFormed();
-    DeliveryLedger book = traffic.book();
+    DeliveryLedger ledger = traffic.ledger();
     List<ProgressDisplay.Row> rows =
         IntStream.range(0, nodes.size()).mapToObj(this::row).toList();
     table.show(new ProgressDisplay.Moment(
         sinceBegun() / 1_000_000_000,
         rows,
         auditor.live().now(),
-        formation.census(),
-        new ProgressDisplay.Progress(book.published(), book.delivered(), book.expected()),
+        formation.connectivity(),
+        new ProgressDisplay.Progress(ledger.published(), ledger.delivered(), ledger.expected()),
         auditor.unexplained()));
   }
 
@@ -274,17 +274,17 @@ public final class DevnetRunner {
   }
 
   private ProgressDisplay.Row row(int node) {
-    NodeCounters tally = auditor.tally(node);
+    NodeCounters counters = auditor.counters(node);
     return new ProgressDisplay.Row(
         nodes.get(node).name(),
-        tally.inbound(),
-        tally.outbound(),
-        tally.rotations(),
-        traffic.book().deliveredTo(node));
+        counters.inbound(),
+        counters.outbound(),
+        counters.rotations(),
+        traffic.ledger().deliveredTo(node));
   }
 
-  /** Grows whenever something happens for which a sound node may fail to answer. */
-  private long unrest() {
+  /** Increases whenever something happens that may make a correct node fail a request. */
+  private long disturbances() {
     return auditor.ended() + machine.loops().total() + machine.handshakes().total();
   }
 

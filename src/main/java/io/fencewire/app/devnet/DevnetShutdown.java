@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The orderly end of a run: every server drained, every role asked what it still holds.
+ * Shuts a run down: drains every server, then checks every role for leaks.
  *
- * @param mishaps is told what goes wrong, in a sentence
+ * @param mishaps receives a description of each failure
  */
 record DevnetShutdown(Vertx vertx, List<DevnetNode> nodes, Consumer<String> mishaps) {
-  /** Long, for a busy machine: sound nodes need a moment. */
+  /** Generous, for a busy machine. */
   private static final long DRAIN_MILLIS = 20_000;
 
   private static final long QUIET_MILLIS = 20_000;
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
-  /** Drains all servers at once; completes when they are empty or the time is over. */
+  /** Drains all servers concurrently; completes when they are empty or time out. */
   Future<Void> drain() {
     List<Future<Void>> drained = new ArrayList<>();
     for (DevnetNode node : nodes) {
@@ -34,7 +34,7 @@ record DevnetShutdown(Vertx vertx, List<DevnetNode> nodes, Consumer<String> mish
     return Future.join(drained).mapEmpty();
   }
 
-  /** Asks until no role holds anything any more, or the time is over; then tells what was said. */
+  /** Polls the metrics until no role holds resources, or until the timeout. */
   Future<CounterTotals> totals() {
     return ask(System.nanoTime() + QUIET_MILLIS * 1_000_000);
   }
@@ -47,14 +47,14 @@ record DevnetShutdown(Vertx vertx, List<DevnetNode> nodes, Consumer<String> mish
           asked.stream().filter(Future::succeeded).map(Future::result).toList());
       boolean quiet = all.succeeded() && totals.leakedConnections() + totals.leakedTimers() == 0;
       if (quiet || System.nanoTime() - deadline >= 0) {
-        tellOfTheSilent(asked);
+        reportUnresponsive(asked);
         return Future.succeededFuture(totals);
       }
-      return vertx.timer(LOOK_MILLIS, TimeUnit.MILLISECONDS).compose(waited -> ask(deadline));
+      return vertx.timer(POLL_MILLIS, TimeUnit.MILLISECONDS).compose(waited -> ask(deadline));
     });
   }
 
-  private void tellOfTheSilent(List<Future<Map<Role, RoleStats>>> asked) {
+  private void reportUnresponsive(List<Future<Map<Role, RoleStats>>> asked) {
     for (int i = 0; i < asked.size(); i++) {
       if (asked.get(i).failed()) {
         mishaps.accept(nodes.get(i).name() + " did not report its metrics: "

@@ -10,47 +10,47 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * How late the machine was that all nodes of a devnet share.
+ * The scheduling lag of the machine that all nodes of a devnet share.
  *
- * @param loops the event loops
- * @param hearing the auditor's own event loop alone, on which all announcements are heard
- * @param handshakes the threads that sign and verify for the handshakes of all nodes
+ * @param loops the lag of all event loops
+ * @param hearing the lag of the auditor's event loop, which receives all events
+ * @param handshakes the lag of the worker threads for handshake cryptography
  */
 record MachineLag(ThreadLagMonitor loops, ThreadLagMonitor hearing, ThreadLagMonitor handshakes) {
-  /** What the servers call those threads. */
+  /** The name of the servers' handshake worker pool. */
   static final String HANDSHAKES = "fencewire-handshakes";
 
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
-  /** A machine that was never late. */
+  /** Starts with no lag. */
   MachineLag() {
     this(new ThreadLagMonitor(), new ThreadLagMonitor(), new ThreadLagMonitor());
   }
 
-  /** Begins to look at every event loop; to be called on the auditor's. */
+  /** Starts to probe every event loop. Call it on the auditor's. */
   Future<String> watchLoops(Vertx vertx, LongSupplier clock) {
-    look(vertx, clock, hearing);
+    poll(vertx, clock, hearing);
     DeploymentOptions onEachLoop =
         new DeploymentOptions().setInstances(VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE);
     Supplier<Deployable> watch = () -> context -> {
-      look(vertx, clock, loops);
+      poll(vertx, clock, loops);
       return Future.succeededFuture();
     };
     return vertx.deployVerticle(watch, onEachLoop);
   }
 
-  private static void look(Vertx vertx, LongSupplier clock, ThreadLagMonitor noted) {
-    long due = clock.getAsLong() + LOOK_MILLIS * 1_000_000;
-    vertx.setTimer(LOOK_MILLIS, fired -> {
+  private static void poll(Vertx vertx, LongSupplier clock, ThreadLagMonitor noted) {
+    long due = clock.getAsLong() + POLL_MILLIS * 1_000_000;
+    vertx.setTimer(POLL_MILLIS, fired -> {
       noted.done(due, clock.getAsLong());
-      look(vertx, clock, noted);
+      poll(vertx, clock, noted);
     });
   }
 
-  /** Begins to look at the threads for handshakes, once the first node has made them. */
+  /** Starts to probe the handshake pool. Call it after the first node has created the pool. */
   void watchHandshakes(Vertx vertx, LongSupplier clock) {
     WorkerExecutor threads = vertx.createSharedWorkerExecutor(HANDSHAKES);
-    vertx.setPeriodic(LOOK_MILLIS, fired -> {
+    vertx.setPeriodic(POLL_MILLIS, fired -> {
       long due = clock.getAsLong();
       threads.executeBlocking(
           () -> {

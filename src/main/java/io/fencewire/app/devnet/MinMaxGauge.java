@@ -1,6 +1,6 @@
 package io.fencewire.app.devnet;
 
-/** A count that goes up and down, and the least and the most it was while somebody watched. */
+/** A gauge that tracks its minimum and maximum during an observation period. */
 public final class MinMaxGauge {
   private int now;
   private int min;
@@ -16,14 +16,14 @@ public final class MinMaxGauge {
     }
   }
 
-  /** The range begins, with what there is now. */
+  /** Starts the period at the current value. */
   void watchBegins() {
     watched = true;
     min = now;
     max = now;
   }
 
-  /** The range stays as it is. */
+  /** Ends the period, and freezes the minimum and maximum. */
   void watchEnds() {
     watched = false;
   }
@@ -33,12 +33,12 @@ public final class MinMaxGauge {
     return now;
   }
 
-  /** The least it was while watched. */
+  /** The minimum in the period. */
   public int min() {
     return min;
   }
 
-  /** The most it was while watched. */
+  /** The maximum in the period. */
   public int max() {
     return max;
   }

@@ -5,7 +5,7 @@ import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
 
-/** What the auditor has counted of one node, from that node's own announcements. */
+/** The auditor's counters for one node, derived from that node's events. */
 public final class NodeCounters {
   private final MinMaxGauge peers = new MinMaxGauge();
   private int inbound;

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * What is going on, once a second: a table that is redrawn in place on a terminal, and one plain
- * line at a time elsewhere.
- */
+/** Shows progress once a second: a redrawn table on a terminal, and plain lines elsewhere. */
 final class ProgressDisplay {
   private static final int ROWS_MAX = 30;
   private static final String CLEAR_TO_END = "\u001b[J";
@@ -39,7 +36,7 @@ final class ProgressDisplay {
     drawn = lines.size();
   }
 
-  /** Says something that stays; the next table is drawn below it. */
+  /** Prints a permanent line. The next table is drawn below it. */
   void say(String line) {
     out.println(line);
     drawn = 0;
@@ -58,19 +55,19 @@ final class ProgressDisplay {
   }
 
   /**
-   * One look at the network.
+   * A snapshot of the network.
    *
    * @param seconds since the start
    * @param live connections
-   * @param formation how the nodes are connected
-   * @param gossip how far the items are
+   * @param formation the connectivity
+   * @param gossip the delivery progress
    * @param unexplained closes so far
    */
   record Moment(
       long seconds,
       List<Row> rows,
       int live,
-      ConnectivityCheck.Census formation,
+      ConnectivityCheck.Connectivity formation,
       Progress gossip,
       int unexplained) {
     String line() {
@@ -97,7 +94,7 @@ final class ProgressDisplay {
     }
   }
 
-  /** How far the items are. */
+  /** The delivery progress. */
   record Progress(int published, long delivered, long expected) {}
 
   /** One node. */

@@ -13,20 +13,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items of a run: published at random nodes at an even rate, and counted where they are
- * delivered. It uses what any application uses, and lives on one event loop.
+ * Publishes messages from random nodes at a steady rate, and counts their deliveries. It uses only
+ * the public API, and runs on one event loop.
  */
 final class PublishGenerator {
   private static final long TICK_MILLIS = 10;
 
-  /** Nobody waits for longer than this. */
+  /** The upper bound of the wait for deliveries. */
   private static final long SETTLED_MILLIS = 600_000;
 
   private final Vertx vertx;
   private final List<PeerNetwork> networks;
   private final DevnetPayloads items;
   private final RandomGenerator random;
-  private final DeliveryLedger book;
+  private final DeliveryLedger ledger;
   private long deliveredAt;
   private int refused;
   private @Nullable String refusal;
@@ -38,7 +38,7 @@ final class PublishGenerator {
     this.networks = List.copyOf(networks);
     this.items = items;
     this.random = random;
-    this.book = new DeliveryLedger(networks.size());
+    this.ledger = new DeliveryLedger(networks.size());
   }
 
   /** Begins to count deliveries at every node. */
@@ -54,10 +54,10 @@ final class PublishGenerator {
   private void delivered(int node, Message<Buffer> message) {
     Bytes body = Bytes.wrap(message.body().getBytes());
     deliveredAt = System.nanoTime();
-    book.delivered(DevnetPayloads.number(body), node, body, deliveredAt);
+    ledger.delivered(DevnetPayloads.number(body), node, body, deliveredAt);
   }
 
-  /** Publishes, until there are no more items, for this time; completes when it is over. */
+  /** Publishes for this time, or until the input is exhausted. Completes when the time is up. */
   Future<Void> run(Duration time, int rate) {
     Promise<Void> over = Promise.promise();
     long begun = System.nanoTime();
@@ -73,15 +73,15 @@ final class PublishGenerator {
   }
 
   private void publishUpTo(long due) {
-    while (book.published() < due && items.has(book.published())) {
-      publish(book.published());
+    while (ledger.published() < due && items.has(ledger.published())) {
+      publish(ledger.published());
     }
   }
 
   private void publish(int number) {
     int node = random.nextInt(networks.size());
     Bytes body = items.body(number);
-    book.published(number, node, body, System.nanoTime());
+    ledger.published(number, node, body, System.nanoTime());
     networks
         .get(node)
         .publish(items.topic(number), Buffer.buffer(body.toArray()))
@@ -96,8 +96,8 @@ final class PublishGenerator {
   }
 
   /**
-   * Waits until everything is delivered, or nothing has been for this long: what comes late on a
-   * busy machine is not lost. True if everything is.
+   * Waits until all messages are delivered, or none was for {@code quietMillis}. So a late delivery
+   * on a busy machine does not count as lost. True if all are delivered.
    */
   Future<Boolean> settle(long quietMillis) {
     deliveredAt = System.nanoTime();
@@ -111,20 +111,20 @@ final class PublishGenerator {
   }
 
   private boolean isAllDelivered() {
-    return book.delivered() == book.expected();
+    return ledger.delivered() == ledger.expected();
   }
 
-  /** Who was given what. */
-  DeliveryLedger book() {
-    return book;
+  /** The deliveries so far. */
+  DeliveryLedger ledger() {
+    return ledger;
   }
 
-  /** Items that a node refused to publish. */
+  /** The number of failed publishes. */
   int refused() {
     return refused;
   }
 
-  /** The first of them and why, or null if there was none. */
+  /** A description of the first failure, or null. */
   @Nullable
   String refusal() {
     return refusal;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A report in a few aligned lines, for people. */
+/** Formats a devnet report as aligned lines of text. */
 public record ReportFormatter(DevnetReport report) {
   /** The lines; the last ones say what went wrong, or that nothing did. */
   public List<String> lines() {

@@ -16,30 +16,29 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The requests of a run: each node asks each other one, in a random order and again and again. They
- * are so few that the rest of the load hardly notices. It uses what any application uses, and lives
- * on one event loop.
+ * Sends requests between all pairs of nodes, repeatedly and in random order. The rate is low enough
+ * not to disturb the other load. It uses only the public API, and runs on one event loop.
  */
 final class RequestGenerator {
   /**
-   * So many may be open at a time; then the next ones wait. All nodes share the processors, and a
-   * request to a node that is not connected costs some handshakes.
+   * The limit of requests in flight. All nodes share the CPUs, and a request to a node that is not
+   * connected costs several handshakes.
    */
   private static final int OPEN_MAX = 4;
 
   private static final String TOPIC = "devnet";
   private static final long PAUSE_MILLIS = 100;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** When a request has failed, it is known by then which connections ended, and how late threads were. */
+  /** The delay before a failure is classified, so that closes and lag are known by then. */
   private static final long KNOWN_MILLIS = 3_000;
 
   private final Vertx vertx;
   private final List<PeerNetwork> networks;
   private final List<PeerId> peers;
-  private final LongSupplier unrest;
+  private final LongSupplier disturbances;
   private final List<Integer> pairs;
-  private final RequestLedger book = new RequestLedger();
+  private final RequestLedger ledger = new RequestLedger();
   private int open;
   private int unjudged;
   private long timer = -1;
@@ -50,18 +49,18 @@ final class RequestGenerator {
    *
    * @param networks what an application beside each node uses
    * @param peers their identities, in the same order
-   * @param unrest a number that grows whenever a request may fail through no fault of a node
+   * @param disturbances a number that grows whenever a request may fail through no fault of a node
    */
   RequestGenerator(
       Vertx vertx,
       List<PeerNetwork> networks,
       List<PeerId> peers,
-      LongSupplier unrest,
+      LongSupplier disturbances,
       RandomGenerator random) {
     this.vertx = vertx;
     this.networks = List.copyOf(networks);
     this.peers = List.copyOf(peers);
-    this.unrest = unrest;
+    this.disturbances = disturbances;
     int nodes = networks.size();
     this.pairs = new ArrayList<>(IntStream.range(0, nodes * nodes)
         .filter(pair -> pair / nodes != pair % nodes)
@@ -70,25 +69,25 @@ final class RequestGenerator {
     Collections.shuffle(pairs, new Random(random.nextLong()));
   }
 
-  /** Every node answers from now on: with what it was asked, and its number. */
+  /** Registers a handler on every node. It echoes the request and appends the node's number. */
   Future<Void> handle() {
     List<Future<?>> handled = new ArrayList<>();
     for (int i = 0; i < networks.size(); i++) {
       int node = i;
       handled.add(networks.get(node).handle(TOPIC, request -> {
-        book.seen(request.body().getInt(0));
+        ledger.seen(request.body().getInt(0));
         return Future.succeededFuture(request.body().copy().appendInt(node));
       }));
     }
     return Future.all(handled).mapEmpty();
   }
 
-  /** Begins to ask. */
+  /** Starts sending requests. */
   void begin() {
     if (!over) {
       timer = vertx.setPeriodic(PAUSE_MILLIS, fired -> {
         if (open < OPEN_MAX) {
-          ask(pairs.get(book.asked() % pairs.size()));
+          ask(pairs.get(ledger.asked() % pairs.size()));
         }
       });
     }
@@ -97,43 +96,43 @@ final class RequestGenerator {
   private void ask(int pair) {
     int from = pair / networks.size();
     int to = pair % networks.size();
-    int number = book.ask();
+    int number = ledger.ask();
     long asked = System.nanoTime();
-    long before = unrest.getAsLong();
+    long before = disturbances.getAsLong();
     Buffer question = Buffer.buffer().appendInt(number);
     open++;
     networks
         .get(from)
-        .request(peers.get(to), TOPIC, question, PATIENCE)
+        .request(peers.get(to), TOPIC, question, TIMEOUT)
         .onSuccess(answer -> {
           open--;
           boolean right = answer.equals(question.copy().appendInt(to));
-          book.answered(number, right, System.nanoTime() - asked);
+          ledger.answered(number, right, System.nanoTime() - asked);
         })
         .onFailure(problem -> {
           open--;
           unjudged++;
           vertx.setTimer(KNOWN_MILLIS, known -> {
             unjudged--;
-            book.failed(
+            ledger.failed(
                 number,
                 problem instanceof PeerException end && !end.mayHaveBeenProcessed(),
-                unrest.getAsLong() != before,
+                disturbances.getAsLong() != before,
                 "node " + from + " asked node " + to + ": " + problem.getMessage());
           });
         });
   }
 
-  /** Asks no more; completes when all that were asked have ended. */
+  /** Stops sending; completes when all requests have ended. */
   Future<Void> finish() {
     over = true;
     vertx.cancelTimer(timer);
-    return ConditionPoller.isTrue(vertx, PATIENCE.toMillis() + 5_000, () -> open + unjudged == 0)
+    return ConditionPoller.isTrue(vertx, TIMEOUT.toMillis() + 5_000, () -> open + unjudged == 0)
         .mapEmpty();
   }
 
-  /** What became of them. */
-  RequestLedger book() {
-    return book;
+  /** The outcomes so far. */
+  RequestLedger ledger() {
+    return ledger;
   }
 }

@@ -4,8 +4,8 @@ import java.util.BitSet;
 import org.HdrHistogram.Histogram;
 
 /**
- * The book of one run's requests: what the callers were told, beside what the handlers have seen.
- * Exact: two bits for each request.
+ * Compares the outcome that each caller got with what the handlers saw. It is exact: two bits per
+ * request.
  */
 final class RequestLedger {
   private final BitSet seen = new BitSet();
@@ -18,12 +18,12 @@ final class RequestLedger {
   private int untrue;
   private String told = "";
 
-  /** Another request begins; answers its number. */
+  /** Records a new request and returns its number. */
   int ask() {
     return asked++;
   }
 
-  /** How many have begun. */
+  /** The number of requests started. */
   int asked() {
     return asked;
   }
@@ -31,28 +31,29 @@ final class RequestLedger {
   /** A handler was given this request. */
   void seen(int number) {
     if (seen.get(number)) {
-      lie("request " + number + " was handled twice");
+      inconsistent("request " + number + " was handled twice");
     } else if (denied.get(number)) {
-      lie("request " + number + " was handled after it had failed as surely not processed");
+      inconsistent(
+          "request " + number + " was handled after it had failed as surely not processed");
     }
     seen.set(number);
   }
 
-  /** The caller was given an answer, the right one or another. */
+  /** Records a reply, correct or not. */
   void answered(int number, boolean right, long nanos) {
     answered++;
     latencyMicros.recordValue(nanos / 1_000);
     if (!right || !seen.get(number)) {
-      lie("request " + number + " was answered with something else");
+      inconsistent("request " + number + " was answered with something else");
     }
   }
 
   /**
-   * The caller was told that it failed.
+   * Records a failure.
    *
-   * @param denied whether the caller was told that no handler has seen it
-   * @param excused whether connections ended meanwhile, or the machine was late
-   * @param what who asked whom, and the failure
+   * @param denied whether the failure claimed that no handler saw the request
+   * @param excused whether connections closed or the machine lagged meanwhile
+   * @param what the caller, the target and the cause
    */
   void failed(int number, boolean denied, boolean excused, String what) {
     failed++;
@@ -60,19 +61,19 @@ final class RequestLedger {
       this.denied.set(number);
     }
     if (denied && seen.get(number)) {
-      lie(what + ", and it was handled");
+      inconsistent(what + ", and it was handled");
     } else if (!excused) {
       unexplained++;
-      tell(what);
+      describe(what);
     }
   }
 
-  private void lie(String what) {
+  private void inconsistent(String what) {
     untrue++;
-    tell(what);
+    describe(what);
   }
 
-  private void tell(String what) {
+  private void describe(String what) {
     told = told.isEmpty() ? what : told;
   }
 

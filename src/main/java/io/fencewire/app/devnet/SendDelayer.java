@@ -20,17 +20,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes senders late: a share of all sends is held back where it was sent from, as a task would be
- * that was paused between its decision and its act, and then goes its way as if nothing had been.
- * Later sends overtake it; that is the point. What the server answers is noted on the answer's way
- * back, and a WRITTEN is checked against the announcements: the connection must be LIVE at that
- * moment. All of it is seen in the turn in which it is said, on the sending side of the event bus.
+ * Delays a share of all sends at the sender, as if a task were paused between its decision and its
+ * action. Later sends overtake them on purpose.
+ *
+ * <p>Each reply is recorded, and a WRITTEN is checked against the events: the connection must be
+ * LIVE at that moment. An outbound interceptor sees commands, replies and events in the event-loop
+ * task that sends them.
  */
 final class SendDelayer {
-  /** Sends that may be held or unanswered at a time; beyond that none is held back. */
+  /** The limit of delayed or unanswered sends; beyond it none is delayed. */
   static final int HELD_MAX = 8_192;
 
-  /** How long a send that was let go may stay unanswered before it is given up, in nanoseconds. */
+  /** The reply timeout of a released send. */
   private static final long ANSWER_NANOS = 10_000_000_000L;
 
   private static final long FINISH_MILLIS = 2_000;
@@ -50,7 +51,7 @@ final class SendDelayer {
   private long wronglyWritten;
   private boolean finished;
 
-  /** Holds this share back by 0 to {@code holdMaxMillis}. */
+  /** Delays this share of sends by 0 to {@code holdMaxMillis}. */
   SendDelayer(Vertx vertx, double share, long holdMaxMillis, RandomGenerator random) {
     this.vertx = vertx;
     this.share = share;
@@ -92,15 +93,15 @@ final class SendDelayer {
     if (target == null || replyAddress == null) {
       return false;
     }
-    long millis = draw(replyAddress, new Held(target, delivery, vertx.getOrCreateContext()));
+    long millis = pickDelay(replyAddress, new Held(target, delivery, vertx.getOrCreateContext()));
     if (millis < 0) {
       return false;
     }
-    vertx.setTimer(Math.max(1, millis), fired -> letGo(replyAddress));
+    vertx.setTimer(Math.max(1, millis), fired -> release(replyAddress));
     return true;
   }
 
-  /** Gossip is not answered: what comes too late shows in what is delivered. */
+  /** Gossip writes have no reply, so their effect shows only in the deliveries. */
   private synchronized boolean holdsBackWrites(DeliveryContext<Object> delivery) {
     if (finished || random.nextDouble() >= share) {
       return false;
@@ -110,8 +111,8 @@ final class SendDelayer {
     return true;
   }
 
-  /** How long this one is held back, or -1 if it is not. */
-  private synchronized long draw(String replyAddress, Held send) {
+  /** Picks the delay of this send; -1 for none. */
+  private synchronized long pickDelay(String replyAddress, Held send) {
     if (finished || random.nextDouble() >= share) {
       return -1;
     }
@@ -126,10 +127,10 @@ final class SendDelayer {
 
   /** The oldest come first; each was let go after {@code holdMaxMillis} at the latest. */
   private void giveUpOld() {
-    long patience = holdMaxMillis * 1_000_000 + ANSWER_NANOS;
+    long timeout = holdMaxMillis * 1_000_000 + ANSWER_NANOS;
     long now = System.nanoTime();
     held.values().removeIf(send -> {
-      boolean old = now - send.since > patience;
+      boolean old = now - send.since > timeout;
       if (old) {
         outcomes.merge(Outcome.UNKNOWN, 1L, Long::sum);
       }
@@ -137,7 +138,7 @@ final class SendDelayer {
     });
   }
 
-  private void letGo(String replyAddress) {
+  private void release(String replyAddress) {
     Held send;
     synchronized (this) {
       send = held.get(replyAddress);
@@ -169,11 +170,11 @@ final class SendDelayer {
     return command instanceof ServerCommand.SendPing ping ? ping.token() : null;
   }
 
-  /** Holds nothing back any more, lets everything go, and waits, bounded, for the answers. */
+  /** Stops delaying, releases all sends, and waits for the replies with a timeout. */
   Future<Void> finish() {
     synchronized (this) {
       finished = true;
-      held.forEach((address, send) -> send.context.runOnContext(turn -> letGo(address)));
+      held.forEach((address, send) -> send.context.runOnContext(turn -> release(address)));
     }
     return ConditionPoller.isTrue(vertx, FINISH_MILLIS, this::isAnswered).map(all -> {
       vertx.eventBus().removeOutboundInterceptor(interceptor);
@@ -185,9 +186,9 @@ final class SendDelayer {
     return held.isEmpty();
   }
 
-  /** What became of them. */
+  /** The outcomes of the delayed sends. */
   synchronized DevnetReport.Late counts() {
-    // CLOSING, too, says that the generation is over: its end has been announced
+    // CLOSING also means that the generation has ended: its close was announced.
     long stale =
         outcomes.getOrDefault(Outcome.STALE, 0L) + outcomes.getOrDefault(Outcome.CLOSING, 0L);
     long expired = outcomes.getOrDefault(Outcome.EXPIRED, 0L);

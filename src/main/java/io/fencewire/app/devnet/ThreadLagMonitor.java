@@ -4,22 +4,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How long some threads of this process were late, and when. All nodes of a devnet share one
- * machine: if other programs keep its processors busy, nodes miss deadlines through no fault of
- * theirs, and a judge has to know. A time counts once, however many threads were late in it.
+ * Records when some threads of this process lagged. All nodes of a devnet share one machine. If
+ * other programs occupy its CPUs, correct nodes miss deadlines, and the auditor must know.
+ * Overlapping lag of several threads counts once.
  */
 final class ThreadLagMonitor {
-  /** Less makes no node miss a deadline: the shortest, for a goodbye, is twice that. */
+  /** Shorter lag causes no timeout: the shortest one, for a close, is twice as long. */
   static final long HARMLESS_NANOS = 250_000_000L;
 
   private static final long KEPT_NANOS = 120_000_000_000L;
 
-  /** When it began, and when it ended; none touches another. */
+  /** Disjoint intervals of lag, from start to end. */
   private final TreeMap<Long, Long> spans = new TreeMap<>();
 
   private long forgotten;
 
-  /** What was due at one time is done only now. Any thread may say so. */
+  /** Records that a task due at {@code due} ran at {@code now}. Thread-safe. */
   synchronized void done(long due, long now) {
     if (now - due < HARMLESS_NANOS) {
       return;
@@ -40,7 +40,7 @@ final class ThreadLagMonitor {
     }
   }
 
-  /** For how long within this time some thread was late, in nanoseconds. */
+  /** The lag within this interval, in nanoseconds. */
   synchronized long within(long from, long to) {
     long late = 0;
     for (Map.Entry<Long, Long> span : spans.headMap(to).entrySet()) {
@@ -49,7 +49,7 @@ final class ThreadLagMonitor {
     return late;
   }
 
-  /** For how long some thread was late, in all, in nanoseconds. */
+  /** The total lag, in nanoseconds. */
   synchronized long total() {
     return forgotten + within(Long.MIN_VALUE, Long.MAX_VALUE);
   }

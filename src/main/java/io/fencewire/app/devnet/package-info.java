@@ -1,4 +1,4 @@
-/** Many full nodes in one process, and the auditor that judges what happened between them. */
+/** A local test network: many full nodes in one process, with load generators and an auditor. */
 @NullMarked
 package io.fencewire.app.devnet;
 

@@ -10,13 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a clustered event bus may listen: on loopback, or with TLS and a proof of each end's key,
- * or anywhere if that was asked for by name. Whatever reaches the bus speaks for the node.
+ * Checks where a clustered event bus listens. Anyone who reaches the bus controls the node. So it
+ * must use loopback or mutual TLS, unless {@code cluster.insecure} is set.
  *
- * @param byDefault where the bus listens if its options name no host; null if only the cluster
- *     manager knows
- * @param members whether the cluster manager's own members stay on loopback
- * @param insecure whether the key {@code cluster.insecure} asks for it
+ * @param byDefault the bus's host if its options name none; null if only the cluster manager knows
+ * @param members whether the cluster manager's members stay on loopback
+ * @param insecure the value of {@code cluster.insecure}
  */
 public record BusSecurityCheck(@Nullable String byDefault, boolean members, boolean insecure) {
   private static final Logger LOG = LoggerFactory.getLogger(BusSecurityCheck.class);
@@ -26,9 +25,7 @@ public record BusSecurityCheck(@Nullable String byDefault, boolean members, bool
 
   private static final String LOOPBACK = "127.0.0.1";
 
-  /**
-   * The guard of a start with this Hazelcast file; without one, another cluster manager is used.
-   */
+  /** The check for this Hazelcast file. Null means that another cluster manager is used. */
   static BusSecurityCheck of(
       HazelcastFile.@Nullable Reach file, Map<String, String> properties, boolean insecure) {
     if (file == null) {
@@ -41,10 +38,9 @@ public record BusSecurityCheck(@Nullable String byDefault, boolean members, bool
   }
 
   /**
-   * Checks a bus as it would start, with whatever the command line, the options and the system
-   * properties have made of it.
+   * Checks the final options, after the command line and system properties are applied.
    *
-   * @throws LaunchException if it would be open to whoever reaches it, and nobody has asked for that
+   * @throws LaunchException if the bus would be unprotected without {@code cluster.insecure}
    */
   public void check(EventBusOptions bus) {
     String host = bus.getHost() == null ? byDefault : bus.getHost();

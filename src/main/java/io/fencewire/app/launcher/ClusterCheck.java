@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a clustered start needs. Without its file Hazelcast would search the network by multicast
- * and join whatever answers. Loads classes of Hazelcast, so it is used for clustered starts only.
+ * Checks the prerequisites of a clustered start. Without a configuration file, Hazelcast would use
+ * multicast and join any cluster that answers. This class loads Hazelcast, so only clustered starts
+ * use it.
  */
 final class ClusterCheck {
   private static final String PROPERTY = "vertx.hazelcast.config";

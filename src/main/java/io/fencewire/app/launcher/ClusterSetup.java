@@ -6,7 +6,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.spi.cluster.hazelcast.ConfigUtil;
 import org.jspecify.annotations.Nullable;
 
-/** What a clustered Vert.x is given beyond what Vert.x itself would take. */
+/** Sets the event bus defaults and the cluster manager of a clustered Vert.x. */
 public final class ClusterSetup {
   private static final String BUS = "eventBusOptions";
   private static final int CONNECT_MILLIS = 2_000;
@@ -15,9 +15,9 @@ public final class ClusterSetup {
   private ClusterSetup() {}
 
   /**
-   * The options of Vert.x, with what nobody has said of the event bus: Vert.x takes 0 for a number
-   * that is missing among {@code eventBusOptions}, and then doesn't start. A JVM that can't be
-   * reached is given up in seconds rather than in a minute.
+   * Adds event bus defaults to the options. Vert.x reads a missing number in {@code
+   * eventBusOptions} as 0, and then fails to start. The timeouts detect an unreachable JVM in
+   * seconds instead of a minute.
    */
   static JsonObject options(@Nullable JsonObject given) {
     JsonObject options = given == null ? new JsonObject() : given.copy();

@@ -10,18 +10,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** What the addresses of a host are; a name nobody knows within 2 s is nothing. */
+/** Classifies a host by its resolved addresses. A lookup that takes over 2 s fails the check. */
 final class HostLookup {
   private static final long LOOKUP_SECONDS = 2;
 
   private HostLookup() {}
 
-  /** Whether all of them are addresses of this machine, or stand for all of those. */
+  /** Whether all addresses of the host are local or wildcard addresses. */
   static boolean areHere(String host) {
     return all(host, HostLookup::isHere);
   }
 
-  /** Whether all of them are loopback. */
+  /** Whether all addresses of the host are loopback addresses. */
   static boolean areLoopback(String host) {
     return all(host, InetAddress::isLoopbackAddress);
   }
@@ -39,7 +39,7 @@ final class HostLookup {
     }
   }
 
-  /** None if there are none; an empty name, which the JDK takes for loopback, has none. */
+  /** Empty for an unknown name, and for a blank one, which the JDK would resolve to loopback. */
   private static InetAddress[] lookUp(String host) {
     try {
       return host.isBlank() ? new InetAddress[0] : InetAddress.getAllByName(host);

@@ -23,9 +23,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * An option that is a JSON file or a JSON object; the launcher itself only warns of a broken one.
- */
+/** Parses an option that is a JSON file or object. The Vert.x launcher only warns of errors. */
 public final class JsonArgument {
   private static final Logger LOG = LoggerFactory.getLogger(JsonArgument.class);
   private static final String RIGHT = "give a JSON file or a JSON object such as {\"a\": 1}";

@@ -21,8 +21,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Checks a start as a whole, before anything starts. The Vert.x launcher warns, or says nothing, in
- * most of the cases that end here in a {@link LaunchException}.
+ * Validates all launch input before anything starts, and throws a {@link LaunchException}. The
+ * Vert.x launcher would ignore most of these errors, or only warn.
  */
 public final class LaunchCheck {
   private static final String CONF = "-conf";
@@ -59,7 +59,7 @@ public final class LaunchCheck {
   }
 
   /**
-   * What there is apart from the command line.
+   * The input besides the command line.
    *
    * @param environment the environment's variables
    * @param properties the JVM's system properties

@@ -2,7 +2,7 @@ package io.fencewire.app.launcher;
 
 import io.fencewire.common.InvisibleCharacters;
 
-/** A start that was asked for wrongly: names the key, the value and what would be right. */
+/** Invalid launch input. The message names the key, the value and the expected form. */
 public final class LaunchException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
   private static final int SHOWN_MAX = 120;

@@ -13,35 +13,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was written to standard error or standard output, and was not read yet. The reader may stop
- * for hours: a pipe is full, a terminal was stopped with Ctrl-S, somebody scrolls in {@code less}.
- * An event loop never waits for him. A thread of its own hands the bytes on, and what finds no room
- * meanwhile is lost, counted, and reported in the log once somebody reads again.
+ * A bounded buffer in front of standard error or standard output.
+ *
+ * <p>The reader may stall for hours: a pipe is full, or a terminal was stopped with Ctrl-S. An
+ * event loop must never block on it, so a separate thread writes the bytes. Lines that overflow the
+ * buffer are dropped, counted, and reported in the log when reading resumes.
  */
 public final class OutputBuffer extends OutputStream {
   private static final Logger LOG = LoggerFactory.getLogger(OutputBuffer.class);
 
-  /** Unread bytes of the log. */
+  /** The buffer limit for the log. */
   static final int LOG_MAX = 1 << 20;
 
-  /** Unread bytes that event loops print; for a command that prints what it finds, all of it. */
+  /** The buffer limit for standard output: enough for all results of a command. */
   private static final int PRINTED_MAX = 64 << 20;
 
-  /** With so many unread bytes, a thread that can wait does. */
+  /** Above this many buffered bytes, a thread that may block does so. */
   private static final int PIPE = 1 << 16;
 
-  /** A reader that takes nothing for so long doesn't delay the end of the process. */
-  private static final long PATIENCE_MILLIS = 2_000;
+  /** A reader that stalls for this long no longer delays the exit. */
+  private static final long STALL_TIMEOUT_MILLIS = 2_000;
 
   private final OutputStream reader;
   private final String name;
   private final int max;
-  private final boolean patient;
-  private final Thread hand = new Thread(this::handOn);
+  private final boolean blocking;
+  private final Thread writer = new Thread(this::writeLoop);
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
   private int bytes;
 
-  /** When the reader took something last, or there was something again. */
+  /** When the reader last made progress, or the buffer last became non-empty. */
   private long takenAt;
 
   private long lost;
@@ -50,36 +51,36 @@ public final class OutputBuffer extends OutputStream {
   private boolean ending;
 
   /**
-   * Bytes for this reader.
+   * Creates a buffer.
    *
-   * @param name what it reads, for people
-   * @param max how many may be unread
-   * @param patient whether a thread that is no event loop waits for the reader
+   * @param name the stream's name, for the log
+   * @param max the buffer limit in bytes
+   * @param blocking whether threads other than event loops wait for the reader
    */
-  OutputBuffer(OutputStream reader, String name, int max, boolean patient) {
+  OutputBuffer(OutputStream reader, String name, int max, boolean blocking) {
     this.reader = reader;
     this.name = name;
     this.max = max;
-    this.patient = patient;
+    this.blocking = blocking;
   }
 
-  /** Puts one before standard error: whatever logs there, and however, waits for nobody. */
+  /** Buffers standard error, so that logging never blocks. */
   public static OutputBuffer ofErrors() {
-    OutputBuffer backlog = new OutputBuffer(
+    OutputBuffer buffer = new OutputBuffer(
         new FileOutputStream(FileDescriptor.err), "standard error", LOG_MAX, false);
-    System.setErr(backlog.printed("stderr.encoding"));
-    return backlog;
+    System.setErr(buffer.printed("stderr.encoding"));
+    return buffer;
   }
 
-  /** Puts one before standard output, where event loops alone don't wait. */
+  /** Buffers standard output. Only event loops never block. */
   public static OutputBuffer ofOutput() {
-    OutputBuffer backlog = new OutputBuffer(
+    OutputBuffer buffer = new OutputBuffer(
         new FileOutputStream(FileDescriptor.out), "standard output", PRINTED_MAX, true);
-    System.setOut(backlog.printed("stdout.encoding"));
-    return backlog;
+    System.setOut(buffer.printed("stdout.encoding"));
+    return buffer;
   }
 
-  /** The encoding is that which the JVM has chosen; before JDK 19 its name began otherwise. */
+  /** Uses the JVM's encoding. Before JDK 19 the property had the prefix "sun.". */
   private PrintStream printed(String encoding) {
     begin();
     Runtime.getRuntime().addShutdownHook(new Thread(this::end, "last words"));
@@ -88,14 +89,14 @@ public final class OutputBuffer extends OutputStream {
         this, true, charset == null ? Charset.defaultCharset() : Charset.forName(charset));
   }
 
-  /** Hands on what comes. */
+  /** Starts the writer thread. */
   void begin() {
-    hand.setName(name);
-    hand.setDaemon(true);
-    hand.start();
+    writer.setName(name);
+    writer.setDaemon(true);
+    writer.start();
   }
 
-  /** Lines that nobody will read. */
+  /** The number of dropped lines. */
   public synchronized long lost() {
     return lost;
   }
@@ -107,7 +108,7 @@ public final class OutputBuffer extends OutputStream {
 
   @Override
   public synchronized void write(byte[] source, int offset, int length) {
-    if (patient && !Context.isOnEventLoopThread()) {
+    if (blocking && !Context.isOnEventLoopThread()) {
       awaitReader(PIPE, true);
     }
     byte[] piece = Arrays.copyOfRange(source, offset, offset + length);
@@ -122,7 +123,7 @@ public final class OutputBuffer extends OutputStream {
     unread.add(piece);
     bytes += length;
     notifyAll();
-    if (ending && Thread.currentThread() != hand) {
+    if (ending && Thread.currentThread() != writer) {
       awaitReader(0, false);
     }
   }
@@ -132,28 +133,28 @@ public final class OutputBuffer extends OutputStream {
     awaitReader(0, true);
   }
 
-  /** The process ends: from now on each writer waits until his words are read, if anybody reads. */
+  /** At exit: from now on each write waits until it is read, unless the reader stalls. */
   synchronized void end() {
     ending = true;
     awaitReader(0, false);
   }
 
-  /** Waits until so little is unread, or for some time if the reader takes nothing. */
+  /** Waits until at most {@code left} bytes are buffered, or the reader times out. */
   private void awaitReader(int left, boolean forever) {
     try {
-      long millis = patience(forever);
+      long millis = remainingMillis(forever);
       while (bytes > left && millis > 0) {
         wait(millis);
-        millis = patience(forever);
+        millis = remainingMillis(forever);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private long patience(boolean forever) {
+  private long remainingMillis(boolean forever) {
     long spent = forever ? 0 : (System.nanoTime() - takenAt) / 1_000_000;
-    return PATIENCE_MILLIS - spent;
+    return STALL_TIMEOUT_MILLIS - spent;
   }
 
   private static long lines(byte[] piece) {
@@ -164,11 +165,11 @@ public final class OutputBuffer extends OutputStream {
     return lines;
   }
 
-  private void handOn() {
+  private void writeLoop() {
     try {
       while (true) {
         byte[] next = next();
-        long missing = took(next, isRead(next));
+        long missing = onWritten(next, tryWrite(next));
         if (missing > 0) {
           LOG.atWarn()
               .addKeyValue("event", "unread")
@@ -188,7 +189,7 @@ public final class OutputBuffer extends OutputStream {
     return unread.element();
   }
 
-  private boolean isRead(byte[] piece) {
+  private boolean tryWrite(byte[] piece) {
     try {
       reader.write(piece);
       return true;
@@ -197,8 +198,8 @@ public final class OutputBuffer extends OutputStream {
     }
   }
 
-  /** Says how many lines are missing here, once all that was kept is read. */
-  private synchronized long took(byte[] piece, boolean read) {
+  /** Removes a written piece. Once the buffer is empty, returns the unreported dropped lines. */
+  private synchronized long onWritten(byte[] piece, boolean read) {
     unread.remove();
     bytes -= piece.length;
     takenAt = System.nanoTime();

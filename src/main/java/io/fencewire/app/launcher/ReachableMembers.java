@@ -22,9 +22,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member list of Hazelcast's file, without the addresses where nobody listens. When a cluster
- * has split, Hazelcast looks for the other half at one address after the other, and waits 5 s
- * wherever nobody is; it has no setting for that. But it reads this list each time it looks.
+ * Hazelcast's member list, filtered to the addresses that accept connections.
+ *
+ * <p>After a partition, Hazelcast probes the addresses one by one, and waits 5 s at each dead one.
+ * That timeout has no setting, but Hazelcast rereads this list for each search.
  */
 final class ReachableMembers extends TcpIpConfig {
   private static final int CONNECT_MILLIS = 1_000;

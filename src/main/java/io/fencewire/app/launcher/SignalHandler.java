@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * How the process ends: the first SIGTERM or SIGINT lets the node drain and say goodbye to its peers,
- * for a bounded time; a second one ends it at once. The JVM alone would ignore the second.
+ * Handles SIGTERM and SIGINT. The first signal starts a graceful shutdown with a timeout. A second
+ * one halts the process immediately; the JVM alone would ignore it.
  */
 public final class SignalHandler {
-  /** The end may take 5 s, from the signal or from the last wait that has a limit of its own. */
-  private static final long GOODBYE_MILLIS = 4_500;
+  /** Shutdown may take 5 s, from the signal or from the last wait with its own timeout. */
+  private static final long SHUTDOWN_MILLIS = 4_500;
 
   private static final long CHECK_MILLIS = 100;
 
@@ -28,9 +28,9 @@ public final class SignalHandler {
   }
 
   /**
-   * Listens to both signals from now on; where the JVM knows none, its own ways remain.
+   * Installs the handlers. A JVM without signal support keeps its default behaviour.
    *
-   * @param isWaiting whether the stop is in a wait that has a limit of its own, such as a drain
+   * @param isWaiting whether shutdown is in a wait with its own timeout, such as a drain
    */
   public static void install(BooleanSupplier isWaiting) {
     SignalHandler signals = new SignalHandler(isWaiting);
@@ -70,7 +70,7 @@ public final class SignalHandler {
               public void run() {
                 if (isWaiting.getAsBoolean()) {
                   since = System.nanoTime();
-                } else if (System.nanoTime() - since >= GOODBYE_MILLIS * 1_000_000) {
+                } else if (System.nanoTime() - since >= SHUTDOWN_MILLIS * 1_000_000) {
                   Runtime.getRuntime().halt(exitCode);
                 }
               }

@@ -3,14 +3,13 @@ package io.fencewire.app.launcher;
 import io.vertx.core.VertxOptions;
 
 /**
- * Where Vert.x looks for files. It would look on the class path, too, and keep what it finds there
- * in a temporary folder that it makes at every start; the program has nothing there, and starts
- * where no such folder can be made.
+ * Turns off Vert.x's class path resolving, which creates a temporary directory at each start. The
+ * program does not need it, and must start where no such directory can be created.
  */
 public final class VertxFileSettings {
   private VertxFileSettings() {}
 
-  /** The options, for which no temporary folder is needed. */
+  /** Changes the options so that Vert.x needs no temporary directory. */
   public static VertxOptions alone(VertxOptions options) {
     options.getFileSystemOptions().setClassPathResolvingEnabled(false);
     return options;

@@ -7,11 +7,11 @@ import io.vertx.micrometer.MicrometerMetricsOptions;
 import io.vertx.micrometer.VertxPrometheusOptions;
 import io.vertx.micrometer.backends.BackendRegistries;
 
-/** Vert.x's own metrics, for a node that shows its own; loaded only for such a one. */
+/** Enables Vert.x's own metrics. Loaded only if the admin port is enabled. */
 public final class VertxMetricsSetup {
   private VertxMetricsSetup() {}
 
-  /** Turns them on, unless whoever started it has said what he wants. */
+  /** Enables the metrics, unless the user has configured them. */
   public static void in(VertxOptions options) {
     var given = options.getMetricsOptions();
     if (given == null || !given.isEnabled()) {
@@ -21,7 +21,7 @@ public final class VertxMetricsSetup {
     }
   }
 
-  /** Counts among them what of the log nobody has read, if they are kept. */
+  /** Registers the counter of dropped log lines, if metrics are enabled. */
   public static void count(OutputBuffer log) {
     MeterRegistry registry = BackendRegistries.getDefaultNow();
     if (registry != null) {

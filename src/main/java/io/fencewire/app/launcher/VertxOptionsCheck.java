@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A class of Vert.x options, and whether JSON or a system property fits it. Vert.x itself skips a
- * key that it doesn't know and a value of another type.
+ * Validates JSON or a system property against a Vert.x options class. Vert.x itself ignores unknown
+ * keys and values of the wrong type.
  *
- * @param name what errors begin with
- * @param type the class
+ * @param name the prefix of error messages
+ * @param type the options class
  */
 record VertxOptionsCheck(String name, Class<?> type) {
   /** Their keys are those of the library that is plugged in. */
@@ -40,7 +40,7 @@ record VertxOptionsCheck(String name, Class<?> type) {
     }
   }
 
-  /** The options in one of its groups, under a name of their own. */
+  /** The check for a nested group, under its own name. */
   VertxOptionsCheck group(String groupName, String key) {
     return new VertxOptionsCheck(groupName, Objects.requireNonNull(typeOf(key)));
   }
@@ -107,7 +107,7 @@ record VertxOptionsCheck(String name, Class<?> type) {
     }
   }
 
-  /** The problem of making these options, if there is one. */
+  /** The error from constructing these options, if any. */
   private static Optional<String> construct(Class<?> type, JsonObject json) {
     try {
       Constructor<?> constructor = type.getConstructor(JsonObject.class);

@@ -1,4 +1,7 @@
-/** What the shell gave, checked as a whole before anything starts; and how the process ends. */
+/**
+ * Process startup and shutdown: validation of launch input, cluster setup, signals and output
+ * buffering.
+ */
 @NullMarked
 package io.fencewire.app.launcher;
 

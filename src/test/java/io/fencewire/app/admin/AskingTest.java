@@ -85,7 +85,7 @@ class AskingTest {
           client.sendAsync(request, BodyHandlers.ofString()).thenApply(HttpResponse::statusCode));
     }
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (underWay() <= RestRoutes.ASKING_MAX) { // this question is one, too
+    while (inFlight() <= RestRoutes.ASKING_MAX) { // this question is one, too
       assertThat(System.nanoTime() - end).isNegative();
     }
 
@@ -98,7 +98,7 @@ class AskingTest {
     assertThat(ask(question("mute")).status()).isEqualTo(200);
   }
 
-  private int underWay() {
+  private int inFlight() {
     return port.http
         .get("/api/v1/figures")
         .json()

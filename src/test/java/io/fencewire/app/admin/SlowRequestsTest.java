@@ -58,7 +58,7 @@ class SlowRequestsTest {
 
   @Test
   void aBodyThatIsStillToComeIsNoRequestUnderWay() throws IOException {
-    for (int client = 0; client <= RestRoutes.UNDER_WAY_MAX; client++) {
+    for (int client = 0; client <= RestRoutes.IN_FLIGHT_MAX; client++) {
       say(connect("127.0.0.1", port.http.port()), BODY_TO_COME);
     }
 
@@ -146,8 +146,8 @@ class SlowRequestsTest {
     return impatient.port();
   }
 
-  private static AdminVerticle impatient(Duration patience) {
-    return new AdminVerticle(AdminOptions.at(0), List.of("alpha"), new JsonObject(), patience);
+  private static AdminVerticle impatient(Duration timeout) {
+    return new AdminVerticle(AdminOptions.at(0), List.of("alpha"), new JsonObject(), timeout);
   }
 
   private Socket connect(String from, int to) throws IOException {

@@ -42,9 +42,9 @@ class WebSocketBridgeTest {
   private final BlockingQueue<JsonObject> heard = new LinkedBlockingQueue<>();
 
   /** An admin port that gives up a client that takes nothing for so long. */
-  private AdminVerticle open(Duration patience) {
+  private AdminVerticle open(Duration timeout) {
     AdminVerticle verticle =
-        new AdminVerticle(AdminOptions.at(0), List.of("alpha"), new JsonObject(), patience);
+        new AdminVerticle(AdminOptions.at(0), List.of("alpha"), new JsonObject(), timeout);
     await(vertx.deployVerticle(verticle));
     return verticle;
   }
@@ -124,10 +124,10 @@ class WebSocketBridgeTest {
 
   @Test
   void aClientThatReadsStaysLongerThanARequestMayTake() throws InterruptedException {
-    Duration patience = Duration.ofSeconds(1);
-    admin = open(patience);
+    Duration timeout = Duration.ofSeconds(1);
+    admin = open(timeout);
     WebSocket socket = connect();
-    long end = System.nanoTime() + 3 * patience.toNanos();
+    long end = System.nanoTime() + 3 * timeout.toNanos();
     while (System.nanoTime() - end < 0) {
       assertThat(command(socket, new JsonObject().put("do", "peers"))).isNotNull();
     }

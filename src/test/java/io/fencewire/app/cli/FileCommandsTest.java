@@ -103,7 +103,7 @@ class FileCommandsTest {
           .openStream(receiver, FileReceiver.BYTES)
           .compose(stream -> stream.write(Buffer.buffer("ab")).compose(written -> stream.end())));
       assertThatThrownBy(() -> sender.await(
-              network -> network.request(receiver, FileReceiver.SUM, Buffer.buffer("?"))))
+              network -> network.request(receiver, FileReceiver.CHECKSUM, Buffer.buffer("?"))))
           .hasMessageContaining(
               "REFUSED: the size or checksum differs from the offer: received 2 bytes of 3");
       assertThat(there).isEmptyDirectory();

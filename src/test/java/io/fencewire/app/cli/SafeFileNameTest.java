@@ -33,12 +33,12 @@ class SafeFileNameTest {
         "a:b*c                     | a_b_c",
       })
   void whatAPeerCallsAFileIsNoPathAndNotHidden(String told, String name) {
-    assertThat(SafeFileName.plain(told)).isEqualTo(name);
+    assertThat(SafeFileName.sanitize(told)).isEqualTo(name);
   }
 
   @Test
   void aLongNameKeepsItsEnd() {
-    assertThat(SafeFileName.plain("a".repeat(250) + ".iso")).hasSize(60).endsWith("a.iso");
+    assertThat(SafeFileName.sanitize("a".repeat(250) + ".iso")).hasSize(60).endsWith("a.iso");
   }
 
   @Test
@@ -47,14 +47,14 @@ class SafeFileNameTest {
     Files.createDirectory(folder.resolve("a (2).tar"));
     Files.createSymbolicLink(folder.resolve("a (3).tar"), Path.of("nowhere"));
 
-    assertThat(give("a.tar")).isEqualTo(folder.resolve("a (4).tar")).hasContent("new");
+    assertThat(moveToFreeName("a.tar")).isEqualTo(folder.resolve("a (4).tar")).hasContent("new");
     assertThat(folder.resolve("a.tar")).hasContent("old");
-    assertThat(give("plain")).isEqualTo(folder.resolve("plain"));
-    assertThat(give("plain")).isEqualTo(folder.resolve("plain (2)"));
+    assertThat(moveToFreeName("plain")).isEqualTo(folder.resolve("plain"));
+    assertThat(moveToFreeName("plain")).isEqualTo(folder.resolve("plain (2)"));
     assertThat(folder.resolve("nowhere")).doesNotExist();
   }
 
-  private Path give(String name) throws IOException {
-    return SafeFileName.give(Files.writeString(folder.resolve("part"), "new"), name);
+  private Path moveToFreeName(String name) throws IOException {
+    return SafeFileName.moveToFreeName(Files.writeString(folder.resolve("part"), "new"), name);
   }
 }

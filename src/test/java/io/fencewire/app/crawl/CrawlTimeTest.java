@@ -17,7 +17,7 @@ class CrawlTimeTest extends CrawlStage {
   void aNodeThatAnswersNothingIsLeftInTime() {
     tick();
     ConnectionToken a = live(A, NodeType.CLIENT);
-    now += CrawlScheduler.STAY_NANOS - 1;
+    now += CrawlScheduler.REPLY_TIMEOUT_NANOS - 1;
     tick();
     assertThat(port.left).isEmpty();
     now++;
@@ -46,7 +46,7 @@ class CrawlTimeTest extends CrawlStage {
   void aQuestionThatSeemsToBeLostIsAskedOnceMore() {
     tick();
     ConnectionToken a = live(A, NodeType.CLIENT);
-    now += CrawlScheduler.PATIENCE_NANOS - 1;
+    now += CrawlScheduler.RETRY_NANOS - 1;
     tick();
     assertThat(port.asked).containsExactly(a);
     now++;
@@ -64,7 +64,7 @@ class CrawlTimeTest extends CrawlStage {
     tick();
     ConnectionToken a = live(A, NodeType.CLIENT);
     crawl.told(a, List.of(), now);
-    now += CrawlScheduler.PATIENCE_NANOS;
+    now += CrawlScheduler.RETRY_NANOS;
     tick();
     assertThat(port.asked).containsExactly(a);
   }

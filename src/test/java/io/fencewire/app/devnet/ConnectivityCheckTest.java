@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class ConnectivityCheckTest {
   private static final long SECOND = 1_000_000_000L;
-  private static final long PATIENCE = 10 * SECOND;
+  private static final long TIMEOUT = 10 * SECOND;
 
   private final ThreadLagMonitor lateness = new ThreadLagMonitor();
-  private final ConnectivityCheck formation = new ConnectivityCheck(6, 2, PATIENCE, lateness);
+  private final ConnectivityCheck formation = new ConnectivityCheck(6, 2, TIMEOUT, lateness);
   private long now = 3 * SECOND;
 
   @Test
@@ -39,9 +39,9 @@ class ConnectivityCheckTest {
     formation.begins(now);
     formation.connected(0, 1, now);
     formation.connected(1, 0, now);
-    assertThat(formation.census()).isEqualTo(new ConnectivityCheck.Census(4, 6, false));
+    assertThat(formation.connectivity()).isEqualTo(new ConnectivityCheck.Connectivity(4, 6, false));
     formation.disconnected(0, 1, now);
-    assertThat(formation.census().alone()).as("one is left").isEqualTo(4);
+    assertThat(formation.connectivity().alone()).as("one is left").isEqualTo(4);
   }
 
   @Test
@@ -49,7 +49,7 @@ class ConnectivityCheckTest {
     formation.begins(now);
     triangle(0, 1, 2);
     formation.connected(3, 4, now);
-    now += PATIENCE - 1;
+    now += TIMEOUT - 1;
     assertThat(formation.isDecided(now)).isFalse();
     now += 1;
     assertThat(formation.isDecided(now)).isTrue();
@@ -72,7 +72,7 @@ class ConnectivityCheckTest {
     assertThat(formation.isDecided(now + 14 * SECOND)).isFalse();
     assertThat(formation.isDecided(now + 15 * SECOND)).isTrue();
 
-    ConnectivityCheck other = new ConnectivityCheck(6, 2, PATIENCE, lateness);
+    ConnectivityCheck other = new ConnectivityCheck(6, 2, TIMEOUT, lateness);
     other.begins(now);
     lateness.done(now, now + 80 * SECOND);
     assertThat(other.isDecided(now + 59 * SECOND)).isFalse();
@@ -83,11 +83,12 @@ class ConnectivityCheckTest {
   void theAuditorTellsWhichConnectionsAreLiveAtBothEnds() {
     Story story = new Story();
     story.live(1, 0, 1, Direction.OUTBOUND);
-    assertThat(story.formation.census().alone()).isEqualTo(4);
+    assertThat(story.formation.connectivity().alone()).isEqualTo(4);
     story.live(1, 1, 0, Direction.INBOUND).connect(2, 2, 3);
-    assertThat(story.formation.census()).isEqualTo(new ConnectivityCheck.Census(0, 0, false));
+    assertThat(story.formation.connectivity())
+        .isEqualTo(new ConnectivityCheck.Connectivity(0, 0, false));
     story.rotate(1);
-    assertThat(story.formation.census().alone()).isEqualTo(2);
+    assertThat(story.formation.connectivity().alone()).isEqualTo(2);
   }
 
   private void triangle(int one, int two, int three) {

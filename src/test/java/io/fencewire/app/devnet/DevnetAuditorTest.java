@@ -255,7 +255,7 @@ class DevnetAuditorTest {
     story.closes(facts(2, 3, 1, Direction.INBOUND), CloseReason.ROTATION, CloseOrigin.PEER);
     story.later(DevnetAuditor.GRACE_NANOS + 1).sweep().isNotStrange();
     assertThat(story.auditor.live().now()).isEqualTo(1);
-    assertThat(story.auditor.tally(0).peers().now()).isEqualTo(1);
+    assertThat(story.auditor.counters(0).peers().now()).isEqualTo(1);
     assertThat(story.auditor.relayed()).isEqualTo(1);
   }
 
@@ -300,12 +300,12 @@ class DevnetAuditorTest {
     assertThat(auditor.live().min()).isEqualTo(1);
     assertThat(auditor.live().max()).isEqualTo(3);
     assertThat(auditor.live().now()).isEqualTo(1);
-    NodeCounters zero = auditor.tally(0);
+    NodeCounters zero = auditor.counters(0);
     assertThat(zero.peers().max()).isEqualTo(3);
     assertThat(zero.inbound()).isEqualTo(1);
     assertThat(zero.outbound()).isZero();
     assertThat(zero.rotations()).isEqualTo(2);
-    assertThat(auditor.tally(1).rotations()).isZero();
-    assertThat(auditor.tally(1).peers().min()).isZero();
+    assertThat(auditor.counters(1).rotations()).isZero();
+    assertThat(auditor.counters(1).peers().min()).isZero();
   }
 }

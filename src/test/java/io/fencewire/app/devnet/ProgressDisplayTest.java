@@ -26,7 +26,8 @@ class ProgressDisplayTest {
 
   @Test
   void nodesWithTooFewPeersAreNamed() {
-    assertThat(moment(List.of(), new ConnectivityCheck.Census(3, 5, false)).line())
+    assertThat(
+            moment(List.of(), new ConnectivityCheck.Connectivity(3, 5, false)).line())
         .startsWith("  12 s  3 connections, 3 alone, 2 with too few peers, 10 published");
   }
 
@@ -54,11 +55,11 @@ class ProgressDisplayTest {
     List<ProgressDisplay.Row> rows = IntStream.range(0, nodes)
         .mapToObj(node -> new ProgressDisplay.Row("devnet-" + node, 1, 2, 2, 17))
         .toList();
-    return moment(rows, new ConnectivityCheck.Census(0, 0, true));
+    return moment(rows, new ConnectivityCheck.Connectivity(0, 0, true));
   }
 
   private static ProgressDisplay.Moment moment(
-      List<ProgressDisplay.Row> rows, ConnectivityCheck.Census formation) {
+      List<ProgressDisplay.Row> rows, ConnectivityCheck.Connectivity formation) {
     return new ProgressDisplay.Moment(
         12, rows, 3, formation, new ProgressDisplay.Progress(10, 17, 20), 0);
   }

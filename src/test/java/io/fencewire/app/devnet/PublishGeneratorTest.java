@@ -107,14 +107,14 @@ class PublishGeneratorTest {
   void asManyArePublishedAsTheRateSaysAndAllAreCounted() throws TimeoutException {
     PublishGenerator traffic = traffic(DevnetPayloads.numbered());
     assertThat(run(traffic, 200, 2_000)).isTrue();
-    assertThat(traffic.book().published()).isEqualTo(200 * 300 / 1_000);
-    assertThat(traffic.book().expected()).isEqualTo(120);
-    assertThat(traffic.book().delivered()).isEqualTo(120);
-    assertThat(traffic.book().twice()).isZero();
-    assertThat(traffic.book().corrupt()).isZero();
+    assertThat(traffic.ledger().published()).isEqualTo(200 * 300 / 1_000);
+    assertThat(traffic.ledger().expected()).isEqualTo(120);
+    assertThat(traffic.ledger().delivered()).isEqualTo(120);
+    assertThat(traffic.ledger().twice()).isZero();
+    assertThat(traffic.ledger().corrupt()).isZero();
     assertThat(traffic.refused()).isZero();
     for (int node = 0; node < NODES; node++) {
-      assertThat(traffic.book().deliveredTo(node)).as("seed %d", SEED).isBetween(1L, 59L);
+      assertThat(traffic.ledger().deliveredTo(node)).as("seed %d", SEED).isBetween(1L, 59L);
     }
   }
 
@@ -123,8 +123,8 @@ class PublishGeneratorTest {
     Path file = Files.writeString(directory.resolve("lines"), "one\ntwo\ntwo\n");
     PublishGenerator traffic = traffic(DevnetPayloads.ofFile(file));
     assertThat(run(traffic, 200, 2_000)).isTrue();
-    assertThat(traffic.book().published()).isEqualTo(3);
-    assertThat(traffic.book().delivered()).isEqualTo(6);
+    assertThat(traffic.ledger().published()).isEqualTo(3);
+    assertThat(traffic.ledger().delivered()).isEqualTo(6);
   }
 
   @Test
@@ -132,8 +132,8 @@ class PublishGeneratorTest {
     deaf = true;
     PublishGenerator traffic = traffic(DevnetPayloads.numbered());
     assertThat(run(traffic, 200, 100)).isFalse();
-    assertThat(traffic.book().delivered()).isLessThan(traffic.book().expected());
-    assertThat(traffic.book().deliveredTo(NODES - 1)).isZero();
+    assertThat(traffic.ledger().delivered()).isLessThan(traffic.ledger().expected());
+    assertThat(traffic.ledger().deliveredTo(NODES - 1)).isZero();
   }
 
   @Test
