@@ -206,7 +206,8 @@ class NodeOptionsTest {
     NodeSettings open = NodeSettings.read(json("{'admin':{'enabled':true,'host':'0.0.0.0'}}"));
     assertThatThrownBy(open::admin)
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("admin.host = 0.0.0.0 is wrong: whoever can reach it");
+        .hasMessageContaining(
+            "admin.host = 0.0.0.0 is wrong: the admin port has no authentication");
     AdminOptions admin = NodeSettings.read(
             json("{'admin':{'enabled':true,'host':'0.0.0.0','exposed':true,'names':['A.b']}}"))
         .admin();

@@ -15,12 +15,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is connected to the admin port. A stranger must not keep the operator out, so a new
- * connection always finds a place: of the address that has the most, the one that has brought no
- * request for the longest time makes room. To be used from one context.
+ * Limits the connections to the admin port, and closes idle ones. An untrusted client must not lock
+ * the operator out, so a new connection always gets a slot: the longest-idle connection of the
+ * address with the most connections is evicted. Use it from one context.
  */
 final class AdminConnectionLimiter {
-  /** Connections at a time: more than there can be listeners and requests under way. */
+  /** The connection limit: above the limits of event streams and requests in flight. */
   static final int MAX = 192;
 
   private final long timeoutNanos;
@@ -28,8 +28,8 @@ final class AdminConnectionLimiter {
   private long closed;
 
   /**
-   * The head of a request has so long to arrive, and then its body; so has the next one. A part of
-   * an answer has as long to be read.
+   * The timeout applies separately to each request's header, to its body, and to each step of
+   * reading a response.
    */
   AdminConnectionLimiter(long timeoutNanos) {
     this.timeoutNanos = timeoutNanos;
@@ -50,8 +50,8 @@ final class AdminConnectionLimiter {
     }
 
     /**
-     * Whether it has taken something of what waits for it since the last call; where nothing waits,
-     * whether we owe it an answer.
+     * Whether the client has read pending output since the last call. With no pending output,
+     * whether it is waiting for a response.
      */
     private boolean isMakingProgress() {
       ChannelOutboundBuffer waiting = channel(connection).channel().unsafe().outboundBuffer();
@@ -65,7 +65,7 @@ final class AdminConnectionLimiter {
       return first != before || taken != takenBefore;
     }
 
-    /** Whether we owe it an answer; else it owes us a request. */
+    /** Whether the client is waiting for the server, rather than the other way round. */
     private boolean isServed() {
       return request != null
           && (WebSocketBridge.isOpen(request)
@@ -73,7 +73,7 @@ final class AdminConnectionLimiter {
     }
   }
 
-  /** Somebody has connected. */
+  /** Registers a new connection. */
   void opened(HttpConnection connection, long now) {
     if (clients.size() >= MAX) {
       evictIdlest();
@@ -82,7 +82,7 @@ final class AdminConnectionLimiter {
     connection.closeHandler(gone -> clients.remove(connection));
   }
 
-  /** The head of a request has arrived. */
+  /** The header of a request has arrived. */
   void onRequest(HttpServerRequest request, long now) {
     Client client = clients.get(request.connection());
     if (client != null) {
@@ -91,10 +91,7 @@ final class AdminConnectionLimiter {
     }
   }
 
-  /**
-   * Ends those who have brought or taken nothing for too long; to be called every second, from the
-   * event loop of the connections.
-   */
+  /** Closes connections that have timed out. Call it every second, on their event loop. */
   void closeTimedOut(long now) {
     for (Client client : List.copyOf(clients.values())) {
       if (client.isMakingProgress()) {
@@ -105,19 +102,19 @@ final class AdminConnectionLimiter {
     }
   }
 
-  /** How many listen to the event bus, or ask for that now. */
+  /** The number of WebSocket clients, including upgrades in progress. */
   int webSocketCount() {
     return (int) clients.values().stream()
         .filter(client -> client.request != null && WebSocketBridge.isOpen(client.request))
         .count();
   }
 
-  /** How many there are. */
+  /** The number of connections. */
   int size() {
     return clients.size();
   }
 
-  /** How many were closed because they brought no request. */
+  /** The number of connections closed by a timeout or an eviction. */
   long closedCount() {
     return closed;
   }
@@ -139,11 +136,11 @@ final class AdminConnectionLimiter {
   }
 
   /**
-   * Ends a connection now. Vert.x itself would first wait until the other end has read what waits
-   * for it, and a stop of the program would wait, too.
+   * Closes a connection immediately. Vert.x would wait until the client has read all pending
+   * output, which would also block a shutdown.
    */
   static void cut(HttpConnection connection) {
-    var unused = channel(connection).close(); // whoever waits for the end hears of it
+    var unused = channel(connection).close(); // the close handler reports the result
   }
 
   private static ChannelHandlerContext channel(HttpConnection connection) {

@@ -15,13 +15,12 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 
 /**
- * Whether this JVM lives, and whether its nodes are ready. A JVM that can answer at all is live. A
- * node is ready if each of its parts answers, also without peers: it may be the first one.
- * Where Vert.x is clustered, this JVM must be in the cluster too, and what the cluster keeps must
- * be safe.
+ * The liveness and readiness checks. A JVM that responds is live. A node is ready if all its roles
+ * respond, even without peers: it may be the first node. A clustered JVM must also be a member, and
+ * the cluster's data must have backups.
  */
 final class HealthEndpoints {
-  /** Beyond what an answer may take, so that the silent part is named. */
+  /** Longer than a role's reply timeout, so that the check can name the silent role. */
   private static final long TIMEOUT_MILLIS = 3 * NodeClient.ANSWER_MILLIS;
 
   private final HealthChecks live;
@@ -52,16 +51,16 @@ final class HealthEndpoints {
     router.get("/health/ready").handler(routing -> answer(routing, ready.checkStatus()));
   }
 
-  /** Whether this JVM is one of the cluster it sees; one that is alone there may be the first. */
+  /** Whether this JVM is a cluster member. A single member passes: it may be the first. */
   private static void membership(ClusterManager manager, Promise<Status> status) {
     try {
       List<String> members = manager.getNodes();
       status.tryComplete(
           members.contains(manager.getNodeId())
               ? Status.OK(new JsonObject().put("members", members.size()))
-              : down("this JVM is no member of the cluster that it sees"));
+              : down("this JVM is not a member of the cluster that it sees"));
     } catch (IllegalStateException left) {
-      status.tryComplete(down("this JVM is no member of the cluster: " + left.getMessage()));
+      status.tryComplete(down("this JVM is not a member of the cluster: " + left.getMessage()));
     }
   }
 
@@ -86,11 +85,11 @@ final class HealthEndpoints {
                 ? down(String.valueOf(answer.cause().getMessage()))
                 : isDiskFailing(answer.result())
                     ? Status.OK(new JsonObject()
-                        .put("disk", "messages are kept in memory alone; the log says why"))
+                        .put("disk", "messages are kept in memory only; see the log for the cause"))
                     : Status.OK()));
   }
 
-  /** Whether a journal can't be written. The node goes on, so it is ready all the same. */
+  /** Whether disk writes fail. The node keeps running, so it is still ready. */
   private static boolean isDiskFailing(NodeMetrics.Part part) {
     return part.stats().gauges().getOrDefault("disk_failing", 0L) > 0;
   }

@@ -215,7 +215,7 @@ final class AdminClient {
     Throwable inner = cause instanceof UncheckedIOException ? cause.getCause() : cause;
     String why = inner == null ? "" : TerminalFormat.line(String.valueOf(inner.getMessage()));
     return cause instanceof UncheckedIOException
-        ? "the response of " + target + " was interrupted: " + why + doubt
+        ? "reading the response of " + target + " failed: " + why + doubt
         : target + " sent no HTTP response (" + why
             + "); --admin takes a node's admin.port, not the port" + " for its peers" + doubt;
   }

@@ -32,22 +32,22 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The command line: the subcommands of {@code fencewire}, and without one a start by the Vert.x
- * launcher, whose own options these are. Exit codes: 0 for success, 1 for a run that failed, 2 for
- * a command line or a configuration that can't be meant.
+ * Parses the command line and runs a subcommand. Without one, it starts a node through the Vert.x
+ * launcher, whose options it accepts. Exit codes: 0 for success, 1 for a failure, 2 for an invalid
+ * command line or configuration.
  */
 @Command(
     name = "fencewire",
     description = {
-      "A peer node for the JVM: no stale task can harm a live connection.",
+      "Brokerless messaging for the JVM: publish/subscribe, requests and streams.",
       "Without a COMMAND it starts a node with the options of the Vert.x launcher."
     },
     footer = {
       "",
-      "Every key of the configuration is an environment variable too: peers.inbound is",
-      "FENCEWIRE_PEERS_INBOUND, and wins over -conf. 'fencewire config' shows all of them.",
+      "Every configuration key is also an environment variable: peers.inbound is",
+      "FENCEWIRE_PEERS_INBOUND, and overrides -conf. 'fencewire config' lists all keys.",
       "",
-      "Exit codes: 0 done, 1 it failed, 2 it was asked for wrongly, 130 or 143 ended by a signal."
+      "Exit codes: 0 success, 1 failure, 2 usage error, 130 or 143 ended by a signal."
     },
     synopsisSubcommandLabel = "COMMAND",
     versionProvider = CommandParser.Version.class,
@@ -71,7 +71,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       CommandLine.HelpCommand.class
     })
 public final class CommandParser implements Callable<Integer> {
-  /** Looks like an option, and is none that is known. */
+  /** Looks like an option, but is not a known one. */
   private static final Pattern MISTYPED =
       Pattern.compile("--[A-Za-z][A-Za-z-]*(=.*)?", Pattern.DOTALL);
 
@@ -101,7 +101,7 @@ public final class CommandParser implements Callable<Integer> {
     this.launcher = launcher;
   }
 
-  /** Runs a command line, or gives a start that was found right to the launcher. */
+  /** Runs a subcommand, or passes a validated start to the launcher. */
   public static int run(String[] args, Surroundings around, ToIntFunction<Launch> launcher) {
     return commandLine(around, launcher)
         .setOut(TerminalInfo.writer(System.out, around.properties()))
@@ -115,7 +115,7 @@ public final class CommandParser implements Callable<Integer> {
     return launcher.applyAsInt(LaunchCheck.check(parsed, around));
   }
 
-  /** The parser, with one line for a person who mistyped something. */
+  /** Builds the parser. It reports a usage error in one line. */
   static CommandLine commandLine(Surroundings around, ToIntFunction<Launch> launcher) {
     CommandLine line = new CommandLine(
         new CommandParser(around, launcher),
@@ -135,7 +135,7 @@ public final class CommandParser implements Callable<Integer> {
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
   }
 
-  /** Runs what was typed, if it is what was meant. */
+  /** Rejects undecodable arguments and mistyped options, then runs the command. */
   private static int execute(ParseResult parsed, Surroundings around) {
     ParseResult last = parsed;
     while (last.hasSubcommand()) {
@@ -157,13 +157,13 @@ public final class CommandParser implements Callable<Integer> {
           && last.commandSpec().positionalParameters().stream()
               .anyMatch(said -> text.equals(said.getValue()))) {
         throw new ParameterException(
-            command, "Unknown option: '" + text + "'; a text that begins so stands behind --");
+            command, "Unknown option: '" + text + "'; to pass it as text, put it after --");
       }
     }
     return new CommandLine.RunLast().execute(parsed);
   }
 
-  /** The launcher's own description of its options, so that none means two things. */
+  /** Reuses the launcher's option definitions, so that the two can't disagree. */
   private static List<OptionSpec> launcherOptions() {
     CommandSpec launcher = CommandSpec.forAnnotatedObject(new VertxApplicationCommand(
         new VertxApplication(new String[0]),
@@ -237,7 +237,7 @@ public final class CommandParser implements Callable<Integer> {
     return CommandLine.ExitCode.SOFTWARE;
   }
 
-  /** Makes the commands, and gives the environment to those that need it. */
+  /** Creates the commands, and passes the environment to those that need it. */
   private record CommandFactory(Surroundings around, CommandLine.IFactory others)
       implements CommandLine.IFactory {
     /** The commands that talk to a running node. */
@@ -264,7 +264,7 @@ public final class CommandParser implements Callable<Integer> {
     }
   }
 
-  /** Which Fencewire this is. */
+  /** Provides the output of {@code --version}. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -45,7 +45,7 @@ final class ProgressDisplay {
   /** The table: a head, a row for each node, and the whole network. */
   static List<String> lines(Moment moment) {
     List<String> lines = new ArrayList<>();
-    lines.add("  node          peers    in   out  rotations     items");
+    lines.add("  node          peers    in   out  rotations  messages");
     moment.rows.stream().limit(ROWS_MAX).map(Row::line).forEach(lines::add);
     if (moment.rows.size() > ROWS_MAX) {
       lines.add("  and " + (moment.rows.size() - ROWS_MAX) + " more");

@@ -44,7 +44,8 @@ public final class OffsetFile implements Closeable {
   private final Object forcing = new Object();
   private final Map<LogId, Position> offsets = new LinkedHashMap<>();
   private final Map<LogId, Integer> slots = new HashMap<>();
-  private final ByteBuffer slotBuffer = ByteBuffer.allocate(SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
+  private final ByteBuffer slotBuffer =
+      ByteBuffer.allocate(SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
   private final CRC32C checksum = new CRC32C();
   private final String topic;
   private final String name;

@@ -43,7 +43,7 @@ class HealthEndpointsTest {
       await(cluster.leave(second));
       awaitStatus(http, "membership", "UP", "{\"members\":1}");
       TestCluster.hazelcast(first).shutdown();
-      awaitStatus(http, "membership", "DOWN", "no member of the cluster");
+      awaitStatus(http, "membership", "DOWN", "not a member of the cluster");
     }
   }
 

@@ -52,8 +52,8 @@ class LogLevelsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "io.vertx.core     | debug   | logger | must be root or one of ours",
-        "io.fencewirex     | debug   | logger | must be root or one of ours",
+        "io.vertx.core     | debug   | logger | must be root, io.fencewire or",
+        "io.fencewirex     | debug   | logger | must be root, io.fencewire or",
         "io.fencewire.none | debug   | logger | there is no logger 'io.fencewire.none'",
         "io.fencewire      | loud    | level  | must be one of [off, error",
         "root              | inherit | level  | no parent to inherit",

@@ -178,7 +178,7 @@ class RestRoutesTest {
     Answer stale = http.post("/api/v1/peers/disconnect", late);
     assertThat(stale.status()).isEqualTo(409);
     assertThat(stale.json().getString("outcome")).isEqualTo("stale");
-    assertThat(stale.json().getString("detail")).contains("is over");
+    assertThat(stale.json().getString("detail")).contains("is closed");
   }
 
   @Test

@@ -83,7 +83,7 @@ class AdminClientTest {
     String blanks = " ".repeat(AdminClient.ANSWER_MAX + 1);
 
     assertThat(answering(200, blanks.length(), blanks, "peers"))
-        .contains("longer than 16777216 bytes");
+        .contains("limit of 16777216 bytes");
   }
 
   @ParameterizedTest

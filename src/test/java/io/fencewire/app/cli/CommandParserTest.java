@@ -233,7 +233,7 @@ class CommandParserTest {
           .contains("LC_ALL=C.UTF-8");
     }
     assertThat(CommandRun.of(Map.of("FENCEWIRE_NETWORK_NAME", lost), "config").err())
-        .startsWith("fencewire: FENCEWIRE_NETWORK_NAME = " + lost + " has letters")
+        .startsWith("fencewire: FENCEWIRE_NETWORK_NAME = " + lost + " has characters")
         .contains("LC_ALL=C.UTF-8");
   }
 
@@ -245,7 +245,7 @@ class CommandParserTest {
         .execute("keygen");
 
     assertThat(code).isEqualTo(2);
-    assertThat(err.toString()).contains("/home/J\ufffdrg, has letters", "LC_ALL=C.UTF-8");
+    assertThat(err.toString()).contains("/home/J\ufffdrg, has characters", "LC_ALL=C.UTF-8");
   }
 
   @Test

@@ -207,7 +207,7 @@ class OperatorCommandsTest {
         "2 | peers --timeout 1ms        | 100ms to 1h",
         "2 | log io.fencewire           | a LEVEL is missing",
         "2 | log io.fencewire loud      | level must be one of [off, error",
-        "2 | log io.vertx debug         | must be root or one of ours",
+        "2 | log io.vertx debug         | must be root, io.fencewire or",
         "2 | peers more                 | see 'fencewire peers --help'",
       })
   void whatIsRefusedIsSaidInTheWordsOfTheNode(int code, String line, String words) {
@@ -229,7 +229,7 @@ class OperatorCommandsTest {
 
   @Test
   void helpAndCompletionKnowThem() {
-    assertThat(done("peers", "--help")).contains("127.0.0.1:4180", "--explain", "30s if not given");
+    assertThat(done("peers", "--help")).contains("127.0.0.1:4180", "--explain", "Default: 30s");
     String completion = CommandRun.of(Map.of(), "generate-completion").out();
     assertThat(completion).contains("peers", "publish", "disconnect", "--admin");
   }

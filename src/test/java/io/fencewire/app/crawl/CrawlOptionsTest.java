@@ -19,7 +19,7 @@ class CrawlOptionsTest {
     refused(9, Duration.ofHours(25), 8, "--for must be 1s to 24h");
     refused(9, Duration.ofMinutes(1), 0, "--at-once must be 1 to 32, not 0");
     refused(9, Duration.ofMinutes(1), 33, "--at-once must be 1 to 32, not 33");
-    refused(1, Duration.ofMinutes(1), 8, "--limit = 1 is less than the 2 addresses");
+    refused(1, Duration.ofMinutes(1), 8, "--limit = 1 is less than the 2 start addresses");
   }
 
   private static void refused(int limit, Duration time, int atOnce, String problem) {
