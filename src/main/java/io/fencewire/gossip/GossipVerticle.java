@@ -513,7 +513,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   public void use(String topic) {
     DiskJournal disk = journal;
     if (disk != null) {
-      disk.note(
+      disk.putMetadata(
           USED + topic,
           Bytes.wrap(new ByteWriter(Long.BYTES).u64(wallMillis.getAsLong()).toArray()));
       vertx
@@ -526,7 +526,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private Map<String, Long> lastUses() {
     Map<String, Long> uses = new HashMap<>();
     if (journal != null) {
-      journal.notes(USED).forEach((topic, note) -> {
+      journal.metadata(USED).forEach((topic, note) -> {
         ByteBuffer time = ByteBuffer.wrap(note.toArray()).order(ByteOrder.LITTLE_ENDIAN);
         uses.put(topic, time.getLong());
       });

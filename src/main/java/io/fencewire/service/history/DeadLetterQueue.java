@@ -71,7 +71,9 @@ final class DeadLetterQueue {
     return true;
   }
 
-  /** Marks one letter, or with null all, for a retry without a backoff. Returns how many there are. */
+  /**
+   * Marks one letter, or with null all, for a retry without a backoff. Returns how many there are.
+   */
   int retry(@Nullable MessageId id) {
     List<Letter> some = select(id);
     for (Letter letter : some) {
@@ -115,7 +117,10 @@ final class DeadLetterQueue {
     return null;
   }
 
-  /** Ends an attempt; without a failure it has succeeded. A letter that was discarded meanwhile stays so. */
+  /**
+   * Ends an attempt; without a failure it has succeeded. A letter that was discarded meanwhile
+   * stays so.
+   */
   void endRetry(MessageId id, Letter.Key key, @Nullable Status failure, long dueMillis) {
     Entry known = entries.get(id);
     if (known == null || !known.letter.key().equals(key)) {
@@ -128,7 +133,9 @@ final class DeadLetterQueue {
     }
   }
 
-  /** Takes in the changes of another JVM, or a file. Returns the letters that are new or changed. */
+  /**
+   * Takes in the changes of another JVM, or a file. Returns the letters that are new or changed.
+   */
   List<Letter> merge(Changes other) {
     boolean hasNewRemovals = false;
     for (KeyRange range : other.removed()) {

@@ -170,7 +170,10 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
         .onSuccess(topology -> bus.run(context, () -> result.accept(topology, replicas)));
   }
 
-  /** The first peer that has others, or does not say, decides. One without extensions passes on nothing. */
+  /**
+   * The first peer that has others, or does not say, decides. One without extensions passes on
+   * nothing.
+   */
   private Future<Topology> probeAll(List<PeerId> live, long timeoutMillis, List<PeerId> replicas) {
     return Future.all(live.stream()
             .map(peer -> request(peer, live, timeoutMillis)

@@ -52,8 +52,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the store in the gossip verticle to other replicas: it finds them, and carries requests in
- * both directions. It also hosts the named readers and tables of this JVM.
+ * Connects the store in the gossip verticle to other replicas: it finds them, and carries requests
+ * in both directions. It also hosts the named readers and tables of this JVM.
  */
 public final class HistoryVerticle extends VerticleBase {
   private static final long TIMEOUT_MILLIS = 10_000;

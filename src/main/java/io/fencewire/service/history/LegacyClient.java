@@ -109,7 +109,9 @@ final class LegacyClient {
             .compose(frame -> AsyncSteps.decode(() -> LegacyCodec.decodeList(frame))));
   }
 
-  /** Joins the ranges that are too many. A pull finds the holes; dropping them would hide batches. */
+  /**
+   * Joins the ranges that are too many. A pull finds the holes; dropping them would hide batches.
+   */
   private static List<LogRange> limit(List<LogRange> ranges) {
     if (ranges.size() <= SyncMessage.RANGES_MAX) {
       return ranges;
@@ -176,7 +178,9 @@ final class LegacyClient {
             : AsyncSteps.decode(() -> LegacyCodec.decodeBatch(frame)).compose(consumer)));
   }
 
-  /** Runs one exchange on a stream of its own. A node without the service has nothing of the topic. */
+  /**
+   * Runs one exchange on a stream of its own. A node without the service has nothing of the topic.
+   */
   private <T> Future<T> exchange(
       PeerId peer,
       Service service,

@@ -20,7 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The history protocol of the second release: frames with a length prefix, on one stream per topic. */
+/**
+ * The history protocol of the second release: frames with a length prefix, on one stream per topic.
+ */
 final class LegacyCodec {
   /** Reset code: too many streams are open. */
   static final int BUSY = 1;
@@ -45,7 +47,7 @@ final class LegacyCodec {
   /** What a released node asks. */
   sealed interface Query {}
 
-  /** Asks for a list that covers the newest this many messages; 0 for all. */
+  /** Requests a list that covers the given number of newest messages; 0 for all. */
   record ListQuery(long newest) implements Query {}
 
   /** Asks for batches. */

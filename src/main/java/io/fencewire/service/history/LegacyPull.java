@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One pull from a released node. That node knows no byte limit and sends in any order, so it is asked
- * for as many batches as are expected to fit.
+ * One pull from a released node. That node knows no byte limit and sends in any order, so it is
+ * asked for as many batches as are expected to fit.
  */
 final class LegacyPull {
   /** A batch size to assume at first. */

@@ -60,7 +60,7 @@ final class LegacyReplay {
     pullBytes = Math.min(PULL_BYTES, 1 + BUFFER_BYTES / 2 / Math.max(1, authors.size()));
   }
 
-  /** The logs of a page. If {@code newest} is positive, each is cut to its last this many batches. */
+  /** The logs of a page. A positive {@code newest} cuts each to that many of its last batches. */
   static List<LogListing> listing(CatalogPage page, long newest) {
     List<LogListing> logs = new ArrayList<>();
     int room = LegacyCodec.RANGES_MAX;

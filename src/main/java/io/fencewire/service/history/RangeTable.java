@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Ranges of numbers by key. Past its limit it drops the lowest range of the key that is unchanged longest. */
+/**
+ * Ranges of numbers by key. Past its limit it drops the lowest range of the key that is unchanged
+ * longest.
+ */
 final class RangeTable<K> {
   private final int rangesMax;
   private final Map<K, RangeSet> byKey = new LinkedHashMap<>();

@@ -224,7 +224,10 @@ final class ReaderRegistry implements ReaderOffsets {
     return store;
   }
 
-  /** The hold of a running reader on its name. It may outlive the node, and go on with its next start. */
+  /**
+   * The hold of a running reader on its name. It may outlive the node, and go on with its next
+   * start.
+   */
   private static final class Lease implements Bookmark, Shareable {
     private final Key key;
     private final Lock lock;

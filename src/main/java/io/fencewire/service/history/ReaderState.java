@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named reader's offsets, start and gaps in one generation. All but the offsets are encoded for its
- * state file.
+ * A named reader's offsets, start and gaps in one generation. All but the offsets are encoded for
+ * its state file.
  */
 final class ReaderState {
   private static final String HEAD = "fwcursor";

@@ -106,7 +106,9 @@ final class ReaderStore {
     return store;
   }
 
-  /** Opens the reader of this offset file. Offsets from before its last seek are ignored. Blocks. */
+  /**
+   * Opens the reader of this offset file. Offsets from before its last seek are ignored. Blocks.
+   */
   static ReaderStore load(StorageDirectory disk, String fileName, long origin, FailureLog failures)
       throws IOException, WireException {
     OffsetFile file = new OffsetFile(disk, fileName);
@@ -245,7 +247,10 @@ final class ReaderStore {
     return isAdded;
   }
 
-  /** Adds the messages of a late batch that were in a gap. Returns the index at which it has stopped. */
+  /**
+   * Adds the messages of a late batch that were in a gap. Returns the index at which it has
+   * stopped.
+   */
   synchronized int add(AddLate late) {
     Batch batch = late.batch();
     LogId log = batch.log();
@@ -266,7 +271,9 @@ final class ReaderStore {
     return batch.count();
   }
 
-  /** Starts a new generation. The wall time orders it after a seek that this JVM has not heard of. */
+  /**
+   * Starts a new generation. The wall time orders it after a seek that this JVM has not heard of.
+   */
   synchronized void seek(@Nullable ReaderStart start, List<Position> starts, long wallMillis) {
     long generation = Math.max(state.generation() + 1, wallMillis);
     merge(ReaderProgress.startingAt(topic, name, generation, start, starts), wallMillis);

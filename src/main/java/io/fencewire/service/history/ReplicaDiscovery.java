@@ -71,7 +71,7 @@ public final class ReplicaDiscovery {
     /** Asks the network. The result is false after a refusal or timeout. */
     void search(Service service, int odds, Consumer<Boolean> result);
 
-    /** Tells the network that this node is a replica. */
+    /** Announces to the network that this node is a replica. */
     void announce();
 
     /** Reports a replica. */

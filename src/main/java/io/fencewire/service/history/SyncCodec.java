@@ -54,7 +54,7 @@ final class SyncCodec {
   private static final int CAUSE_MAX = 256;
   private static final int REPLY_RANGES_MAX = 65_536;
 
-  /** Leaves room to add a clock reading. */
+  /** Low enough that adding a clock reading can't overflow. */
   static final long NUMBER_MAX = Long.MAX_VALUE / 2;
 
   private SyncCodec() {}

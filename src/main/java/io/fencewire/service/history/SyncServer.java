@@ -41,7 +41,10 @@ final class SyncServer {
     this.random = random;
   }
 
-  /** Never fails: a missing bus address would reach the peer as NO_HANDLER, which means a released node. */
+  /**
+   * Never fails: a missing bus address would reach the peer as NO_HANDLER, which means a released
+   * node.
+   */
   Future<Buffer> handle(PeerRequest request) {
     Asked asked = new Asked(
         request.from(), TOPIC, request.call(), Bytes.wrap(request.body().getBytes()));

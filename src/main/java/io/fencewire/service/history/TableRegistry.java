@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
 final class TableRegistry implements TableService {
-  /** The pause after a background save: this, and a second for this many bytes. */
+  /** The pause after a background save: this, plus a second per {@link #SAVE_BYTES_PER_SECOND}. */
   private static final long SAVE_PAUSE_SECONDS = 10;
 
   private static final long SAVE_BYTES_PER_SECOND = 64 * 1024;
@@ -52,7 +52,8 @@ final class TableRegistry implements TableService {
   /**
    * Creates an empty registry.
    *
-   * @param onTopic told when a topic gets its first table or loses its last; on any thread, in order
+   * @param onTopic told when a topic gets its first table or loses its last; on any thread, in
+   *     order
    */
   TableRegistry(
       Vertx vertx,
@@ -166,7 +167,9 @@ final class TableRegistry implements TableService {
     return save(topic, name, holder).onComplete(saved -> remove(new Key(topic, name), holder));
   }
 
-  /** Saves the changed tables, one at a time. After a crash, the journal may lack their messages. */
+  /**
+   * Saves the changed tables, one at a time. After a crash, the journal may lack their messages.
+   */
   synchronized void everySecond(long journalBytes) {
     TableStore files = store;
     JournalTime now = new JournalTime(++seconds, journalBytes);

@@ -69,7 +69,10 @@ final class TableStore {
     return ours.isEmpty() ? null : new Saved(ours, null);
   }
 
-  /** Takes the snapshot under the lock, so that an older one never follows a newer one. Returns its size. */
+  /**
+   * Takes the snapshot under the lock, so that an older one never follows a newer one. Returns its
+   * size.
+   */
   synchronized int save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
     byte[] content = TableFile.encode(snapshot.get(), network.id());
     disk.replace(fileName(topic, name), content);

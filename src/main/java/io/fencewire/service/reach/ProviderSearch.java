@@ -45,7 +45,10 @@ final class ProviderSearch {
 
   /** The effects of a search. None calls back synchronously. */
   interface Port {
-    /** Asks a neighbour whether it provides the service; {@link #answered} or {@link #failed} follows. */
+    /**
+     * Asks a neighbour whether it provides the service; {@link #answered} or {@link #failed}
+     * follows.
+     */
     void ask(PeerId neighbour);
 
     /** Has a neighbour publish the query; {@link #published} or {@link #refused} follows. */

@@ -56,7 +56,9 @@ final class RouteLookup {
 
   /** The effects of a lookup. None calls back synchronously. */
   interface Port {
-    /** Asks a neighbour whether it is connected to the peer; {@link RouteLookup#answered} follows. */
+    /**
+     * Asks a neighbour whether it is connected to the peer; {@link RouteLookup#answered} follows.
+     */
     void ask(PeerId neighbour);
 
     /** Has a neighbour query the network; {@link RouteLookup#recordReceived} may follow. */

@@ -50,8 +50,8 @@ final class ActiveSegments {
         item.offset = segment.putBatch(item.batch, item.time, item.order);
       } else {
         ByteWriter out = new ByteWriter(item.size());
-        SegmentSummary.encodeNote(item.name, item.note, out);
-        segment.put(SegmentWriter.NOTE, item.time, out.size(), body -> body.put(out.toArray()));
+        SegmentSummary.encodeMetadata(item.name, item.value, out);
+        segment.put(SegmentWriter.METADATA, item.time, out.size(), body -> body.put(out.toArray()));
       }
       unsynced.add(item);
     }
@@ -107,7 +107,7 @@ final class ActiveSegments {
   void expire() throws IOException {
     rollOld();
     store.tidy();
-    if (store.notesBlockExpiry()) {
+    if (store.metadataBlocksExpiry()) {
       roll(open(SegmentKind.WANTED));
     }
   }
@@ -139,8 +139,8 @@ final class ActiveSegments {
     empty.add(info);
     segment.putPreamble(kind, store.context.network().id(), now);
     if (kind.equals(SegmentKind.WANTED)) {
-      for (Map.Entry<String, Bytes> note : store.notes().entrySet()) {
-        file.put(new QueuedRecord(now, note.getKey(), note.getValue()));
+      for (Map.Entry<String, Bytes> entry : store.metadata().entrySet()) {
+        file.put(new QueuedRecord(now, entry.getKey(), entry.getValue()));
       }
     }
     fsync(file);

@@ -119,7 +119,7 @@ final class BatchIndex {
     Batch batch = record.batch;
     if (batch == null) {
       entries.summary.addTime(record.time);
-      entries.summary.notes.put(record.name, record.note);
+      entries.summary.metadata.put(record.name, record.value);
       return;
     }
     IndexEntry entry = record.entry();
@@ -342,7 +342,7 @@ final class BatchIndex {
   }
 
   /** The segment with the current metadata records. It stays until there is a newer one. */
-  synchronized @Nullable SegmentInfo lastNotes() {
+  synchronized @Nullable SegmentInfo metadataSegment() {
     return segments.descendingMap().values().stream()
         .filter(one -> one.kind.equals(SegmentKind.WANTED))
         .findFirst()

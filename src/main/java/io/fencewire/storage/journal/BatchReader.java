@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads batches through the index, and removes those that have expired or are damaged. It blocks. */
+/**
+ * Reads batches through the index, and removes those that have expired or are damaged. It blocks.
+ */
 final class BatchReader {
   /** How many index entries are read at a time. */
   private static final int ENTRIES_MAX = 512;

@@ -106,7 +106,9 @@ public interface BatchStore {
   /** A batch's number, the number after its last message, and an order key. */
   record BatchMark(long number, long nextMessage, long order) {}
 
-  /** The batch with this message, with the highest order key of the log up to it; null if absent. */
+  /**
+   * The batch with this message, with the highest order key of the log up to it; null if absent.
+   */
   @Nullable
   BatchMark find(MessageId message) throws IOException;
 

@@ -49,7 +49,9 @@ final class DirectoryRepair {
     }
   }
 
-  /** Segments named with a locale's digits began at 1 with each start, so time gives their order. */
+  /**
+   * Segments named with a locale's digits began at 1 with each start, so time gives their order.
+   */
   private static void renumber(StorageDirectory disk, List<Found> all) throws IOException {
     long highest = 0;
     for (Found one : all) {

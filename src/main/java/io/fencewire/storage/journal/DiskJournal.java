@@ -194,9 +194,9 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   /** Stores a metadata record, replacing the last one of its name. An empty one deletes it. */
-  public void note(String name, Bytes note) {
-    store.note(name, note);
-    writer.add(new QueuedRecord(now(), name, note));
+  public void putMetadata(String name, Bytes value) {
+    store.putMetadata(name, value);
+    writer.add(new QueuedRecord(now(), name, value));
   }
 
   /** Runs this, on another thread, when all is on disk that was added so far, or can't be. */
@@ -372,11 +372,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   /** The metadata records whose names have this prefix. */
-  public Map<String, Bytes> notes(String prefix) {
+  public Map<String, Bytes> metadata(String prefix) {
     Map<String, Bytes> some = new LinkedHashMap<>();
-    store.notes().forEach((name, note) -> {
+    store.metadata().forEach((name, value) -> {
       if (name.startsWith(prefix)) {
-        some.put(name.substring(prefix.length()), note);
+        some.put(name.substring(prefix.length()), value);
       }
     });
     return some;

@@ -33,7 +33,10 @@ final class EvictionPolicy {
     this.options = options;
   }
 
-  /** The next segment to evict while a retention class is too large with these extra bytes; null if none. */
+  /**
+   * The next segment to evict while a retention class is too large with these extra bytes; null if
+   * none.
+   */
   @Nullable
   SegmentInfo surplus(Map<RetentionClass, Long> extraBytes) {
     ToLongFunction<RetentionClass> size =
@@ -107,13 +110,13 @@ final class EvictionPolicy {
   /** Live segments are evicted in the order of their numbers, whatever the clock did. */
   private @Nullable SegmentInfo oldest(
       RetentionClass retentionClass, List<SegmentInfo> except, boolean fetchedFirst) {
-    SegmentInfo notes = index.lastNotes();
+    SegmentInfo metadataSegment = index.metadataSegment();
     SegmentInfo live = null;
     SegmentInfo fetched = null;
     for (SegmentInfo one : index.segments()) {
       if (one.kind.retentionClass() != retentionClass
           || one.isOpen()
-          || one.equals(notes)
+          || one.equals(metadataSegment)
           || except.contains(one)) {
         continue;
       }

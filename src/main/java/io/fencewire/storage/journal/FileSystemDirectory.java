@@ -32,8 +32,9 @@ final class FileSystemDirectory implements StorageDirectory {
   private static final String LOCK = "lock";
 
   /**
-   * Prefix of a system property for each locked directory. Closing a second channel to the lock file
-   * would release the POSIX lock of the whole process, so none may be opened, by any class loader.
+   * Prefix of a system property for each locked directory. Closing a second channel to the lock
+   * file would release the POSIX lock of the whole process, so none may be opened, by any class
+   * loader.
    */
   private static final String IN_USE = "fencewire.folder-in-use.";
 

@@ -208,7 +208,9 @@ public final class OffsetFile implements Closeable {
     return !isFsynced && !isClosed;
   }
 
-  /** Fsyncs the offsets. After a failure the system may have dropped pages, so all are rewritten. */
+  /**
+   * Fsyncs the offsets. After a failure the system may have dropped pages, so all are rewritten.
+   */
   public void fsync() throws IOException {
     synchronized (forcing) {
       try {

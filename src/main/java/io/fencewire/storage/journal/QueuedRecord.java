@@ -12,7 +12,7 @@ final class QueuedRecord {
   final @Nullable Batch batch;
   final long order;
   final String name;
-  final Bytes note;
+  final Bytes value;
 
   /** Fetched and copied batches have their own part of the queue. */
   final boolean isBackfill;
@@ -31,22 +31,22 @@ final class QueuedRecord {
     this.batch = stored.batch();
     this.order = stored.order();
     this.name = "";
-    this.note = Bytes.EMPTY;
+    this.value = Bytes.EMPTY;
     this.isBackfill = isBackfill;
   }
 
-  QueuedRecord(long time, String name, Bytes note) {
+  QueuedRecord(long time, String name, Bytes value) {
     this.kind = SegmentKind.WANTED;
     this.time = time;
     this.batch = null;
     this.order = 0;
     this.name = name;
-    this.note = note;
+    this.value = value;
     this.isBackfill = false;
   }
 
   int size() {
-    return batch == null ? name.length() + note.size() : batch.size();
+    return batch == null ? name.length() + value.size() : batch.size();
   }
 
   /** The most that a batch takes in a segment, with its order key. */

@@ -38,7 +38,9 @@ final class RetentionPolicy {
     this.startMillis = wallMillis.getAsLong();
   }
 
-  /** Examines the segments found at the start, oldest first. True if the clock hides a whole class. */
+  /**
+   * Examines the segments found at the start, oldest first. True if the clock hides a whole class.
+   */
   boolean start(Collection<SegmentInfo> segments) {
     Map<SegmentKind, Long> ends = new HashMap<>();
     long begun = EARLIEST_MILLIS;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rewrites the segments that don't fit the retention rules, before the journal opens. Afterwards each
- * rule has segments of its own. A crash leaves some batches twice, and the next start goes on.
+ * Rewrites the segments that don't fit the retention rules, before the journal opens. Afterwards
+ * each rule has segments of its own. A crash leaves some batches twice, and the next start goes on.
  */
 final class SegmentSplitter {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSplitter.class);
@@ -38,7 +38,9 @@ final class SegmentSplitter {
     this.options = store.options;
   }
 
-  /** Numbers are the order of eviction. So all later segments get new ones too, the newest first. */
+  /**
+   * Numbers are the order of eviction. So all later segments get new ones too, the newest first.
+   */
   void run() throws IOException {
     if (options.rules().retentionClasses().isEmpty()) {
       return;
@@ -109,12 +111,12 @@ final class SegmentSplitter {
             parts.remove(retentionClass);
             part.close();
           }
-        } else if (reader.kind() == SegmentWriter.NOTE
+        } else if (reader.kind() == SegmentWriter.METADATA
             && segment.kind.retentionClass() == RetentionClass.WANTED) {
           ByteReader in = reader.body();
-          byte[] body = in.array(in.remaining(), "note");
+          byte[] body = in.array(in.remaining(), "metadata");
           part(RetentionClass.WANTED, segment, reader)
-              .put(SegmentWriter.NOTE, reader.time(), body.length, out -> out.put(body));
+              .put(SegmentWriter.METADATA, reader.time(), body.length, out -> out.put(body));
         }
       }
       for (SegmentWriter part : parts.values()) {
@@ -142,9 +144,10 @@ final class SegmentSplitter {
           info.kind, Objects.requireNonNullElse(reader.network(), Bytes.EMPTY), source.from);
       // An empty metadata record dates it like its source. Else overlapping times would look like a
       // wrong clock.
-      ByteWriter note = new ByteWriter(Long.BYTES);
-      SegmentSummary.encodeNote("", Bytes.EMPTY, note);
-      part.put(SegmentWriter.NOTE, source.from, note.size(), out -> out.put(note.toArray()));
+      ByteWriter encoded = new ByteWriter(Long.BYTES);
+      SegmentSummary.encodeMetadata("", Bytes.EMPTY, encoded);
+      part.put(
+          SegmentWriter.METADATA, source.from, encoded.size(), out -> out.put(encoded.toArray()));
     }
     return part;
   }

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the files and the index in step: loads, indexes and deletes segments. Locks are taken in this
- * order: {@link #fileLock}, the writer, the index, the state file.
+ * Keeps the files and the index in step: loads, indexes and deletes segments. Locks are taken in
+ * this order: {@link #fileLock}, the writer, the index, the state file.
  */
 final class SegmentStore {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
@@ -32,9 +32,9 @@ final class SegmentStore {
    * The limit of metadata records; the newest are retained. Each segment begins with all of them,
    * so they must fit.
    */
-  private static final int NOTES_MAX = 10_000;
+  private static final int METADATA_MAX = 10_000;
 
-  private static final int BYTES_FOR_NOTE = 8 * 1024;
+  private static final int BYTES_PER_METADATA_RECORD = 8 * 1024;
 
   /** How many indexes stay in memory because their files have failed. */
   private static final int CACHED_MAX = 2;
@@ -52,7 +52,7 @@ final class SegmentStore {
   final EvictionPolicy eviction;
 
   // Guarded by the index.
-  private final Map<String, Bytes> notes;
+  private final Map<String, Bytes> metadata;
   private final Set<SegmentInfo> toDelete = new LinkedHashSet<>();
   private long damaged;
 
@@ -67,8 +67,10 @@ final class SegmentStore {
     this.context = context;
     retention = new RetentionPolicy(options, context.wallMillis(), context.nanoTime());
     failures = new FailureLog(disk.toString(), context.nanoTime());
-    notes = new BoundedMap<>(
-        (int) Math.min(NOTES_MAX, options.keepBytes(RetentionClass.WANTED) / BYTES_FOR_NOTE), true);
+    metadata = new BoundedMap<>(
+        (int) Math.min(
+            METADATA_MAX, options.keepBytes(RetentionClass.WANTED) / BYTES_PER_METADATA_RECORD),
+        true);
     DirectoryRepair.run(disk);
     state = new StateFile(disk, context.random(), failures);
     index = new BatchIndex(context.self(), state::raiseFloor);
@@ -131,15 +133,18 @@ final class SegmentStore {
     SegmentSummary summary = examine(segment);
     segment.damaged = summary.damaged;
     segment.isTorn = summary.damaged > 0;
-    if (summary.logs.isEmpty() && summary.notes.isEmpty() && summary.foreign == 0) {
+    if (summary.logs.isEmpty() && summary.metadata.isEmpty() && summary.foreign == 0) {
       toDelete.add(segment);
     } else {
-      notes.putAll(summary.notes); // each file begins with all that held then
+      metadata.putAll(summary.metadata); // each file begins with all that held then
       index.load(segment, summary, authors);
     }
   }
 
-  /** A killed process may have left records in the page cache alone. They are about to count as durable. */
+  /**
+   * A killed process may have left records in the page cache alone. They are about to count as
+   * durable.
+   */
   private void fsync(SegmentInfo segment) {
     try (StorageDirectory.Output file = disk.update(segment.name())) {
       file.fsync();
@@ -196,8 +201,8 @@ final class SegmentStore {
         } else if (batch != null) {
           summary.foreign++;
           summary.addTime(reader.time());
-        } else if (reader.kind() == SegmentWriter.NOTE) {
-          addNote(reader, summary);
+        } else if (reader.kind() == SegmentWriter.METADATA) {
+          addMetadata(reader, summary);
         }
         summary.isFetchedOthers |= reader.kind() == SegmentWriter.FETCHED_OTHERS;
       }
@@ -209,9 +214,9 @@ final class SegmentStore {
     return entries;
   }
 
-  private static void addNote(SegmentReader reader, SegmentSummary summary) {
+  private static void addMetadata(SegmentReader reader, SegmentSummary summary) {
     try {
-      summary.decodeNote(reader.body());
+      summary.decodeMetadata(reader.body());
       summary.addTime(reader.time());
     } catch (WireException later) {
       // a later version wrote it
@@ -342,11 +347,13 @@ final class SegmentStore {
     }
   }
 
-  /** Deletes expired segments, then the oldest of the retention class that has more than its share. */
+  /**
+   * Deletes expired segments, then the oldest of the retention class that has more than its share.
+   */
   void tidy() {
     synchronized (index) {
       for (SegmentInfo one : expired()) {
-        if (!one.equals(index.lastNotes())) {
+        if (!one.equals(index.metadataSegment())) {
           remove(one, Removal.DISCARDED);
         }
       }
@@ -354,7 +361,9 @@ final class SegmentStore {
     evict(Map.of());
   }
 
-  /** On a nearly full volume, index files count too. Else it could fill before anything is evicted. */
+  /**
+   * On a nearly full volume, index files count too. Else it could fill before anything is evicted.
+   */
   void evictIfFreeBelow(long bytes) {
     if (disk.freeBytes() < bytes) {
       Map<SegmentInfo, Long> sizes = new LinkedHashMap<>();
@@ -440,24 +449,24 @@ final class SegmentStore {
   // Metadata records.
 
   /** Whether expired messages stay on disk only for the metadata records in their segment. */
-  boolean notesBlockExpiry() {
+  boolean metadataBlocksExpiry() {
     synchronized (index) {
-      SegmentInfo last = index.lastNotes();
+      SegmentInfo last = index.metadataSegment();
       return last != null && last.hasMessages() && expired().contains(last);
     }
   }
 
   /** The last metadata record of each name. */
-  Map<String, Bytes> notes() {
+  Map<String, Bytes> metadata() {
     synchronized (index) {
-      notes.values().removeIf(note -> note.size() == 0);
-      return new LinkedHashMap<>(notes);
+      metadata.values().removeIf(value -> value.size() == 0);
+      return new LinkedHashMap<>(metadata);
     }
   }
 
-  void note(String name, Bytes note) {
+  void putMetadata(String name, Bytes value) {
     synchronized (index) {
-      notes.put(name, note);
+      metadata.put(name, value);
     }
   }
 }

@@ -19,7 +19,7 @@ final class SegmentSummary {
   record LogExtents(LogId log, String topic, long time, List<BatchExtent> extents) {}
 
   final List<LogExtents> logs = new ArrayList<>();
-  final Map<String, Bytes> notes = new LinkedHashMap<>();
+  final Map<String, Bytes> metadata = new LinkedHashMap<>();
   int syncMarker;
   long bytes;
   long from = Long.MAX_VALUE;
@@ -36,8 +36,8 @@ final class SegmentSummary {
 
   void encode(ByteWriter out) {
     out.u32(Integer.toUnsignedLong(syncMarker)).u64(bytes).u64(from).u64(to).u64(newestBatch);
-    out.u64(foreign).u64(damaged).u8(isFetchedOthers ? 1 : 0).u32(notes.size());
-    notes.forEach((name, note) -> encodeNote(name, note, out));
+    out.u64(foreign).u64(damaged).u8(isFetchedOthers ? 1 : 0).u32(metadata.size());
+    metadata.forEach((name, value) -> encodeMetadata(name, value, out));
     out.u32(logs.size());
     for (LogExtents one : logs) {
       out.bytes(one.log.author().toBytes()).u64(one.log.run());
@@ -64,7 +64,7 @@ final class SegmentSummary {
     summary.damaged = in.u64("damaged bytes");
     summary.isFetchedOthers = in.flag("row");
     for (int left = in.room(in.u32("metadata records"), 6, "metadata records"); left > 0; left--) {
-      summary.decodeNote(in);
+      summary.decodeMetadata(in);
     }
     int slot = 0;
     for (int left = in.room(in.u32("logs"), PeerId.SIZE, "logs"); left > 0; left--) {
@@ -101,14 +101,14 @@ final class SegmentSummary {
     return summary;
   }
 
-  static void encodeNote(String name, Bytes note, ByteWriter out) {
+  static void encodeMetadata(String name, Bytes value, ByteWriter out) {
     byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
-    out.u16(utf8.length).bytes(utf8).u32(note.size()).bytes(note);
+    out.u16(utf8.length).bytes(utf8).u32(value.size()).bytes(value);
   }
 
-  void decodeNote(ByteReader in) throws WireException {
+  void decodeMetadata(ByteReader in) throws WireException {
     byte[] name = in.array(in.u16("metadata name length"), "metadata name");
-    Bytes note = in.bytes(in.u32("metadata length"), "metadata");
-    notes.put(new String(name, StandardCharsets.UTF_8), note);
+    Bytes value = in.bytes(in.u32("metadata length"), "metadata");
+    metadata.put(new String(name, StandardCharsets.UTF_8), value);
   }
 }

@@ -18,7 +18,7 @@ final class SegmentWriter implements Closeable {
   static final int BATCH = 1;
 
   /** A metadata record: the length of its name, the name, and the value. */
-  static final int NOTE = 2;
+  static final int METADATA = 2;
 
   /** A record with the id of the network to which the batches of the file belong. */
   static final int NETWORK = 3;
@@ -141,7 +141,9 @@ final class SegmentWriter implements Closeable {
     }
   }
 
-  /** Writes a batch, and its order key unless a reader can derive it. Returns the batch's offset. */
+  /**
+   * Writes a batch, and its order key unless a reader can derive it. Returns the batch's offset.
+   */
   long putBatch(Batch batch, long time, long order) throws IOException {
     if (order != keys.next(batch.topic(), time)) {
       put(ORDER, time, Long.BYTES, body -> body.putLong(order));

@@ -40,7 +40,7 @@ final class TopicPurger {
     for (SegmentInfo one : affected) {
       try {
         long others = otherBatches(one);
-        if (others == 0 && !one.equals(store.index.lastNotes())) {
+        if (others == 0 && !one.equals(store.index.metadataSegment())) {
           store.remove(one, BatchIndex.Removal.LOST);
         } else {
           toCopy.put(one, others);

@@ -452,7 +452,7 @@ final class AckClient {
           LogRange.NUMBER_MAX + 1);
       if (ack.isFinal()) {
         copy.declined.addAll(absent);
-      } else if (isReceipt) { // only a directory fetches what gossip no longer has
+      } else if (isReceipt) { // only a node with a directory fetches what gossip no longer has
         copy.declined.addAll(absent.minus(
             reply.kind() == StoreKind.FOLDER
                 ? store.messages(log.id)

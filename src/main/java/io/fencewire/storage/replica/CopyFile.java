@@ -13,7 +13,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The file {@code copies.state}: what other nodes have acknowledged. docs/FORMATS.md has its layout. */
+/**
+ * The file {@code copies.state}: what other nodes have acknowledged. docs/FORMATS.md has its
+ * layout.
+ */
 public final class CopyFile {
   /** Its name in the directory. */
   public static final String NAME = "copies.state";

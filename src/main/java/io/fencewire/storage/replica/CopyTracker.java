@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which own messages other nodes have. {@link AckClient} asks their {@link AckServer}s, {@link
- * CopyLedger} keeps the answers, and {@link CopyWaitQueue} completes publishes and flushes.
+ * Knows which own messages other nodes have. {@link AckClient} asks their {@link AckServer}s,
+ * {@link CopyLedger} keeps the answers, and {@link CopyWaitQueue} completes publishes and flushes.
  */
 public final class CopyTracker {
   private final PeerId self;
@@ -40,7 +40,9 @@ public final class CopyTracker {
     return client.diagnose(quorum, logs);
   }
 
-  /** Takes over the own logs of the directory, and the content of {@link CopyFile} if there is one. */
+  /**
+   * Takes over the own logs of the directory, and the content of {@link CopyFile} if there is one.
+   */
   public void open(byte @Nullable [] file) {
     List<OwnLogCopies> saved = List.of();
     try {

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class CopyWaitQueue {
   private static final int FLUSHES_MAX = 4_096;
 
-  /** A replica that was not asked before has this long to acknowledge a message that counts as lost. */
+  /**
+   * A replica that was not asked before has this long to acknowledge a message that counts as lost.
+   */
   private static final long LOST_MILLIS = 3_000;
 
   private final TaskScheduler clock;

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The cursor over a named reader's gaps: it delivers each of their batches once, if it turns up. */
+/**
+ * The cursor over a named reader's gaps: it delivers each of their batches once, if it turns up.
+ */
 final class LateCursor extends StoreCursor {
   private final Map<LogId, RangeSet> missing = new HashMap<>();
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the disk reads of all subscribers, one at a time, and keeps the results for a moment. This many
- * readers of one topic read each batch once, and don't fill the worker pool.
+ * Runs the disk reads of all subscribers, one at a time, and keeps the results for a moment. Thus
+ * many readers of one topic read each batch once, and don't fill the worker pool.
  */
 final class ReadCache {
   private static final int BYTES_MAX = 8 * 1024 * 1024;

@@ -22,7 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the offsets at which {@code From.last}, {@code From.after} and a seek to a message start. */
+/**
+ * Finds the offsets at which {@code From.last}, {@code From.after} and a seek to a message start.
+ */
 final class ReplayStart {
   private static final long RETRY_MILLIS = 500;
 
@@ -63,7 +65,9 @@ final class ReplayStart {
     return new Position(log.id, log.highest + 1, Math.max(1, log.nextMessage));
   }
 
-  /** Finds the offsets after a message in the arrival order. A read error is reported and retried. */
+  /**
+   * Finds the offsets after a message in the arrival order. A read error is reported and retried.
+   */
   static void after(
       CursorContext node,
       TopicIndex topic,
@@ -164,7 +168,9 @@ final class ReplayStart {
     return last;
   }
 
-  /** In doubt a batch is delivered: once a run has something left, so have its author's later runs. */
+  /**
+   * In doubt a batch is delivered: once a run has something left, so have its author's later runs.
+   */
   private static List<Position> offsets(
       LocalStore store, TopicIndex topic, MessageId id, ArrivalCut cut) {
     List<Position> starts = new ArrayList<>();

@@ -16,7 +16,7 @@ final class ReplicaSet {
   /** Replicas without a connection that are remembered. */
   private static final int FAR_MAX = 64;
 
-  /** This many of them take part in a round. The others wait for the rotation. */
+  /** The limit of replicas in one round. The others wait for the rotation. */
   static final int PARTNERS_MAX = 16;
 
   // Listed ranges in the index: of one replica at least and at most, and of all.
@@ -203,7 +203,9 @@ final class ReplicaSet {
     return replica;
   }
 
-  /** Another store answers at a replica's address. What the old one listed keeps its grace period. */
+  /**
+   * Another store answers at a replica's address. What the old one listed keeps its grace period.
+   */
   void retireListings(ReplicaState replica) {
     ReplicaState old = new ReplicaState(replica.address, replica.score, clock);
     old.up();

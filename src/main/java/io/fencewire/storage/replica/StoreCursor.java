@@ -160,7 +160,9 @@ abstract class StoreCursor {
     }
   }
 
-  /** Keeps a fetched batch if it continues what the cursor has. The store may have no space for it. */
+  /**
+   * Keeps a fetched batch if it continues what the cursor has. The store may have no space for it.
+   */
   void offer(LogIndex log, StoredBatch stored) {
     changed(log);
     long number = stored.batch().number();

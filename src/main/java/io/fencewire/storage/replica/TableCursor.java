@@ -207,8 +207,9 @@ final class TableCursor extends StoreCursor {
   }
 
   /**
-   * What only stale tables cover makes this one incomplete. "Caught up" does not wait for it: they may
-   * stay stale for ever. Returns whether to poll the log, since grace periods end without an event.
+   * What only stale tables cover makes this one incomplete. "Caught up" does not wait for it: they
+   * may stay stale for ever. Returns whether to poll the log, since grace periods end without an
+   * event.
    */
   private boolean noteUnserved(LogIndex log) {
     unserved.remove(log.id);
@@ -294,7 +295,9 @@ final class TableCursor extends StoreCursor {
     return isServed(listing) ? tableRanges(log, listing, except, max) : List.of();
   }
 
-  /** What a replica's table covers beyond these batches, that no log has and it was not asked for. */
+  /**
+   * What a replica's table covers beyond these batches, that no log has and it was not asked for.
+   */
   private List<LogRange> tableRanges(
       LogIndex log, LogIndex.Listing listing, RangeSet except, int max) {
     if (!name.equals(listing.table())
@@ -359,7 +362,10 @@ final class TableCursor extends StoreCursor {
     }
   }
 
-  /** A replica's table has refused a pull. That holds for the listing that was asked, not for a later one. */
+  /**
+   * A replica's table has refused a pull. That holds for the listing that was asked, not for a
+   * later one.
+   */
   void markNotServed(LogIndex log, LogIndex.Listing refused) {
     for (LogIndex.Listing one : List.copyOf(log.listings)) {
       if (one.replica() == refused.replica()
@@ -390,8 +396,8 @@ final class TableCursor extends StoreCursor {
   }
 
   /**
-   * A full catalog entry hides the holes in its last range, each time it is sent. They are asked for
-   * once per revision. Returns false if this absent range is no such hole.
+   * A full catalog entry hides the holes in its last range, each time it is sent. They are asked
+   * for once per revision. Returns false if this absent range is no such hole.
    */
   boolean rememberHole(LogIndex log, LogIndex.Listing listing, LogRange absent) {
     boolean isHidden = listing.ranges().all().size() >= SyncMessage.RANGES_MAX

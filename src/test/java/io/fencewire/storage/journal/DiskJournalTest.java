@@ -378,19 +378,19 @@ class DiskJournalTest {
   void notesAreThereAfterARestart() throws Exception {
     for (int i = 0; i < 3; i++) {
       try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
-        journal.note("reader a", Bytes.wrap(new byte[] {(byte) i}));
-        journal.note("gone", Bytes.wrap(new byte[] {1}));
+        journal.putMetadata("reader a", Bytes.wrap(new byte[] {(byte) i}));
+        journal.putMetadata("gone", Bytes.wrap(new byte[] {1}));
         for (int k = 0; k < 1_000; k++) { // several files
           add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
         }
         settle(journal);
-        journal.note("gone", Bytes.EMPTY);
+        journal.putMetadata("gone", Bytes.EMPTY);
       }
       try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
-        assertThat(journal.notes("reader ")).containsOnlyKeys("a");
-        assertThat(Objects.requireNonNull(journal.notes("reader ").get("a")).toArray())
+        assertThat(journal.metadata("reader ")).containsOnlyKeys("a");
+        assertThat(Objects.requireNonNull(journal.metadata("reader ").get("a")).toArray())
             .containsExactly(i);
-        assertThat(journal.notes("")).doesNotContainKey("gone");
+        assertThat(journal.metadata("")).doesNotContainKey("gone");
       }
     }
   }
@@ -400,14 +400,14 @@ class DiskJournalTest {
   void notesLeaveRoomForMessages() throws Exception {
     try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
       for (int i = 0; i < 20_000; i++) {
-        journal.note("used " + i, Bytes.wrap(new byte[8]));
+        journal.putMetadata("used " + i, Bytes.wrap(new byte[8]));
       }
       settle(journal);
       for (int k = 0; k < 500; k++) {
         add(journal, next("prices", 1, 1_000), RetentionClass.WANTED);
       }
       settle(journal);
-      assertThat(journal.notes("used ")).hasSizeLessThan(1_000).containsKey("19999");
+      assertThat(journal.metadata("used ")).hasSizeLessThan(1_000).containsKey("19999");
     }
     try (DiskJournal journal = open(OPTIONS.keeping(1 << 20))) {
       assertThat(read(journal, "prices")).hasSize(500);
@@ -442,7 +442,7 @@ class DiskJournalTest {
   @Test
   void anIdleJournalDeletesExpiredMessagesAndKeepsItsNotes() throws Exception {
     try (DiskJournal journal = open(keepFor(Duration.ofSeconds(1)))) {
-      journal.note("note", Bytes.wrap(new byte[1]));
+      journal.putMetadata("note", Bytes.wrap(new byte[1]));
       add(journal, next("prices", 1, 100), RetentionClass.WANTED);
       settle(journal);
       String segment = disk.names().get(0);
@@ -451,7 +451,7 @@ class DiskJournalTest {
     }
     try (DiskJournal journal = open(OPTIONS)) {
       assertThat(read(journal, "prices")).isEmpty();
-      assertThat(journal.notes("")).containsOnlyKeys("note");
+      assertThat(journal.metadata("")).containsOnlyKeys("note");
     }
   }
 

@@ -109,7 +109,7 @@ class RetentionRulesTest {
   /** Topic 1 has 100 live and 20 fetched batches, among 2,000 of topic 2. */
   private static StoreFixture mixed() throws IOException {
     StoreFixture store = new StoreFixture(32 * MIB);
-    store.journal.note("used", Bytes.wrap(new byte[] {1}));
+    store.journal.putMetadata("used", Bytes.wrap(new byte[] {1}));
     for (int i = 1; i <= 100; i++) {
       store.live(2, i, i, i <= 50 ? RetentionClass.OTHERS : RetentionClass.WANTED);
       store.live(4, 20L * i - 19, 20L * i, RetentionClass.WANTED);
@@ -124,7 +124,7 @@ class RetentionRulesTest {
     assertThat(store.numbers(2)).isEqualTo(range(1, 100));
     assertThat(store.numbers(3)).isEqualTo(range(1, 20));
     assertThat(store.numbers(6)).isEqualTo(range(1, 20));
-    assertThat(store.journal.notes("used")).hasSize(1);
+    assertThat(store.journal.metadata("used")).hasSize(1);
     assertThat(store.journal.bytes(RetentionClass.WANTED)).isLessThan(1_000);
   }
 

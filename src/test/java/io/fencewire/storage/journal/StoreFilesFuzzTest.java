@@ -83,7 +83,7 @@ class StoreFilesFuzzTest {
 
   private static StoreFixture written() throws IOException {
     StoreFixture store = new StoreFixture(1 << 20);
-    store.journal.note("note", Bytes.wrap(new byte[1]));
+    store.journal.putMetadata("note", Bytes.wrap(new byte[1]));
     store.live(1, 1, 2, RetentionClass.WANTED);
     store.live(1, 4, 4, RetentionClass.WANTED);
     store.journal.raiseFloor(log(2), 5);
