@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;
@@ -111,7 +112,8 @@ public final class Latest<T> {
   private boolean isServed;
   private boolean isServedOnlyWhole;
   private boolean hasDeniedPull; // that peer asks again only after a new listing
-  private long auditTimer = -1;
+  private final SingleTimer auditTimer;
+  private boolean isAuditPaused;
   private long auditPauseMillis = AUDIT_PAUSE_MILLIS;
   private boolean isLoaded;
   private boolean isChanged;
@@ -119,7 +121,7 @@ public final class Latest<T> {
   private boolean hasLoggedStale;
   private long sinceSaved;
   private boolean isArmed;
-  private long timer = -1;
+  private final SingleTimer timer;
   private volatile boolean over;
 
   /**
@@ -141,6 +143,8 @@ public final class Latest<T> {
       LongSupplier wallMillis) {
     this.bus = bus;
     this.context = context;
+    this.auditTimer = new SingleTimer(context.owner());
+    this.timer = new SingleTimer(context.owner());
 
     this.topic = topic;
     this.name = name;
@@ -425,7 +429,7 @@ public final class Latest<T> {
     if (!hasCaughtUp || running == null || over) {
       return;
     }
-    if (auditFeed == null && (!rebuilds.isEmpty() || (auditTimer < 0 && isStale()))) {
+    if (auditFeed == null && (!rebuilds.isEmpty() || (!isAuditPaused && isStale()))) {
       audit();
     }
     if (takeListingChange()) {
@@ -483,15 +487,13 @@ public final class Latest<T> {
     hasLoggedStale = stale > 0;
     auditPauseMillis =
         stale == 0 ? AUDIT_PAUSE_MILLIS : Math.min(2 * auditPauseMillis, TIMER_MILLIS_MAX);
-    context.owner().cancelTimer(auditTimer);
-    auditTimer = context
-        .owner()
-        .setTimer(
-            auditPauseMillis,
-            due -> inTurn(() -> {
-              auditTimer = -1;
-              settle();
-            }));
+    isAuditPaused = true;
+    auditTimer.arm(
+        auditPauseMillis,
+        () -> inTurn(() -> {
+          isAuditPaused = false;
+          settle();
+        }));
     if (!callers.isEmpty()) {
       rebuilds.removeAll(callers);
       Future<Void> result = save()
@@ -508,8 +510,8 @@ public final class Latest<T> {
   }
 
   private void endAuditPause() {
-    context.owner().cancelTimer(auditTimer);
-    auditTimer = -1;
+    auditTimer.disarm();
+    isAuditPaused = false;
     auditPauseMillis = AUDIT_PAUSE_MILLIS;
   }
 
@@ -527,15 +529,13 @@ public final class Latest<T> {
     }
     isArmed = true;
     long millis = Math.max(1, Math.min(CLOCK_POLL_MILLIS, next - now));
-    timer = context
-        .owner()
-        .setTimer(
-            millis,
-            due -> inTurn(() -> {
-              isArmed = false;
-              update(epoch.get(), replica::wake);
-              settle();
-            }));
+    timer.arm(
+        millis,
+        () -> inTurn(() -> {
+          isArmed = false;
+          update(epoch.get(), replica::wake);
+          settle();
+        }));
   }
 
   private void notifyListeners(Collection<String> changed) {
@@ -659,7 +659,7 @@ public final class Latest<T> {
   public Future<Void> close() {
     hook.remove();
     bus.run(context, () -> {
-      context.owner().cancelTimer(timer);
+      timer.disarm();
       endAuditPause();
       stopFeeds(TableSubscription::stop);
     });

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Ended;
@@ -45,12 +46,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
 
   private static final long OPEN_MILLIS = 10_000;
 
-  private static final long NO_TIMER = -1;
-
   /** Chunks up to this size share a buffer. */
   private static final int SMALL = 1_024;
 
-  private final Vertx vertx;
   private final NodeBus bus;
   private final Context context;
   private final LongSupplier nanoTime;
@@ -64,7 +62,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private @Nullable ConnectionToken token;
   private long stream;
   private @Nullable PeerException over;
-  private long openTimer = NO_TIMER;
+  private final SingleTimer openTimer;
   private boolean answered;
   private boolean forgotten;
   private @Nullable Handler<Throwable> exceptionHandler;
@@ -101,7 +99,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       String topic,
       LongSupplier nanoTime,
       AtomicLong spare) {
-    this.vertx = vertx;
+    this.openTimer = new SingleTimer(vertx);
     this.bus = bus;
     this.nanoTime = nanoTime;
     this.number = RuntimeEnvironment.of(vertx).random().nextLong();
@@ -183,9 +181,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   /** Starts the open timeout. The peer grants credit as soon as it knows that this end exists. */
   private void endUnlessAnswered(String operation) {
     if (!answered && !forgotten) {
-      openTimer = vertx.setTimer(
+      openTimer.arm(
           OPEN_MILLIS,
-          late -> inTurn(() -> {
+          () -> inTurn(() -> {
             if (!answered) {
               end(
                   Failure.TIMEOUT,
@@ -199,7 +197,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private void answered() {
     if (!answered) {
       answered = true;
-      vertx.cancelTimer(openTimer); // it would keep us until it fires
+      openTimer.disarm(); // it would keep us until it fires
     }
   }
 
