@@ -94,7 +94,7 @@ final class FileSystemDirectory implements StorageDirectory {
 
   private static IOException inUse() {
     return new IOException(
-        "it is locked by another running node; each node needs its own directory");
+        "it is locked by another node; each node needs its own directory");
   }
 
   private FileChannel channel(String name, OpenOption... options) throws IOException {
