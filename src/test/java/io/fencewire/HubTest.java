@@ -153,7 +153,7 @@ class HubTest {
     assertThat(till.keys()).hasSize(102).contains("old", "4001").doesNotContain("sku-7");
     assertThat(till.isComplete()).isTrue();
     assertThat(log.lines())
-        .anyMatch(line -> line.contains("no JSON object with a key in the field 'sku'"));
+        .anyMatch(line -> line.contains("not a JSON object with a key in the field 'sku'"));
     JsonObject latest = JsonObject.of(
         "do", "latest", "topic", "prices", "table", "", "key", "sku", "removed", "deleted", "most",
         200);

@@ -71,7 +71,7 @@ public final class ConfiguredTable extends VerticleBase {
     if (++unknownKeys == nextWarning) {
       nextWarning *= 10;
       LOG.warn(
-          "gossip.latest: table '{}' of '{}' got a message that is no JSON object with a key in the"
+          "gossip.latest: table '{}' of '{}' got a message that is not a JSON object with a key in the"
               + " field '{}' ({} so far). It keeps them all, within gossip.tables",
           name,
           topic,
