@@ -107,7 +107,7 @@ public final class NodeBus {
       members = Collections.unmodifiableSet(
           new TreeSet<>(VertxInternals.clusterManager(vertx).getNodes()));
     } catch (IllegalStateException thisOneIsLeaving) {
-      return members; // as they were: nobody else has gone for that
+      return members; // the last known ones: only this JVM is leaving
     }
     return members;
   }

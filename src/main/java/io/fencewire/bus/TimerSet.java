@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The one-shot timers of a verticle: at most one armed per key, its Vert.x id kept with the key and
- * cancelled by that id. A handler is never called after its key was disarmed or armed anew.
+ * cancelled by that id. A handler is never called after its key was disarmed or re-armed.
  *
  * @param <K> what a timer belongs to, for example a connection token
  */

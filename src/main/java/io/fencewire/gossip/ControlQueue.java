@@ -49,14 +49,14 @@ final class ControlQueue {
   private long count;
 
   /** Announces this log immediately. */
-  void tell(LogState log, long now) {
+  void announce(LogState log, long now) {
     unannounced.add(log);
     urgent = true;
     announceAt = now;
   }
 
   /** Announces this log when it is idle, or after the announcement interval. */
-  void tellLater(LogState log, long now) {
+  void announceLater(LogState log, long now) {
     if (unannounced.isEmpty()) {
       unannouncedSince = now;
     }

@@ -69,7 +69,7 @@ final class GossipEngine {
   static final long RECENT_NANOS = 10_000_000_000L;
 
   /** A log is announced again after this idle time, after twice that, four times and so on. */
-  private static final long TOLD_AGAIN_NANOS = 4_000_000_000L;
+  private static final long ANNOUNCE_AGAIN_NANOS = 4_000_000_000L;
 
   /** For how many servers the time of the last snapshot is kept. */
   private static final int SERVERS_MAX = 64;
@@ -229,7 +229,7 @@ final class GossipEngine {
     if (link.isPlain()) {
       link.wantsUnheard(); // it can't ask
     } else {
-      link.tell(logs.held(), now);
+      link.announce(logs.held(), now);
     }
     replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
   }
@@ -255,8 +255,8 @@ final class GossipEngine {
   void reconciled(ServerId server, List<Holding> holdings, long now) {
     Set<ConnectionToken> listed = new LinkedHashSet<>();
     long before = Objects.requireNonNullElse(listedAt.put(server, now), now);
-    List<LogState> toldAgain = logs.held()
-        .filter(log -> isToldAgain(before - log.activeAt(), now - log.activeAt()))
+    List<LogState> announcedAgain = logs.held()
+        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()))
         .toList();
     for (Holding holding : holdings) {
       if (!holding.lease().equals(Lease.NONE)) {
@@ -264,7 +264,7 @@ final class GossipEngine {
         prepared(holding.connection(), holding.lease());
         GossipLink link = Objects.requireNonNull(peers.get(holding.connection().token()));
         link.align(holding.traffic(), now);
-        toldAgain.forEach(log -> link.tellAgain(log, now));
+        announcedAgain.forEach(log -> link.announceAgain(log, now));
         if (holding.isLive()) {
           promoted(holding.connection().token(), now);
         }
@@ -276,9 +276,9 @@ final class GossipEngine {
   }
 
   /** The last batch of a log, or its announcement, may be lost: no later batch reveals that. */
-  private static boolean isToldAgain(long restBefore, long rest) {
-    return Long.numberOfLeadingZeros(Math.max(0, restBefore) / TOLD_AGAIN_NANOS)
-        != Long.numberOfLeadingZeros(rest / TOLD_AGAIN_NANOS);
+  private static boolean isAnnouncedAgain(long restBefore, long rest) {
+    return Long.numberOfLeadingZeros(Math.max(0, restBefore) / ANNOUNCE_AGAIN_NANOS)
+        != Long.numberOfLeadingZeros(rest / ANNOUNCE_AGAIN_NANOS);
   }
 
   /** Another gossip instance of this node has joined. */
@@ -321,7 +321,7 @@ final class GossipEngine {
       counters.add(GossipCounter.REFUSED);
       long position = what.position();
       if (position < 0) {
-        link.refusedWord(position, what.isForGood(), now);
+        link.refusedControl(position, what.isForGood(), now);
       } else {
         link.refused(what.size(), cache.at(position), what.isForGood(), now);
       }
@@ -398,7 +398,7 @@ final class GossipEngine {
         log.source().brought(link, now);
       }
       if (batch.number() > log.seen() + 1) {
-        repair.suspect(link, batch.log(), begins ? 0 : RepairScheduler.PATIENCE_NANOS, now);
+        repair.suspect(link, batch.log(), begins ? 0 : RepairScheduler.PUSH_TIMEOUT_NANOS, now);
       }
     }
 
@@ -425,7 +425,7 @@ final class GossipEngine {
     }
     if (lacks || log == null || log.settled() < log.seen()) {
       boolean comes = log != null && log.source().link() != null;
-      repair.suspect(link, range.log(), comes ? RepairScheduler.PATIENCE_NANOS : 0, now);
+      repair.suspect(link, range.log(), comes ? RepairScheduler.PUSH_TIMEOUT_NANOS : 0, now);
     }
   }
 
@@ -445,7 +445,7 @@ final class GossipEngine {
   }
 
   private boolean isThere(@Nullable LogState log, LogId id, long number) {
-    return (log != null && log.isSettled(number)) || validation.isJudged(id, number);
+    return (log != null && log.isSettled(number)) || validation.isValidating(id, number);
   }
 
   /** See {@link RepairScheduler.Missing#offset}. */
@@ -475,7 +475,7 @@ final class GossipEngine {
     }
 
     @Override
-    public boolean isJudged(LogId id, long from) {
+    public boolean isValidating(LogId id, long from) {
       return validation.firstValidating(id, from) != null;
     }
 
@@ -502,10 +502,10 @@ final class GossipEngine {
 
     /** The messages of node lookups are independent of each other, so the timeout is short. */
     @Override
-    public long patience(LogId id) {
+    public long lossTimeout(LogId id) {
       LogState log = logs.get(id);
       boolean isOfNodes = log != null && log.topic().startsWith(TopicMessage.OF_NODES);
-      return isOfNodes ? RepairScheduler.PATIENCE_NANOS : RepairScheduler.LOST_NANOS;
+      return isOfNodes ? RepairScheduler.PUSH_TIMEOUT_NANOS : RepairScheduler.LOST_NANOS;
     }
 
     @Override
@@ -549,7 +549,7 @@ final class GossipEngine {
     public boolean isPending(LogId id, long number) {
       LogState log = logs.get(id);
       return (log == null || !log.isSettled(number))
-          && (repair.isSearching(id) || validation.isJudged(id, number));
+          && (repair.isSearching(id) || validation.isValidating(id, number));
     }
 
     @Override

@@ -22,16 +22,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one other gossip: that of a peer, by one generation of its connection, or another
- * instance of this node, by the bus. It reads the journal at its own pace, and decides of each batch
- * whether the other end is sent it or told of it. Nothing is queued here.
+ * The link to one other gossip instance: a peer's, over one generation of its connection, or
+ * another one of this node, over the bus. It reads the cache at its own position, and decides for
+ * each batch whether to push or announce it. No batch is copied into a queue.
  */
 final class GossipLink {
-  /** The other end is told how much was taken in whenever it is this much more. */
+  /** Consumed bytes are reported to the other end in steps of this size. */
   static final int TOLD_MIN = 8 * 1024;
 
-  /** Bytes of one link that may wait for their signature and their validator. */
-  static final int JUDGING_MAX = 256 * 1024;
+  /** Bytes of one link that may wait for validation; beyond that it gets backpressure. */
+  static final int VALIDATING_MAX = 256 * 1024;
 
   /** A batch longer than this is announced first, where it is not known yet whether it is wanted. */
   static final int TRIAL_MAX = 16 * 1024;
@@ -39,32 +39,32 @@ final class GossipLink {
   /** Requested batches that are queued, and that are looked up in a turn. The rest waits. */
   static final int WANTED_MAX = 1_024;
 
-  /** How much more than {@link SendWindow#BYTES_MAX} may be on its way for light logs. */
+  /** How far light logs may exceed {@link SendWindow#BYTES_MAX}. */
   private static final int AHEAD_BYTES = 64 * 1024;
 
   private static final int OVERTAKEN_MAX = 4_096;
 
   /**
-   * Logs whose ways are remembered; the oldest goes, and has to find its way again if it is in use.
+   * Logs whose state is kept. The oldest is evicted, and starts with a trial if it is used again.
    */
-  private static final int TERMS_MAX = 16_384;
+  private static final int LOG_STATES_MAX = 16_384;
 
   private final @Nullable PeerConnection connection;
   private final @Nullable RoleInstance instance;
   private final GossipPort port;
-  private final BatchCache journal;
-  private final GossipCounters tally;
-  private final Map<LogId, PeerLogState> terms = new BoundedMap<>(TERMS_MAX);
+  private final BatchCache cache;
+  private final GossipCounters counters;
+  private final Map<LogId, PeerLogState> logStates = new BoundedMap<>(LOG_STATES_MAX);
   private final SendWindow window = new SendWindow();
-  private final ControlQueue words = new ControlQueue();
+  private final ControlQueue control = new ControlQueue();
   private Lease lease = Lease.NONE;
   private boolean live;
 
-  // Where it began to read the journal, and how far it has read.
+  // The first and the current read position in the cache.
   private long begunAt;
   private long cursor;
 
-  // How far the journal was searched for light logs, beyond the cursor; and what was sent of it.
+  // How far the cache was searched for light logs, beyond the cursor; and what was sent of it.
   private long ahead;
   private final TreeSet<Long> overtaken = new TreeSet<>();
 
@@ -72,38 +72,39 @@ final class GossipLink {
       new TreeMap<>(); // by position: the oldest first
   private int looked;
 
-  // For each log, the rest of its latest request that had no room in `wanted`.
-  private final Map<LogState, LogRange> deferred = new BoundedMap<>(TERMS_MAX);
+  // For each log, the rest of its latest request that did not fit into `wanted`.
+  private final Map<LogState, LogRange> deferred = new BoundedMap<>(LOG_STATES_MAX);
 
-  // What the other end has brought, in bytes.
+  // Bytes received from the other end.
   private long brought;
   private long told;
-  private long judging;
+  private long validatingBytes;
   private long heardAt;
   private long liveAt;
   private long repairedAt;
 
   /** The link to a peer. */
-  GossipLink(PeerConnection connection, GossipPort port, BatchCache journal, GossipCounters tally) {
-    this(connection, null, port, journal, tally);
+  GossipLink(
+      PeerConnection connection, GossipPort port, BatchCache cache, GossipCounters counters) {
+    this(connection, null, port, cache, counters);
   }
 
   /** The link to another instance of this node. */
-  GossipLink(RoleInstance instance, GossipPort port, BatchCache journal, GossipCounters tally) {
-    this(null, instance, port, journal, tally);
+  GossipLink(RoleInstance instance, GossipPort port, BatchCache cache, GossipCounters counters) {
+    this(null, instance, port, cache, counters);
   }
 
   private GossipLink(
       @Nullable PeerConnection connection,
       @Nullable RoleInstance instance,
       GossipPort port,
-      BatchCache journal,
-      GossipCounters tally) {
+      BatchCache cache,
+      GossipCounters counters) {
     this.connection = connection;
     this.instance = instance;
     this.port = port;
-    this.journal = journal;
-    this.tally = tally;
+    this.cache = cache;
+    this.counters = counters;
   }
 
   // Who is at the other end.
@@ -119,7 +120,7 @@ final class GossipLink {
     return connection == null ? null : connection.peer();
   }
 
-  /** Whether it is another instance of this node, whose judgement is ours. */
+  /** Whether it is another instance of this node, whose validation we trust. */
   boolean isOurs() {
     return instance != null;
   }
@@ -136,7 +137,7 @@ final class GossipLink {
         Objects.requireNonNullElse(peer(), self), instance == null ? "" : instance.jvm());
   }
 
-  /** Whether the other end knows transactions and solutions alone. */
+  /** Whether the other end knows only transactions and solutions. */
   boolean isPlain() {
     return connection != null && !connection.traits().hasExtensions();
   }
@@ -146,7 +147,7 @@ final class GossipLink {
     return new Target(Objects.requireNonNull(token()), lease);
   }
 
-  /** Under another lease the server counts anew. */
+  /** Under a new lease the server's byte count restarts. */
   void renew(Lease other) {
     if (!lease.equals(other)) {
       lease = other;
@@ -158,7 +159,7 @@ final class GossipLink {
     return live;
   }
 
-  /** It may be written to from now on; it reads the journal from here on. */
+  /** Makes the link live; it reads the cache from this position. */
   void begin(long position, long now) {
     heardAt = now;
     liveAt = now;
@@ -173,65 +174,65 @@ final class GossipLink {
     live = false;
     wanted.clear(); // an entry remembers the links that have sent it, and must not keep all this
     deferred.clear();
-    terms.clear();
+    logStates.clear();
   }
 
-  // What the other end has said.
+  // Input from the other end.
 
-  private PeerLogState terms(LogId log) {
-    return terms.computeIfAbsent(log, PeerLogState::new);
+  private PeerLogState stateOf(LogId log) {
+    return logStates.computeIfAbsent(log, PeerLogState::new);
   }
 
   /** The other end has these, and announces them from now on. */
   void has(LogRange range) {
-    terms(range.log()).has(range.from(), range.to());
+    stateOf(range.log()).has(range.from(), range.to());
   }
 
   private boolean isKnownThere(LogRange range) {
-    PeerLogState known = terms.get(range.log());
+    PeerLogState known = logStates.get(range.log());
     return known != null && known.has(range.from()) && known.has(range.to());
   }
 
-  /** It has brought this batch. */
+  /** It has sent this batch. */
   void brought(LogId log, long number) {
-    terms(log).brought(number);
+    stateOf(log).brought(number);
   }
 
   /** The last batch of a log that it may have; 0 if there is none. */
   long mayHaveTo(LogId log) {
-    PeerLogState known = terms.get(log);
+    PeerLogState known = logStates.get(log);
     return known == null ? 0 : known.mayHaveTo();
   }
 
   /** The first batches from this one on that are missing here and that it may have; or null. */
   @Nullable
   LogRange offers(LogId log, long from, RepairScheduler.Missing missing) {
-    PeerLogState known = terms.get(log);
+    PeerLogState known = logStates.get(log);
     return known == null ? null : known.offers(from, missing);
   }
 
-  /** It does not have these, whatever it said. */
+  /** It does not have these, whatever it announced. */
   void lacks(LogRange range, RepairScheduler.Missing missing) {
-    terms(range.log()).lacks(range.from(), range.to(), missing);
+    stateOf(range.log()).lacks(range.from(), range.to(), missing);
   }
 
   /** It gets this log from another node. */
   void stop(LogId log) {
-    terms(log).stop();
+    stateOf(log).stop();
   }
 
   /** Whether it may have no other node that sends it this log. */
   boolean isFedByUs(LogState log) {
-    return way(log) != PeerLogState.Way.ANNOUNCE;
+    return mode(log) != PeerLogState.Mode.ANNOUNCE;
   }
 
-  private PeerLogState.Way way(LogState log) {
-    return terms(log.id()).way(log.isHeld() && log.heldSince() < begunAt);
+  private PeerLogState.Mode mode(LogState log) {
+    return stateOf(log.id()).mode(log.isHeld() && log.heldSince() < begunAt);
   }
 
-  /** It asks for batches, and perhaps for all that follow. */
+  /** It requests batches, and perhaps all that follow. */
   void wants(LogRange range, @Nullable LogState log, boolean follow, long now) {
-    terms(range.log()).asks(range.from(), range.to(), follow);
+    stateOf(range.log()).asks(range.from(), range.to(), follow);
     if (log != null) {
       enqueue(log, range, now);
     }
@@ -244,7 +245,7 @@ final class GossipLink {
         deferred.put(log, new LogRange(range.log(), next.number(), range.to()));
         return;
       }
-      if (!window.isFlying(next.position(), now)) {
+      if (!window.isInFlight(next.position(), now)) {
         wanted.put(next.position(), next);
       }
       next = log.heldFrom(next.number() + 1);
@@ -260,22 +261,22 @@ final class GossipLink {
     return wanted.pollFirstEntry();
   }
 
-  /** It is to be asked to stop; answers whether it was not asked yet. */
+  /** Records a stop request to it; returns whether it is the first. */
   boolean asksToStop(LogId log) {
-    return terms(log).asksToStop();
+    return stateOf(log).asksToStop();
   }
 
   /** We have asked it for this log again. */
   void resumed(LogId log) {
-    terms(log).resumed();
+    stateOf(log).resumed();
   }
 
-  /** This many more of its bytes are being judged; fewer, if negative. */
-  void judging(long bytes) {
-    judging += bytes;
+  /** Adjusts the number of its bytes that are being validated. */
+  void addValidating(long bytes) {
+    validatingBytes += bytes;
   }
 
-  /** It has said something. */
+  /** It has sent a message. */
   void heard(long now) {
     heardAt = now;
   }
@@ -285,7 +286,7 @@ final class GossipLink {
     return liveAt;
   }
 
-  /** It has brought a batch that it was asked for. */
+  /** It has sent a requested batch. */
   void repaired(long now) {
     repairedAt = now;
   }
@@ -295,30 +296,30 @@ final class GossipLink {
     return repairedAt;
   }
 
-  /** When it last said something. */
+  /** When it last sent a message. */
   long heardAt() {
     return heardAt;
   }
 
-  /** It has brought so many bytes, in all. */
+  /** Sets the total bytes received from it. */
   void brought(long bytes) {
     brought = Math.max(brought, bytes);
   }
 
-  /** It has brought so many bytes more. */
+  /** Adds to the bytes received from it. */
   void broughtMore(int bytes) {
     brought += bytes;
   }
 
-  // What has become of what it was sent.
+  // Flow control.
 
-  /** How many bytes, in all, have left for the other end. */
+  /** Updates the total bytes written to the other end. */
   void arrived(long bytes) {
-    // An instance that has taken us for gone counts anew.
+    // An instance that has timed us out restarts its count.
     window.arrived(isOurs() ? bytes : Math.max(window.arrived(), bytes));
   }
 
-  /** What a server says that it has counted for us. */
+  /** Adopts the server's byte counts. */
   void align(Traffic counted, long now) {
     brought = counted.brought(); // whatever of it has not come will not come
     told = 0;
@@ -326,10 +327,10 @@ final class GossipLink {
   }
 
   /**
-   * The server could not write a batch. If there was no room it comes again, behind what is new.
+   * The server could not write a batch. If its queue was full, the batch is retried after new ones.
    *
-   * @param entry the batch, if the journal still has it
-   * @param forGood whether this peer can't be given it at all; then it is kept for another
+   * @param entry the batch, if it is still cached
+   * @param forGood whether this peer can never get it; then it is kept for another
    */
   void refused(int size, @Nullable CachedBatch entry, boolean forGood, long now) {
     window.refused(size);
@@ -344,69 +345,69 @@ final class GossipLink {
     }
   }
 
-  /** The server could not write the word of this name. */
-  void refusedWord(long name, boolean forGood, long now) {
+  /** The server could not write the control message with this id. */
+  void refusedControl(long name, boolean forGood, long now) {
     if (!forGood) {
       window.block(now);
-      words.refused(name);
+      control.refused(name);
     }
   }
 
-  // What it is told.
+  // Announcements.
 
-  /** The other end is told at once what there is of these logs. */
-  void tell(Stream<LogState> logs, long now) {
-    logs.forEach(log -> words.tell(log, now));
+  /** Announces these logs immediately. */
+  void announce(Stream<LogState> logs, long now) {
+    logs.forEach(log -> control.announce(log, now));
   }
 
-  /** Words of ours may have been lost: the other end is told of this log again. */
-  void tellAgain(LogState log, long now) {
+  /** Announces this log again: control messages may have been lost. */
+  void announceAgain(LogState log, long now) {
     if (!isPlain()) {
-      terms(log.id()).resumed();
-      words.tellLater(log, now);
+      stateOf(log.id()).resumed();
+      control.announceLater(log, now);
     }
   }
 
-  /** Writes a message that belongs to no place in the journal. */
+  /** Sends a control message. */
   void hand(WireMessage message) {
-    port.send(this, message, words.name(message));
+    port.send(this, message, control.name(message));
   }
 
-  // What it is sent.
+  // Sending batches.
 
-  /** It gets what was published before it came and no peer has got yet. */
+  /** Queues what was published before it connected and was sent to no peer yet. */
   void wantsUnheard() {
-    CachedBatch entry = journal.from(0);
+    CachedBatch entry = cache.from(0);
     while (entry != null && entry.position() < cursor) {
       if (!entry.isHandedOver()
           && entry.use().isForPlainPeers()
           && !entry.items().isEmpty()) {
         wanted.put(entry.position(), entry);
       }
-      entry = journal.from(entry.position() + 1);
+      entry = cache.from(entry.position() + 1);
     }
   }
 
-  /** Whether it has not read the journal up to this position. */
+  /** Whether it has not read the cache up to this position. */
   boolean isBehind(long position) {
     return cursor < position;
   }
 
-  /** Sends on, first what is new and then what was asked for, as long as there is room. */
+  /** Sends new batches and then requested ones, until the window is full. */
   void turn(long now) {
     looked = 0;
-    if (brought - told >= TOLD_MIN && judging < JUDGING_MAX) {
+    if (brought - told >= TOLD_MIN && validatingBytes < VALIDATING_MAX) {
       told = brought;
-      port.taken(this, brought); // with more to judge than its share, it has to wait
+      port.taken(this, brought); // beyond its validation quota, it gets backpressure
     }
     if (!live || !window.isOpen(now)) {
       return;
     }
-    if (cursor < journal.end() || !wanted.isEmpty() || !deferred.isEmpty()) {
+    if (cursor < cache.end() || !wanted.isEmpty() || !deferred.isEmpty()) {
       send(now);
       looked = 0;
     }
-    words.turn(this::isKnownThere, this::hand, now);
+    control.turn(this::isKnownThere, this::hand, now);
   }
 
   private void send(long now) {
@@ -414,28 +415,28 @@ final class GossipLink {
       window.align(
           window.arrived(), window.arrived(), now); // no server lists what the bus has lost
     }
-    if (ahead >= cursor) { // it was behind: a long batch would leave no room for the others
+    if (ahead >= cursor) { // it was behind: a long batch would fill the window
       lookAhead(now);
     }
     boolean more = true;
     while (more && !window.isFull(0)) {
       boolean news = readOn(now);
       Map.Entry<Long, CachedBatch> asked = nextWanted(now);
-      if (asked != null && journal.at(asked.getKey()) != null) {
+      if (asked != null && cache.at(asked.getKey()) != null) {
         send(asked.getValue(), now);
       }
       more = news || asked != null;
     }
-    if (cursor < journal.end()) {
+    if (cursor < cache.end()) {
       lookAhead(now);
     }
   }
 
-  /** The next batch of the journal: pushed, announced later, or known there. */
+  /** Pushes, announces or skips the next batch of the cache. */
   private boolean readOn(long now) {
-    CachedBatch entry = journal.from(cursor);
+    CachedBatch entry = cache.from(cursor);
     if (entry == null) {
-      cursor = journal.end();
+      cursor = cache.end();
       return false;
     }
     cursor = entry.position() + 1;
@@ -446,21 +447,19 @@ final class GossipLink {
     return true;
   }
 
-  /** An author with much to say must not keep a slow peer from hearing the others. */
+  /** Sends light logs first, so that a busy author can't starve the others at a slow peer. */
   private void lookAhead(long now) {
     while (!overtaken.isEmpty() && overtaken.first() < cursor) {
       overtaken.pollFirst();
     }
     ahead = Math.max(ahead, cursor);
-    while (ahead < journal.end()
-        && !window.isFull(AHEAD_BYTES)
-        && overtaken.size() < OVERTAKEN_MAX) {
-      CachedBatch entry = journal.from(ahead);
+    while (ahead < cache.end() && !window.isFull(AHEAD_BYTES) && overtaken.size() < OVERTAKEN_MAX) {
+      CachedBatch entry = cache.from(ahead);
       if (entry == null) {
         return;
       }
       ahead = entry.position() + 1;
-      if (terms(entry.log().id()).isLight(now)) {
+      if (stateOf(entry.log().id()).isLight(now)) {
         overtaken.add(entry.position());
         pass(entry, now);
       }
@@ -468,8 +467,8 @@ final class GossipLink {
   }
 
   private void pass(CachedBatch entry, long now) {
-    boolean unjudged = entry.use() == CachedBatch.Use.SUBSCRIBERS && !isOurs();
-    if (unjudged || entry.cameFrom(this)) {
+    boolean isUnvalidated = entry.use() == CachedBatch.Use.SUBSCRIBERS && !isOurs();
+    if (isUnvalidated || entry.cameFrom(this)) {
       return;
     }
     if (isPlain()) {
@@ -481,24 +480,24 @@ final class GossipLink {
       return;
     }
     LogState log = entry.log();
-    PeerLogState known = terms(log.id());
+    PeerLogState known = stateOf(log.id());
     if (known.has(entry.number())) {
       return;
     }
     if (log.isAhead(entry.number())) {
-      words.tellLater(log, now);
+      control.announceLater(log, now);
       return;
     }
-    PeerLogState.Way way = way(log);
+    PeerLogState.Mode mode = mode(log);
     boolean ours = log.introducer() == null; // no other node can bring it
-    boolean trial = way == PeerLogState.Way.TRIAL && (ours || entry.batch().size() <= TRIAL_MAX);
-    if (way == PeerLogState.Way.PUSH || trial || known.hasAskedFor(entry.number())) {
+    boolean trial = mode == PeerLogState.Mode.TRIAL && (ours || entry.batch().size() <= TRIAL_MAX);
+    if (mode == PeerLogState.Mode.PUSH || trial || known.hasAskedFor(entry.number())) {
       send(entry, now);
-      words.tellLater(log, now);
-    } else if (way == PeerLogState.Way.TRIAL) {
-      words.tell(log, now);
+      control.announceLater(log, now);
+    } else if (mode == PeerLogState.Mode.TRIAL) {
+      control.announce(log, now);
     } else {
-      words.tellLater(log, now);
+      control.announceLater(log, now);
     }
   }
 
@@ -506,8 +505,8 @@ final class GossipLink {
     wanted.remove(entry.position());
     for (WireMessage message : isPlain() ? entry.items() : List.of(entry.passedOn(now))) {
       int size = Frame.length(message);
-      tally.add(GossipCounter.PUSHED);
-      terms(entry.log().id()).sent(size, now);
+      counters.add(GossipCounter.PUSHED);
+      stateOf(entry.log().id()).sent(size, now);
       port.send(this, message, entry.position());
       window.sent(entry.position(), size, now);
     }
@@ -516,11 +515,11 @@ final class GossipLink {
     }
   }
 
-  /** When it has something to say by itself; null if it has not. */
+  /** When {@link #turn} is due next; null if nothing is scheduled. */
   @Nullable
   Long deadline() {
     Long free = window.blockedUntil();
-    return free == null ? words.deadline() : free;
+    return free == null ? control.deadline() : free;
   }
 
   @Override

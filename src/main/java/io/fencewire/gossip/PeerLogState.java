@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one log at the other end of a link: what it has, has requested and is sent. */
 final class PeerLogState {
   private final LogId log;
-  private @Nullable Way way;
+  private @Nullable Mode mode;
   private boolean stopped; // we have asked it not to send this log
 
   // It has announced these. A range from 1 to 0 is empty.
@@ -31,7 +31,7 @@ final class PeerLogState {
   private @Nullable Budget sent;
 
   /** How the batches of one log travel to the other end. */
-  enum Way {
+  enum Mode {
     /** Pushed, as long as the other end does not object. */
     TRIAL,
     /** Pushed: the other end has asked for it. */
@@ -49,11 +49,11 @@ final class PeerLogState {
    *
    * @param found whether the log existed when the link started. Then it has a source already
    */
-  Way way(boolean found) {
-    if (way == null) {
-      way = found ? Way.ANNOUNCE : Way.TRIAL;
+  Mode mode(boolean found) {
+    if (mode == null) {
+      mode = found ? Mode.ANNOUNCE : Mode.TRIAL;
     }
-    return way;
+    return mode;
   }
 
   // What the other end has.
@@ -110,12 +110,12 @@ final class PeerLogState {
 
   /** It gets this log from another node. */
   void stop() {
-    way = Way.ANNOUNCE;
+    mode = Mode.ANNOUNCE;
   }
 
   /** It asks for batches, and perhaps for all that follow. What is not here yet is sent later. */
   void asks(long from, long to, boolean follow) {
-    way = follow ? Way.PUSH : way;
+    mode = follow ? Mode.PUSH : mode;
     askedFrom = from;
     askedTo = to;
   }

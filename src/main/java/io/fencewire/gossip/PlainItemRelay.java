@@ -57,7 +57,7 @@ final class PlainItemRelay {
       items.alsoFrom(item.key(), link);
     } else {
       items.propose(item.key(), link);
-      link.judging(item.body().size());
+      link.addValidating(item.body().size());
       LogId nobody = new LogId(link.peer() == null ? self : link.peer(), 0);
       Judge question = new Judge(item.topic(), List.of(item.body()), nobody, 1, 0, link.peer());
       port.validate(question, (result, then) -> decide(item, result, then));
@@ -69,7 +69,7 @@ final class PlainItemRelay {
     boolean good = result == ValidationResult.ACCEPT || result == ValidationResult.UNJUDGED;
     boolean fits = !good || publishing.mayRelay(now); // else it may come again, or by another node
     List<GossipLink> holders = items.decided(item.key(), fits ? result : ValidationResult.IGNORE);
-    holders.stream().limit(1).forEach(first -> first.judging(-item.body().size()));
+    holders.stream().limit(1).forEach(first -> first.addValidating(-item.body().size()));
     if (known) {
       counters.add(GossipCounter.DUPLICATES);
     } else if (good && fits) {

@@ -133,7 +133,7 @@ final class PublishPipeline {
           usage.use(topic, now);
           counters.add(GossipCounter.PUBLISHED, batch.count());
           own.take(batch.cost() * (1 + instances), now); // they write in the same name
-          List<GossipLink> senders = items.senders(batch); // before it counts as passed on
+          List<GossipLink> senders = items.senders(batch); // before it counts as forwarded
           cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now);
           links.forEach(link -> link.turn(now));
         }

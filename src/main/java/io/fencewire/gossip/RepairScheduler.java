@@ -16,14 +16,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets what is missing: asks the links that say that they have it, one after the other, and gives up
- * what none has any more. The oldest comes first, a part at a time. If all subscribers are past
- * the oldest, as after a restart of their node, what they need comes before that backlog.
+ * Fetches missing batches: requests them from one link after the other that has announced them, and
+ * gives up what none has any more. The oldest come first, in parts. If all subscribers are past the
+ * oldest, as after a restart of their node, what they need comes before that backlog.
  */
 final class RepairScheduler {
-  /**
-   * Batches asked for at a time, of one log: over a long way no more come in one round trip.
-   */
+  /** Batches of one log per request: at a high RTT this limits the throughput. */
   static final int ASKED_MAX = LogState.WINDOW / 2;
 
   /** The smallest request for a backlog: peers limit the rate of requests. */
@@ -32,16 +30,16 @@ final class RepairScheduler {
   /** Logs with something missing; further ones have to be announced again. */
   static final int LOGS_MAX = 16_384;
 
-  /** How many of them may be logs of which no genuine batch was here: they may be made up. */
+  /** How many of them may be logs without a correctly signed batch: they may be fake. */
   static final int NAMED_MAX = 4_096;
 
-  /** How long a batch that should come by itself is waited for. */
-  static final long PATIENCE_NANOS = 150_000_000L;
+  /** How long to wait for a batch that should be pushed. */
+  static final long PUSH_TIMEOUT_NANOS = 150_000_000L;
 
-  /** How long a link that was asked may say nothing; then the next one is asked. */
+  /** The timeout of a silent link; then the next one is asked. */
   static final long ANSWER_NANOS = 500_000_000L;
 
-  /** What is missing is lost when no link has brought anything for this long. */
+  /** Missing batches are lost when no link has sent any for this long. */
   static final long LOST_NANOS = 5_000_000_000L;
 
   /** The same while a link says that it has it: it may be slow. */
@@ -58,19 +56,19 @@ final class RepairScheduler {
 
   private final Missing missing;
   private final Collection<GossipLink> links;
-  private final GossipCounters tally;
+  private final GossipCounters counters;
   private final Map<LogId, Search> searches = new LinkedHashMap<>();
   private final TreeSet<Search> due = new TreeSet<>(Search::compareTime);
   private final Map<GossipLink, Integer> begun = new HashMap<>();
   private long begunCount;
 
-  RepairScheduler(Missing missing, Collection<GossipLink> links, GossipCounters tally) {
+  RepairScheduler(Missing missing, Collection<GossipLink> links, GossipCounters counters) {
     this.missing = missing;
     this.links = links;
-    this.tally = tally;
+    this.counters = counters;
   }
 
-  /** What the rest of gossip knows, and does. */
+  /** The scheduler's view of the rest of gossip. */
   interface Missing {
     /**
      * The first batches from one number up to another that are neither here nor given up, or null.
@@ -78,8 +76,8 @@ final class RepairScheduler {
     @Nullable
     LogRange of(LogId log, long from, long to);
 
-    /** Whether a batch of this log, from this one on, is being judged. */
-    boolean isJudged(LogId log, long from);
+    /** Whether a batch of this log, from this one on, is being validated. */
+    boolean isValidating(LogId log, long from);
 
     /** The batch to fetch first, if subscribers are past some that are missing; else 1. */
     default long offset(LogId log) {
@@ -89,21 +87,19 @@ final class RepairScheduler {
     /** The highest number that is sure to exist. */
     long seen(LogId log);
 
-    /**
-     * If no link sends this log by itself, this one is to; answers whether it is to be told so.
-     */
+    /** Makes this link the log's source if it has none; returns whether to tell the link. */
     boolean follow(LogId log, GossipLink link, long now);
 
-    /** How long what no link has is waited for: one may come that does. */
-    default long patience(LogId log) {
+    /** How long to wait for batches that no link has: one that has them may connect. */
+    default long lossTimeout(LogId log) {
       return LOST_NANOS;
     }
 
-    /** No link has what is missing; answers how many batches that are. */
+    /** Gives up the missing batches; returns their number. */
     long giveUp(LogId log);
   }
 
-  /** What is done about one log. */
+  /** The repair of one log. */
   private static final class Search {
     private final LogId log;
     private final long number;
@@ -118,48 +114,48 @@ final class RepairScheduler {
     private boolean isRetried;
     private long resumedAt = 1;
     private long progressAt;
-    private long lookAt;
+    private long dueAt;
 
-    private Search(LogId log, long number, GossipLink by, long now, long lookAt) {
+    private Search(LogId log, long number, GossipLink by, long now, long dueAt) {
       this.log = log;
       this.number = number;
       this.begunBy = by;
       this.begunAt = now;
       this.progressAt = now;
-      this.lookAt = lookAt;
+      this.dueAt = dueAt;
     }
 
     private static int compareTime(Search one, Search other) {
-      int order = Long.signum(one.lookAt - other.lookAt);
+      int order = Long.signum(one.dueAt - other.dueAt);
       return order != 0 ? order : Long.compare(one.number, other.number);
     }
   }
 
   /**
-   * By what this link has said, something of this log may be missing; so long it may still come by
-   * itself. Each link has its share of what may be an invention.
+   * This link suggests that batches of this log are missing; they may still be pushed within the
+   * timeout. Each link has a quota of logs that may be fake.
    */
-  void suspect(GossipLink link, LogId log, long patience, long now) {
+  void suspect(GossipLink link, LogId log, long timeout, long now) {
     Search known = searches.get(log);
     if (known != null) {
-      if (known.asked == null && now + patience - known.lookAt < 0) {
-        lookAt(known, now + patience);
+      if (known.asked == null && now + timeout - known.dueAt < 0) {
+        schedule(known, now + timeout);
       }
     } else if (missing.seen(log) > 0
         ? searches.size() < LOGS_MAX
         : searches.size() < NAMED_MAX / 2
             || begun.getOrDefault(link, 0) < NAMED_MAX / Math.max(1, links.size())) {
       begun.merge(link, 1, Integer::sum);
-      Search search = new Search(log, ++begunCount, link, now, now + patience);
-      search.isBacklog = patience == 0 && !link.isOurs() && now - link.liveAt() < BACKLOG_NANOS;
+      Search search = new Search(log, ++begunCount, link, now, now + timeout);
+      search.isBacklog = timeout == 0 && !link.isOurs() && now - link.liveAt() < BACKLOG_NANOS;
       searches.put(log, search);
       due.add(search);
     }
   }
 
-  private void lookAt(Search search, long time) {
+  private void schedule(Search search, long time) {
     due.remove(search);
-    search.lookAt = time;
+    search.dueAt = time;
     due.add(search);
   }
 
@@ -169,7 +165,7 @@ final class RepairScheduler {
     begun.computeIfPresent(search.begunBy, (link, count) -> count == 1 ? null : count - 1);
   }
 
-  /** A batch of this log has come; answers whether this link was asked for it. */
+  /** A batch of this log has arrived; returns whether it was requested from this link. */
   boolean came(GossipLink link, LogId log, long number, long now) {
     Search search = searches.get(log);
     if (search == null || search.asked == null || number > search.askedTo) {
@@ -184,7 +180,7 @@ final class RepairScheduler {
     search.progressAt = now;
     search.tried.remove(link); // a link that was asked in vain is not asked again before the others
     search.asked = all ? null : search.asked;
-    lookAt(search, all ? now : now + ANSWER_NANOS);
+    schedule(search, all ? now : now + ANSWER_NANOS);
     return answers;
   }
 
@@ -194,7 +190,7 @@ final class RepairScheduler {
     Search search = searches.get(range.log());
     if (search != null && search.asked == link) {
       search.asked = null;
-      lookAt(search, now);
+      schedule(search, now);
     }
   }
 
@@ -204,20 +200,20 @@ final class RepairScheduler {
       search.tried.remove(link);
       if (search.asked == link) {
         search.asked = null;
-        lookAt(search, now);
+        schedule(search, now);
       }
     }
   }
 
-  /** Looks after everything whose time has come. */
+  /** Runs all repairs that are due. */
   void wake(long now) {
-    while (!due.isEmpty() && now - due.first().lookAt >= 0) {
-      look(due.first(), now); // which ends it, or puts it off
+    while (!due.isEmpty() && now - due.first().dueAt >= 0) {
+      step(due.first(), now); // which ends it, or puts it off
     }
   }
 
-  /** A link answers in its own order: as long as it says anything, the answer is under way. */
-  private boolean isUnderWay(Search search, long now) {
+  /** A link replies in its own order: as long as it sends anything, the reply is in flight. */
+  private boolean isInFlight(Search search, long now) {
     GossipLink asked = search.asked;
     if (asked != null && search.isBacklog) {
       search.isBacklog =
@@ -249,10 +245,10 @@ final class RepairScheduler {
     }
   }
 
-  private void look(Search search, long now) {
-    if (isUnderWay(search, now)) {
+  private void step(Search search, long now) {
+    if (isInFlight(search, now)) {
       retryBacklog(search, now);
-      lookAt(search, now + ANSWER_NANOS);
+      schedule(search, now + ANSWER_NANOS);
       return;
     }
     LogId log = search.log;
@@ -279,11 +275,11 @@ final class RepairScheduler {
       ask(best, offset > 1 ? backlogShare(oldest) : oldest, search, now);
     } else if (missing.of(log, 1, named) == null) {
       end(search);
-    } else if (now - search.progressAt < (claimed ? SLOW_NANOS : missing.patience(log))) {
+    } else if (now - search.progressAt < (claimed ? SLOW_NANOS : missing.lossTimeout(log))) {
       search.tried.clear();
-      lookAt(search, now + PATIENCE_NANOS); // a link may still come that has it
+      schedule(search, now + PUSH_TIMEOUT_NANOS); // a link may still come that has it
     } else {
-      tally.add(GossipCounter.LOST, missing.giveUp(log));
+      counters.add(GossipCounter.LOST, missing.giveUp(log));
       end(search);
     }
   }
@@ -331,20 +327,20 @@ final class RepairScheduler {
       link.resumed(all.log());
     }
     link.hand(new Want(List.of(new LogRange(all.log(), all.from(), to)), follow));
-    tally.add(GossipCounter.ASKED, to - all.from() + 1);
+    counters.add(GossipCounter.ASKED, to - all.from() + 1);
     search.isBacklog &= to > all.from();
     search.tried.add(link);
     search.asked = link;
     search.askedFrom = all.from();
     search.askedTo = to;
     search.askedAt = now;
-    lookAt(search, now + ANSWER_NANOS);
+    schedule(search, now + ANSWER_NANOS);
   }
 
   /**
-   * Whether more may come of a log that its author has written before another one. What is sure to
-   * exist is waited for until the search for it ends. What a peer merely claims, and what nobody
-   * looks for, is waited for as long as something comes.
+   * Whether more may arrive of an author's earlier log. Batches that are sure to exist are awaited
+   * until their repair ends. Those that a peer merely claims, or that have no repair, are awaited
+   * as long as something arrives.
    */
   boolean isAwaited(LogState earlier, LogState later, long now) {
     long since = later.firstAt() - earlier.activeAt() > 0 ? later.firstAt() : earlier.activeAt();
@@ -355,12 +351,12 @@ final class RepairScheduler {
         && (offset == 1
             || lacksSome
             || links.stream().anyMatch(link -> link.offers(log, offset, missing) != null));
-    return missing.isJudged(log, offset)
+    return missing.isValidating(log, offset)
         || (lacksSome && isSearched)
         || ((lacksSome || isSearched) && now - since < LOST_NANOS);
   }
 
-  /** Whether something of this log is being looked for. */
+  /** Whether this log is being repaired. */
   boolean isSearching(LogId log) {
     return searches.containsKey(log);
   }
@@ -375,14 +371,14 @@ final class RepairScheduler {
     return first;
   }
 
-  /** Whether something has been looked for since that time or longer. */
+  /** Whether some repair has run since that time or longer. */
   boolean hasBegunBy(long time) {
     return !searches.isEmpty() && searches.values().iterator().next().begunAt - time <= 0;
   }
 
-  /** When something is to be looked after next. */
+  /** When the next repair step is due. */
   OptionalLong deadline() {
-    return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().lookAt);
+    return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().dueAt);
   }
 
   int size() {

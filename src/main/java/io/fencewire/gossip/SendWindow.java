@@ -64,7 +64,7 @@ final class SendWindow {
   }
 
   /** Whether this batch is in flight, so that it need not be resent. */
-  boolean isFlying(long position, long now) {
+  boolean isInFlight(long position, long now) {
     Flight flight = inFlight.get(position);
     return flight != null && now - flight.at <= FLIGHT_NANOS;
   }

@@ -82,7 +82,7 @@ final class ValidationPipeline {
     }
     Candidate candidate = new Candidate(batch, new ArrayList<>(List.of(link)));
     candidates.computeIfAbsent(candidate.id(), none -> new ArrayList<>(1)).add(candidate);
-    link.judging(batch.size());
+    link.addValidating(batch.size());
     if (link.isOurs()) {
       validate(candidate, arrivals, now);
     } else {
@@ -178,7 +178,7 @@ final class ValidationPipeline {
   private void withdraw(Candidate candidate) {
     candidates.computeIfPresent(
         candidate.id(), (same, all) -> all.remove(candidate) && all.isEmpty() ? null : all);
-    candidate.first().judging(-candidate.batch.size());
+    candidate.first().addValidating(-candidate.batch.size());
   }
 
   /** Ends the turn: starts signature checks up to the concurrency limit. */
@@ -187,7 +187,7 @@ final class ValidationPipeline {
   }
 
   /** Whether a batch of this log and number is being validated. */
-  boolean isJudged(LogId log, long number) {
+  boolean isValidating(LogId log, long number) {
     return candidates.containsKey(new BatchId(log, number));
   }
 

@@ -84,7 +84,7 @@ final class PeerSelector {
   private long candidateAt;
   private long probedAt;
   private long dialFailures;
-  private long failuresBefore; // when nobody was missing
+  private long failuresBefore; // when no peer was missing
 
   /**
    * Starts with an empty book and no peers.

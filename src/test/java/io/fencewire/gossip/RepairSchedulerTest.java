@@ -29,7 +29,7 @@ class RepairSchedulerTest {
     }
 
     @Override
-    public boolean isJudged(LogId log, long from) {
+    public boolean isValidating(LogId log, long from) {
       return false;
     }
 

@@ -55,7 +55,7 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * A part of what a store has. It is an unsigned hint.
    *
-   * @param store names the folder; without one, it equals the epoch. Never 0
+   * @param store names the directory; without one, it equals the epoch. Never 0
    * @param epoch changes with each start. Never 0
    * @param sequence the number of the store's latest change
    * @param next where the next page starts; 0 if this is the last
@@ -92,9 +92,9 @@ public sealed interface SyncMessage extends BusRecord {
 
   /** What answers. */
   enum StoreKind {
-    /** A node without a folder. */
+    /** A node without a directory. */
     MEMORY,
-    /** A node with a folder. */
+    /** A node with a directory. */
     FOLDER,
     /** A released node. It is polled by topic, and does not list its memory. */
     RELEASED
