@@ -37,7 +37,7 @@ final class PeerSocket implements SocketPort {
   private final SocketEvents events;
   private final TimerSet<PeerSocket> timers;
   private final Context context;
-  private final TlsLayer.@Nullable Ground ground;
+  private final TlsLayer.@Nullable Factory tlsFactory;
   private final Consumer<PeerSocket> gone;
   private @Nullable NetSocket socket;
   private @Nullable TlsLayer tls;
@@ -48,31 +48,31 @@ final class PeerSocket implements SocketPort {
   private long drainTimer;
   private long drainedBytes;
 
-  /** A socket to be; over TLS if there is a ground for that. Once open, it says when it is gone. */
+  /** A socket that is not open yet; plain TCP if {@code tlsFactory} is null. Reports its close. */
   PeerSocket(
       SocketEvents events,
       TimerSet<PeerSocket> timers,
       Context context,
-      TlsLayer.@Nullable Ground ground,
+      TlsLayer.@Nullable Factory tlsFactory,
       Consumer<PeerSocket> gone) {
     this.events = events;
     this.timers = timers;
     this.context = context;
-    this.ground = ground;
+    this.tlsFactory = tlsFactory;
     this.gone = gone;
   }
 
   /** The socket is there; its bytes go to the connection, if it is given to one in this turn. */
   void carry(NetSocket open) {
-    carry(open, ground == null ? null : ground.responder());
+    carry(open, tlsFactory == null ? null : tlsFactory.responder());
   }
 
   /** Opens the socket by a dial. */
   void dial(Supplier<Future<NetSocket>> dial) {
-    if (ground == null) {
+    if (tlsFactory == null) {
       context.runOnContext(owned -> dial(dial, null)); // it may fail at once
     } else {
-      ground
+      tlsFactory
           .initiator()
           .onSuccess(engine -> dial(dial, engine))
           .onFailure(problem ->
@@ -92,8 +92,8 @@ final class PeerSocket implements SocketPort {
     open.exceptionHandler(this::failed);
     open.closeHandler(end -> closed());
     open.handler(this::received);
-    if (ground != null && engine != null) {
-      tls = ground.below(open, engine, this::failed);
+    if (tlsFactory != null && engine != null) {
+      tls = tlsFactory.addTo(open, engine, this::failed);
     }
     if (ended) {
       TlsLayer.cut(open);
@@ -174,10 +174,10 @@ final class PeerSocket implements SocketPort {
   public void refuse() {
     ended = true;
     NetSocket open = Objects.requireNonNull(socket, "only a socket that is open can be refused");
-    if (ground == null) {
+    if (tlsFactory == null) {
       TlsLayer.cut(open);
     } else {
-      ground.refuse(open);
+      tlsFactory.refuse(open);
     }
   }
 

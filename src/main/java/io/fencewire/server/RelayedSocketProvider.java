@@ -32,7 +32,7 @@ final class RelayedSocketProvider implements SocketProvider {
   private Context context;
   private SocketEvents events;
   private TimerSet<RelayedSocket> timers;
-  private TlsLayer.Ground ground;
+  private TlsLayer.Factory tlsFactory;
 
   /** A way that is open, and was not taken yet. */
   private record Way(RelayCircuit passage, SSLEngine engine) {}
@@ -50,21 +50,21 @@ final class RelayedSocketProvider implements SocketProvider {
     return TlsLayer.prepare(
             options.listen(), Transport.TLS, options.times().flush(), identity, loop)
         .map(made -> {
-          ground = Objects.requireNonNull(made, "relayed connections always use TLS");
+          tlsFactory = Objects.requireNonNull(made, "relayed connections always use TLS");
           return ListenAddress.NOWHERE;
         });
   }
 
   /** A peer comes through another one. */
   void accept(RelayCircuit passage, PeerId relay) {
-    RelayedSocket socket = socket(passage, ground.responder());
+    RelayedSocket socket = socket(passage, tlsFactory.responder());
     events.accepted(socket, next(relay));
     socket.begin();
   }
 
   /** There is a way to a peer, through another one; answers the address at which to dial it. */
   Future<ListenAddress> lead(RelayCircuit passage, PeerId relay) {
-    return ground.initiator().map(engine -> {
+    return tlsFactory.initiator().map(engine -> {
       ListenAddress address = next(relay);
       ready.put(address, new Way(passage, engine));
       return address;
@@ -88,8 +88,8 @@ final class RelayedSocketProvider implements SocketProvider {
   }
 
   private RelayedSocket socket(RelayCircuit passage, SSLEngine engine) {
-    RelayedSocket socket =
-        new RelayedSocket(events, timers, context, passage, engine, ground.workers(), open::remove);
+    RelayedSocket socket = new RelayedSocket(
+        events, timers, context, passage, engine, tlsFactory.workers(), open::remove);
     open.add(socket);
     return socket;
   }

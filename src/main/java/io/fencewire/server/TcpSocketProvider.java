@@ -37,7 +37,7 @@ final class TcpSocketProvider implements SocketProvider {
   private final @Nullable PortListener listener;
   private final ServerOptions options;
   private final SigningIdentity identity;
-  private TlsLayer.@Nullable Ground tls;
+  private TlsLayer.@Nullable Factory tls;
 
   // set by listen(), before there is a socket
   private Context context;
@@ -74,8 +74,8 @@ final class TcpSocketProvider implements SocketProvider {
     return pollAddresses()
         .transform(polled -> TlsLayer.prepare(
             options.listen(), options.transport(), options.times().flush(), identity, loop))
-        .compose(ground -> {
-          tls = ground;
+        .compose(tlsFactory -> {
+          tls = tlsFactory;
           return listener == null
               ? Future.succeededFuture(ListenAddress.NOWHERE)
               : listener.listen(vertx, this::accept).map(this::listening);

@@ -156,7 +156,7 @@ class FailedWriteTest implements SocketEvents {
         .compose(open -> {
           peer = open.exceptionHandler(greeted::tryFail);
           if (tls != null && engine != null) {
-            tls.below(open, engine, greeted::tryFail);
+            tls.addTo(open, engine, greeted::tryFail);
           }
           return open.write("!");
         })

@@ -43,17 +43,17 @@ class PeerSocketTest {
     Context loop = vertx.getOrCreateContext();
     Ed25519Identity identity = Ed25519Identity.fromSeed(new byte[32]);
     TlsLayer.prepare(HERE, Transport.TLS, Duration.ofSeconds(1), identity, loop)
-        .compose(ground -> {
+        .compose(tlsFactory -> {
           PeerSocket socket = new PeerSocket(
-              null, new TimerSet<>(vertx, System::nanoTime), loop, ground, gone -> {});
+              null, new TimerSet<>(vertx, System::nanoTime), loop, tlsFactory, gone -> {});
           CountDownLatch closed = new CountDownLatch(1);
           for (int i = 0; i < HandshakeWorkers.THREADS; i++) {
-            ground.workers().call(() -> closed.await(10, TimeUnit.SECONDS));
+            tlsFactory.workers().call(() -> closed.await(10, TimeUnit.SECONDS));
           }
           socket.dial(this::dial);
           socket.close();
           closed.countDown();
-          return allDone(ground.workers());
+          return allDone(tlsFactory.workers());
         })
         .onComplete(test.succeeding(done -> test.verify(() -> {
           assertThat(dials).hasValue(0);

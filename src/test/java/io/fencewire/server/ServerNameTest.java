@@ -84,14 +84,14 @@ class ServerNameTest {
 
   @Test
   void nothingThatChoosesByNameIsBelowASocket() {
-    TlsLayer.Ground ground = new TlsLayer.Ground(
+    TlsLayer.Factory tlsFactory = new TlsLayer.Factory(
         new HandshakeWorkers(vertx.getOrCreateContext()),
         identity,
         ServerOptions.at(new ListenAddress("127.0.0.1", 0)).times().flush());
     Promise<List<ChannelHandler>> below = Promise.promise();
     NetServer listener = vertx.createNetServer();
     listener.connectHandler(socket -> {
-      ground.below(socket, ground.responder(), problem -> {});
+      tlsFactory.addTo(socket, tlsFactory.responder(), problem -> {});
       below.complete(handlers(socket));
     });
     int port = await(listener.listen(0, "127.0.0.1")).actualPort();

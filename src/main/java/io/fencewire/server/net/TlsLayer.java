@@ -148,7 +148,7 @@ public final class TlsLayer {
    *
    * @param refused how many refused sockets wait for their alert
    */
-  public record Ground(
+  public record Factory(
       HandshakeWorkers workers, TlsIdentity identity, Duration flush, AtomicInteger refused) {
     /** How many may wait at a time. Others are closed without an alert. */
     private static final int REFUSED_MAX = 64;
@@ -157,7 +157,7 @@ public final class TlsLayer {
     private static final long HELLO_MILLIS = 3_000;
 
     /** No socket is refused yet. */
-    public Ground(HandshakeWorkers workers, TlsIdentity identity, Duration flush) {
+    public Factory(HandshakeWorkers workers, TlsIdentity identity, Duration flush) {
       this(workers, identity, flush, new AtomicInteger());
     }
 
@@ -191,7 +191,7 @@ public final class TlsLayer {
     }
 
     /** Adds TLS to a socket. If TLS fails, calls {@code failed} and closes the socket. */
-    public TlsLayer below(NetSocket socket, SSLEngine engine, Consumer<Throwable> failed) {
+    public TlsLayer addTo(NetSocket socket, SSLEngine engine, Consumer<Throwable> failed) {
       TlsLayer layer =
           install(NettyChannels.context(socket).pipeline(), engine, workers, problem -> {
             failed.accept(problem);
@@ -203,7 +203,7 @@ public final class TlsLayer {
   }
 
   /** Creates and warms up what a server needs for TLS, off the event loop. Null for plain TCP. */
-  public static Future<@Nullable Ground> prepare(
+  public static Future<@Nullable Factory> prepare(
       ListenAddress listen,
       Transport transport,
       Duration flush,
@@ -231,7 +231,7 @@ public final class TlsLayer {
           TlsIdentity tls = TlsIdentity.of(key, InstantSource.system());
           HandshakeWarmUp.of(identity);
           HandshakeWarmUp.of(tls);
-          return new Ground(workers, tls, flush);
+          return new Factory(workers, tls, flush);
         })
         .onSuccess(ready -> {
           context
