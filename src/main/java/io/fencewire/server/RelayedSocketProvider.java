@@ -25,7 +25,7 @@ final class RelayedSocketProvider implements SocketProvider {
   private final ServerOptions options;
   private final SigningIdentity identity;
   private final Set<RelayedSocket> open = new HashSet<>();
-  private final Map<ListenAddress, Way> ready = new HashMap<>();
+  private final Map<ListenAddress, PendingCircuit> ready = new HashMap<>();
   private int count;
 
   // set by listen(), before there is a socket
@@ -34,8 +34,8 @@ final class RelayedSocketProvider implements SocketProvider {
   private TimerSet<RelayedSocket> timers;
   private TlsLayer.Factory tlsFactory;
 
-  /** A way that is open, and was not taken yet. */
-  private record Way(RelayCircuit passage, SSLEngine engine) {}
+  /** An open circuit that was not dialled yet. */
+  private record PendingCircuit(RelayCircuit circuit, SSLEngine engine) {}
 
   RelayedSocketProvider(ServerOptions options, SigningIdentity identity) {
     this.options = options;
@@ -55,18 +55,18 @@ final class RelayedSocketProvider implements SocketProvider {
         });
   }
 
-  /** A peer comes through another one. */
-  void accept(RelayCircuit passage, PeerId relay) {
-    RelayedSocket socket = socket(passage, tlsFactory.responder());
+  /** Accepts an inbound circuit through a relay. */
+  void accept(RelayCircuit circuit, PeerId relay) {
+    RelayedSocket socket = socket(circuit, tlsFactory.responder());
     events.accepted(socket, next(relay));
     socket.begin();
   }
 
-  /** There is a way to a peer, through another one; answers the address at which to dial it. */
-  Future<ListenAddress> lead(RelayCircuit passage, PeerId relay) {
+  /** Registers an outbound circuit, and returns the address at which to dial it. */
+  Future<ListenAddress> lead(RelayCircuit circuit, PeerId relay) {
     return tlsFactory.initiator().map(engine -> {
       ListenAddress address = next(relay);
-      ready.put(address, new Way(passage, engine));
+      ready.put(address, new PendingCircuit(circuit, engine));
       return address;
     });
   }
@@ -78,8 +78,9 @@ final class RelayedSocketProvider implements SocketProvider {
 
   @Override
   public SocketPort dial(ListenAddress address) {
-    Way way = Objects.requireNonNull(ready.remove(address), "no relay circuit for this address");
-    RelayedSocket socket = socket(way.passage, way.engine);
+    PendingCircuit pending =
+        Objects.requireNonNull(ready.remove(address), "no relay circuit for this address");
+    RelayedSocket socket = socket(pending.circuit, pending.engine);
     context.runOnContext(owned -> {
       socket.begin();
       socket.opened();
@@ -87,9 +88,9 @@ final class RelayedSocketProvider implements SocketProvider {
     return socket;
   }
 
-  private RelayedSocket socket(RelayCircuit passage, SSLEngine engine) {
+  private RelayedSocket socket(RelayCircuit circuit, SSLEngine engine) {
     RelayedSocket socket = new RelayedSocket(
-        events, timers, context, passage, engine, tlsFactory.workers(), open::remove);
+        events, timers, context, circuit, engine, tlsFactory.workers(), open::remove);
     open.add(socket);
     return socket;
   }
