@@ -405,9 +405,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
     if (record instanceof RoleQuestion.AskHeard) {
       linger.awaitBriefly().onSuccess(isOver -> {
-        if (isOver) {
-          gossip.part();
-        }
+        gossip.part(); // else a steady publisher would always have messages in flight
         NodeBus.answer(
             message,
             isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(announcer.instance(), now));

@@ -95,6 +95,7 @@ final class LingerTimer {
     wasSentUnconfirmed |=
         gossip.hasPeer() && !copies.hasAcknowledgingPeer() && gossip.unheard() == 0;
     copies.setClosing(false);
+    gossip.part();
     waiting = null;
     context.runOnContext(later -> done.complete());
   }

@@ -288,6 +288,23 @@ class CopiesTest {
   }
 
   @Test
+  void aPublisherThatNeverPausesIsRefusedAndLosesNothing() {
+    Node server = startInMemory();
+    await(server.network().validate("orders", message -> vertx.timer(50).map(Judgement.ACCEPT)));
+    Node job = connect(startInMemory(), server);
+    await(job.network().publish("orders", ORDER));
+    Future<Void> closed = job.close();
+    Future<MessageId> last;
+    do {
+      Future<MessageId> next = job.network().publish("orders", ORDER);
+      await(next.eventually(() -> vertx.timer(5)).otherwiseEmpty());
+      last = next;
+    } while (last.succeeded());
+    await(closed);
+    assertThat(warnings()).noneMatch(line -> line.contains("no other node"));
+  }
+
+  @Test
   void wrongOptionsAreRefusedAtOnce() {
     Node till = start("till");
     PublishOptions options = new PublishOptions().setReplicas(till.identity());

@@ -93,8 +93,7 @@ final class FileSystemDirectory implements StorageDirectory {
   }
 
   private static IOException inUse() {
-    return new IOException(
-        "it is locked by another node; each node needs its own directory");
+    return new IOException("it is locked by another node; each node needs its own directory");
   }
 
   private FileChannel channel(String name, OpenOption... options) throws IOException {

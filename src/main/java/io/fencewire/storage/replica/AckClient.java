@@ -71,8 +71,8 @@ final class AckClient {
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task announce;
 
-  /** While the node closes: the logs that may have unconfirmed messages. */
-  private @Nullable Set<OwnLogCopies> closing;
+  /** While the node closes: for each log, the last message that it waits for. */
+  private @Nullable Map<OwnLogCopies, Long> closing;
 
   private boolean isAwaitingReceipts;
   private boolean hasSeenStore;
@@ -133,8 +133,9 @@ final class AckClient {
     if (hasSeenStore && written.add(log)) {
       announce.after(BACKGROUND_MILLIS);
     }
-    if (closing != null) {
-      closing.add(log);
+    if (closing != null
+        && !replicas.hasSiblings()) { // other JVMs go on publishing, and replicating
+      closing.put(log, log.tracked.last());
       task.soon();
     }
   }
@@ -204,7 +205,9 @@ final class AckClient {
 
   /** Starts or ends the wait of a closing node. */
   void setClosing(boolean isClosing) {
-    closing = isClosing ? new LinkedHashSet<>(ledger.logs()) : null;
+    Map<OwnLogCopies, Long> ends = new LinkedHashMap<>();
+    ledger.logs().forEach(log -> ends.put(log, log.tracked.last()));
+    closing = isClosing ? ends : null;
     run();
   }
 
@@ -299,19 +302,19 @@ final class AckClient {
   }
 
   private void askForReceipts() {
-    Set<OwnLogCopies> logs = closing;
+    Map<OwnLogCopies, Long> logs = closing;
     isAwaitingReceipts = false;
     if (logs == null) {
       return;
     }
-    logs.removeIf(log -> log.unreceived().isEmpty());
+    logs.entrySet().removeIf(log -> log.getKey().unreceived().next(0) > log.getValue());
     for (PeerState peer : connectedPeers()) {
       Map<OwnLogCopies, RangeSet> wanted = new LinkedHashMap<>();
-      for (OwnLogCopies log : logs) {
+      for (OwnLogCopies log : logs.keySet()) {
         PeerCopy copy = log.copies.get(peer.id);
         RangeSet some = copy == null ? log.unreceived() : log.unreceived().minus(copy.declined);
         wanted.put(log, some);
-        isAwaitingReceipts |= !some.isEmpty();
+        isAwaitingReceipts |= some.next(0) <= logs.getOrDefault(log, 0L);
       }
       ask(peer, AckMode.RECEIVED, wanted);
     }
