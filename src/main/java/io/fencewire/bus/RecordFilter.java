@@ -85,8 +85,8 @@ final class RecordFilter {
     long now = System.nanoTime();
     long quiet = quietUntil.get();
     if (now - quiet >= 0 && quietUntil.compareAndSet(quiet, now + LOG_NANOS)) {
-      LOG.warn(
-          "Rejected an event-bus message at {}: {} ({} rejected so far)", address, fault, count);
+      // Operators search for "refused at" during a rolling upgrade; see docs/CLUSTER.md.
+      LOG.warn("Bus message refused at {}: {} ({} refused so far)", address, fault, count);
     }
   }
 }
