@@ -142,7 +142,7 @@ class PublishGeneratorTest {
     PublishGenerator traffic = traffic(DevnetPayloads.numbered());
     assertThat(run(traffic, 200, 100)).isFalse();
     assertThat(traffic.refused()).isEqualTo(60);
-    assertThat(traffic.refusal()).startsWith("item 0 at node ").endsWith(": too many of them");
+    assertThat(traffic.refusal()).startsWith("message 0 at node ").endsWith(": too many of them");
   }
 
   private PublishGenerator traffic(DevnetPayloads items) {
