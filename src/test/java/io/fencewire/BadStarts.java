@@ -87,7 +87,7 @@ public final class BadStarts {
   static Stream<Start> late(Path folder) throws IOException {
     String broken = Files.writeString(folder.resolve("broken.xml"), BROKEN).toString();
     return Stream.of(
-        clustered(broken, broken + " is wrong: it is no Hazelcast configuration"),
+        clustered(broken, broken + " is wrong: it is not a Hazelcast configuration"),
         clustered(
             "cluster.xml",
             "key = no.key is wrong: there is no such file, and a cluster does not generate one",

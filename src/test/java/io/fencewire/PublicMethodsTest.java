@@ -176,7 +176,7 @@ class PublicMethodsTest {
     assertThat(readers)
         .allSatisfy(reader -> assertThatThrownBy(reader)
             .isInstanceOf(IllegalArgumentException.class)
-            .hasMessageMatching("'?null'? is no .*"));
+            .hasMessageMatching(".* must not be null.*|'?null'? is not? .*"));
   }
 
   @Test

@@ -224,7 +224,7 @@ class PeerServerVerticleTest {
   void aTextOnTheServersAddressIsRefusedAndCounted() {
     String address = bus.addresses().server(server.serverId());
     assertThatThrownBy(() -> await(vertx.eventBus().request(address, "close everything")))
-        .hasMessageContaining("String was sent");
+        .hasMessageContaining("received String");
     assertThat(stats().counters()).containsEntry("bus.refused", 1L);
   }
 

@@ -151,7 +151,7 @@ class CommandParserTest {
     byte[] content = Files.readAllBytes(key);
 
     assertThat(execute("keygen", "--out", key.toString())).isEqualTo(1);
-    assertThat(err.toString().lines()).singleElement().asString().contains(key + " exists");
+    assertThat(err.toString().lines()).singleElement().asString().contains(key + " already exists");
     assertThat(key).hasBinaryContent(content);
   }
 

@@ -178,7 +178,7 @@ class CrawlCommandTest {
 
   @Test
   void helpAndCompletionKnowIt() {
-    assertThat(done("--help")).contains("--crawl", "--network-genesis", "--at-once", "5m if not");
+    assertThat(done("--help")).contains("--crawl", "--network-genesis", "--at-once", "Default: 5m");
     assertThat(CommandRun.of(Map.of(), "generate-completion").out())
         .contains("--crawl", "--network-name");
   }

@@ -207,6 +207,6 @@ class NamedReaderTest {
     assertThat(await(node.network().readers())).isEmpty();
     read(node, this::book);
     next(12);
-    assertThat(failure(node.network().deleteReader(TOPIC, "billing"))).hasMessageContaining("now");
+    assertThat(failure(node.network().deleteReader(TOPIC, "billing"))).hasMessageContaining("is running");
   }
 }
