@@ -961,7 +961,7 @@
 
     <!--
       The page in a real browser: mvn -Pbrowser test. It needs Chromium and its driver, and fails where
-      they are missing. Pictures for the documentation: mvn -Pbrowser test -Dtest=Screenshots.
+      they are missing.
     -->
     <profile>
       <id>browser</id>

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Program;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
@@ -111,12 +110,6 @@ final class Browser implements AutoCloseable {
         .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
         .map(LogEntry::toString)
         .toList();
-  }
-
-  /** A picture of the page from its top, as PNG. */
-  byte[] picture() {
-    Object data = command("Page.captureScreenshot", Map.of("format", "png")).get("data");
-    return Base64.getDecoder().decode(String.valueOf(data));
   }
 
   private Map<String, Object> command(String name, Map<String, Object> parameters) {
