@@ -207,6 +207,7 @@ class NamedReaderTest {
     assertThat(await(node.network().readers())).isEmpty();
     read(node, this::book);
     next(12);
-    assertThat(failure(node.network().deleteReader(TOPIC, "billing"))).hasMessageContaining("is running");
+    assertThat(failure(node.network().deleteReader(TOPIC, "billing")))
+        .hasMessageContaining("is running");
   }
 }
