@@ -4,6 +4,7 @@ import io.fencewire.NodeVerticle;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
 import io.fencewire.bus.message.RoleQuestion;
@@ -103,6 +104,16 @@ final class DevnetNode {
   /** The network as an application beside this node sees it. */
   PeerNetwork network() {
     return PeerNetwork.of(vertx, name());
+  }
+
+  /** Waits until a peer has confirmed its messages, for {@code gossip.linger} at most. */
+  Future<Void> linger() {
+    return bus.ask(
+            bus.addresses().role(Role.GOSSIP),
+            new RoleQuestion.AskHeard(),
+            ASK_MILLIS,
+            BusRecord.class)
+        .compose(answer -> answer instanceof RoleAnswer.Here ? linger() : Future.succeededFuture());
   }
 
   /** Closes all its connections, and makes no more; fails if that takes longer than this. */

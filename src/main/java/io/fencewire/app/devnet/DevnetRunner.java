@@ -186,6 +186,7 @@ public final class DevnetRunner {
     return requests
         .finish()
         .compose(finished -> late.finish())
+        .compose(finished -> ending.linger())
         .compose(finished -> {
           auditor.shutdownBegins(sinceBegun());
           return ending.drain();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Shuts a run down: drains every server, then checks every role for leaks.
@@ -22,16 +23,25 @@ record DevnetShutdown(Vertx vertx, List<DevnetNode> nodes, Consumer<String> mish
   private static final long QUIET_MILLIS = 20_000;
   private static final long POLL_MILLIS = 100;
 
+  /** Lets all nodes collect their receipts, while each still has peers. */
+  Future<Void> linger() {
+    return onAll(DevnetNode::linger, "did not collect its receipts");
+  }
+
   /** Drains all servers concurrently; completes when they are empty or time out. */
   Future<Void> drain() {
-    List<Future<Void>> drained = new ArrayList<>();
+    return onAll(node -> node.drain(DRAIN_MILLIS), "was not drained");
+  }
+
+  private Future<Void> onAll(Function<DevnetNode, Future<Void>> step, String failure) {
+    List<Future<Void>> done = new ArrayList<>();
     for (DevnetNode node : nodes) {
-      drained.add(node.drain(DRAIN_MILLIS).otherwise(problem -> {
-        mishaps.accept(node.name() + " was not drained: " + problem.getMessage());
+      done.add(step.apply(node).otherwise(problem -> {
+        mishaps.accept(node.name() + " " + failure + ": " + problem.getMessage());
         return null;
       }));
     }
-    return Future.join(drained).mapEmpty();
+    return Future.join(done).mapEmpty();
   }
 
   /** Polls the metrics until no role holds resources, or until the timeout. */

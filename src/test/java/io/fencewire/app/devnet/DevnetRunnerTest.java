@@ -2,6 +2,7 @@ package io.fencewire.app.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.LoggedWarnings;
 import io.fencewire.peer.Transport;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
@@ -19,12 +20,13 @@ class DevnetRunnerTest {
   @Test
   void aFewNodesFormANetworkAndItIsSoundAlsoIfSomeCannotBeDialled() throws TimeoutException {
     Vertx vertx = Vertx.vertx();
-    try {
+    try (LoggedWarnings log = new LoggedWarnings()) {
       DevnetReport report = DevnetRunner.run(
               vertx, options(), new PrintStream(shown, true, StandardCharsets.UTF_8), false)
           .await(2, TimeUnit.MINUTES);
 
       assertThat(report.problems()).isEmpty();
+      assertThat(log.lines()).noneMatch(line -> line.contains("has acknowledged messages"));
       assertThat(report.formed().seconds()).isNotNull();
       assertThat(report.requests().asked()).isPositive();
       assertThat(shown.toString(StandardCharsets.UTF_8))
