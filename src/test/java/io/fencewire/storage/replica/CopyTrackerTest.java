@@ -83,6 +83,19 @@ class CopyTrackerTest {
   }
 
   @Test
+  void aReplicaThatLackedAMessageIsAskedAgain() {
+    engine.connected(ADDRESS, true);
+    publish();
+    LogAck nothingYet = new LogAck(true, false, List.of(), List.of());
+    calls.remove().reply.accept(new AckReply(7, StoreKind.FOLDER, List.of(nothingYet)));
+    pass(1);
+    assertThat(calls).as("requests right after an empty reply").isEmpty();
+    pass(1_000);
+    acknowledgeAll();
+    assertThat(results).extracting(CopyResult::problem).containsExactly("");
+  }
+
+  @Test
   void aWaitingPublishCostsNoMoreWhenManyTopicsWait() {
     engine.connected(ADDRESS, true);
     long first = bytesAllocatedByPublishes(500);
