@@ -28,12 +28,12 @@ import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
+import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
-import io.fencewire.storage.journal.TableRule;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -260,8 +260,8 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   /** In a network without signatures, a batch has zeros in their place. */
-  private static NetworkFilter networkFilter(GossipOptions gossip, SigningIdentity known) {
-    return new NetworkFilter(
+  private static NetworkBatchFilter networkFilter(GossipOptions gossip, SigningIdentity known) {
+    return new NetworkBatchFilter(
         gossip.network(),
         batch -> gossip.signs()
             ? known.verify(batch.log().author(), batch.digest(gossip.network()), batch.signature())
@@ -300,7 +300,7 @@ public final class NodeVerticle extends VerticleBase {
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
           .savingStarts(startSaver)
           .replicating(chosen.journal().givePerSecond(), history.failures()));
-      for (TableRule table : chosen.journal().rules().tables()) {
+      for (ConfiguredTableSpec table : chosen.journal().rules().tables()) {
         parts.add(
             new ConfiguredTable(node, table.topic(), table.name(), table.key(), table.removed()));
       }

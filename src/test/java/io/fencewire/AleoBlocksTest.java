@@ -9,7 +9,7 @@ import io.fencewire.api.Blocks;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.peer.NodeType;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
@@ -29,7 +29,7 @@ class AleoBlocksTest {
       new JsonObject("{\"heartbeat\":{\"interval\":\"50ms\",\"jitter\":0}}");
   private static final JsonObject SLOW =
       new JsonObject("{\"heartbeat\":{\"interval\":\"1h\"},\"server\":{\"silence\":\"3h\"}}");
-  private static final BlockLocators FIRST = SampleChain.upTo(0, TESTNET.firstBlock());
+  private static final AleoBlockLocators FIRST = SampleChain.upTo(0, TESTNET.firstBlock());
 
   private final Vertx vertx = Vertx.vertx();
 
@@ -75,7 +75,7 @@ class AleoBlocksTest {
   @Test
   void aPeerOfTheNextVersionMayNameTheOldestBlockThatItGives() throws IOException {
     AleoNode node = new AleoNode(vertx, "alpha", EAGER);
-    BlockLocators chain = SampleChain.upTo(1_234_567, TESTNET.firstBlock());
+    AleoBlockLocators chain = SampleChain.upTo(1_234_567, TESTNET.firstBlock());
     try (RawAleoPeer peer =
         RawAleoPeer.dial(node.listening(), USUAL.with(34, NodeType.VALIDATOR))) {
       peer.initiate();
@@ -94,7 +94,7 @@ class AleoBlocksTest {
       node.nextConnection();
       assertThat(height(node)).isNull();
       for (long height : new long[] {1_234_567, 1_234_568}) {
-        BlockLocators chain = SampleChain.upTo(height, TESTNET.firstBlock());
+        AleoBlockLocators chain = SampleChain.upTo(height, TESTNET.firstBlock());
         peer.send(new Ping(17, NodeType.CLIENT, chain));
         peer.await(Pong.class);
         assertThat(height(node)).isEqualTo(height);
@@ -134,7 +134,7 @@ class AleoBlocksTest {
   }
 
   /** Pings that were on their way may still name other blocks; not more than a few are. */
-  private static void awaitPing(RawAleoPeer peer, BlockLocators blocks) throws IOException {
+  private static void awaitPing(RawAleoPeer peer, AleoBlockLocators blocks) throws IOException {
     for (int i = 0; i < 20; i++) {
       if (blocks.equals(peer.await(Ping.class).locators())) {
         return;

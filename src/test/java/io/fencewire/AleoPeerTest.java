@@ -11,14 +11,14 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
-import io.fencewire.protocol.wire.BlockRequest;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
-import io.fencewire.protocol.wire.PuzzleRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -123,8 +123,8 @@ class AleoPeerTest {
   void whatIsAskedForAndNotToBeHadCostsNothing() throws IOException {
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), USUAL)) {
       peer.initiate();
-      peer.send(new BlockRequest(1, 5));
-      peer.send(new PuzzleRequest());
+      peer.send(new AleoBlockRequest(1, 5));
+      peer.send(new AleoPuzzleRequest());
       peer.send(new Ping(17, NodeType.CLIENT, null));
       peer.await(Pong.class);
     }

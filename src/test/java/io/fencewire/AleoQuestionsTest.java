@@ -11,15 +11,15 @@ import io.fencewire.api.PeerQuestion;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
-import io.fencewire.protocol.wire.BlockRequest;
-import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse.Why;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleResponse;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.NoBlocks;
-import io.fencewire.protocol.wire.NoBlocks.Why;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
-import io.fencewire.protocol.wire.PuzzleRequest;
-import io.fencewire.protocol.wire.PuzzleResponse;
 import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -55,7 +55,7 @@ class AleoQuestionsTest {
     Said said = USUAL.with(version, NodeType.CLIENT);
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), said)) {
       peer.initiate();
-      peer.send(new BlockRequest(1_000_000, 1_000_005));
+      peer.send(new AleoBlockRequest(1_000_000, 1_000_005));
       PeerQuestion.ForBlocks question = next(PeerQuestion.ForBlocks.class);
       assertThat(question.token()).isEqualTo(node.nextConnection().token());
       assertThat(question.peer()).isEqualTo(peer.peerId());
@@ -64,8 +64,8 @@ class AleoQuestionsTest {
       assertThat(question.deadline() - System.nanoTime())
           .isBetween(0L, TimeUnit.SECONDS.toNanos(20));
       assertThat(await(blocks.answer(question, body, consensus))).isEqualTo(Outcome.WRITTEN);
-      assertThat(peer.await(BlockResponse.class))
-          .isEqualTo(new BlockResponse(1_000_000, 1_000_005, Bytes.of(body), written));
+      assertThat(peer.await(AleoBlockResponse.class))
+          .isEqualTo(new AleoBlockResponse(1_000_000, 1_000_005, Bytes.of(body), written));
       assertThat(await(blocks.answer(question, body, consensus)))
           .as("a second time")
           .isEqualTo(Outcome.UNSUPPORTED);
@@ -79,22 +79,24 @@ class AleoQuestionsTest {
     Said said = USUAL.with(34, NodeType.CLIENT);
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), said)) {
       peer.initiate();
-      peer.send(new BlockRequest(7, 12));
+      peer.send(new AleoBlockRequest(7, 12));
       PeerQuestion.ForBlocks old = next(PeerQuestion.ForBlocks.class);
       assertThatThrownBy(() -> await(blocks.answerPruned(old, 7)))
           .hasMessageContaining("the oldest block is 7; expected 8 to");
       assertThat(await(blocks.answerPruned(old, 10))).isEqualTo(Outcome.WRITTEN);
-      assertThat(peer.await(NoBlocks.class)).isEqualTo(new NoBlocks(7, 12, Why.PRUNED, 10));
+      assertThat(peer.await(AleoNoBlocksResponse.class))
+          .isEqualTo(new AleoNoBlocksResponse(7, 12, Why.PRUNED, 10));
       assertThat(await(blocks.answerPruned(old, 10)))
           .as("a second time")
           .isEqualTo(Outcome.UNSUPPORTED);
 
-      peer.send(new BlockRequest(100, 105));
+      peer.send(new AleoBlockRequest(100, 105));
       PeerQuestion.ForBlocks early = next(PeerQuestion.ForBlocks.class);
       assertThatThrownBy(() -> await(blocks.answerNotYet(early, 104)))
           .hasMessageContaining("the newest block is 104; expected 0 to 103");
       assertThat(await(blocks.answerNotYet(early, 102))).isEqualTo(Outcome.WRITTEN);
-      assertThat(peer.await(NoBlocks.class)).isEqualTo(new NoBlocks(100, 105, Why.NOT_YET, 102));
+      assertThat(peer.await(AleoNoBlocksResponse.class))
+          .isEqualTo(new AleoNoBlocksResponse(100, 105, Why.NOT_YET, 102));
     }
   }
 
@@ -105,13 +107,13 @@ class AleoQuestionsTest {
     Said said = USUAL.with(33, NodeType.CLIENT);
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), said)) {
       peer.initiate();
-      peer.send(new BlockRequest(7, 12));
+      peer.send(new AleoBlockRequest(7, 12));
       PeerQuestion.ForBlocks question = next(PeerQuestion.ForBlocks.class);
       assertThat(await(blocks.answerPruned(question, 10))).isEqualTo(Outcome.UNSUPPORTED);
       assertThat(await(blocks.answerNotYet(question, 10))).isEqualTo(Outcome.UNSUPPORTED);
       awaitPong(peer);
       assertThat(await(blocks.answer(question, new byte[] {1}, 22))).isEqualTo(Outcome.WRITTEN);
-      assertThat(peer.await(BlockResponse.class).start()).isEqualTo(7);
+      assertThat(peer.await(AleoBlockResponse.class).start()).isEqualTo(7);
     }
   }
 
@@ -123,13 +125,13 @@ class AleoQuestionsTest {
     byte[] header = AleoNetwork.TESTNET.genesis().toArray();
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), USUAL.with(17, NodeType.PROVER))) {
       peer.initiate();
-      peer.send(new PuzzleRequest());
+      peer.send(new AleoPuzzleRequest());
       PeerQuestion.ForPuzzle question = next(PeerQuestion.ForPuzzle.class);
       assertThatThrownBy(() -> await(blocks.answer(question, hash, hash)))
           .hasMessageContaining("the length of header is 32; expected 280");
       assertThat(await(blocks.answer(question, hash, header))).isEqualTo(Outcome.WRITTEN);
-      assertThat(peer.await(PuzzleResponse.class))
-          .isEqualTo(new PuzzleResponse(Bytes.of(hash), Bytes.of(header)));
+      assertThat(peer.await(AleoPuzzleResponse.class))
+          .isEqualTo(new AleoPuzzleResponse(Bytes.of(hash), Bytes.of(header)));
     }
   }
 
@@ -140,17 +142,17 @@ class AleoQuestionsTest {
     PeerQuestion.ForBlocks early;
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), USUAL)) {
       peer.initiate();
-      peer.send(new BlockRequest(5, 6));
+      peer.send(new AleoBlockRequest(5, 6));
       early = next(PeerQuestion.ForBlocks.class);
     }
     node.nextEnd();
     try (RawAleoPeer again = RawAleoPeer.dial(node.listening(), USUAL)) {
       again.initiate();
-      again.send(new BlockRequest(5, 6));
+      again.send(new AleoBlockRequest(5, 6));
       PeerQuestion.ForBlocks late = next(PeerQuestion.ForBlocks.class);
       assertThat(await(blocks.answer(early, new byte[] {1}, 1))).isEqualTo(Outcome.STALE);
       assertThat(await(blocks.answer(late, new byte[] {2}, 1))).isEqualTo(Outcome.WRITTEN);
-      assertThat(again.await(BlockResponse.class).blocks()).isEqualTo(Bytes.parse("02"));
+      assertThat(again.await(AleoBlockResponse.class).blocks()).isEqualTo(Bytes.parse("02"));
     }
   }
 
@@ -178,14 +180,14 @@ class AleoQuestionsTest {
     try (RawAleoPeer peer = RawAleoPeer.dial(node.listening(), USUAL)) {
       peer.initiate();
       for (int i = 1; i <= 2_000; i++) {
-        peer.send(new BlockRequest(i, i + 1));
-        peer.send(new BlockRequest(i, i + 100));
-        peer.send(new PuzzleRequest());
+        peer.send(new AleoBlockRequest(i, i + 1));
+        peer.send(new AleoBlockRequest(i, i + 100));
+        peer.send(new AleoPuzzleRequest());
       }
       awaitPong(peer);
       PeerQuestion.ForBlocks first = next(PeerQuestion.ForBlocks.class);
       assertThat(await(blocks.answer(first, new byte[] {1}, 1))).isEqualTo(Outcome.WRITTEN);
-      peer.await(BlockResponse.class);
+      peer.await(AleoBlockResponse.class);
       assertThat(asked).as("16 requests for blocks and one for the puzzle").hasSize(16);
       assertThat(await(node.network().peers())).hasSize(1);
     }
@@ -200,12 +202,12 @@ class AleoQuestionsTest {
         peer.initiate();
         PeerQuestion.ForBlocks question = null;
         for (int i = 1; i <= 200 && question == null; i++) { // until the cluster knows who listens
-          peer.send(new BlockRequest(i, i + 1));
+          peer.send(new AleoBlockRequest(i, i + 1));
           question = (PeerQuestion.ForBlocks) asked.poll(100, TimeUnit.MILLISECONDS);
         }
         assertThat(question).isNotNull();
         assertThat(await(blocks.answer(question, new byte[] {9}, 1))).isEqualTo(Outcome.WRITTEN);
-        assertThat(peer.await(BlockResponse.class).start()).isEqualTo(question.start());
+        assertThat(peer.await(AleoBlockResponse.class).start()).isEqualTo(question.start());
       }
     }
   }
@@ -221,7 +223,7 @@ class AleoQuestionsTest {
 
   /** No answer comes before the Pong, nor an end. */
   private static void askAndPing(RawAleoPeer peer, long height) throws IOException {
-    peer.send(new BlockRequest(height, height + 1));
+    peer.send(new AleoBlockRequest(height, height + 1));
     awaitPong(peer);
   }
 
@@ -231,7 +233,8 @@ class AleoQuestionsTest {
     do {
       message = peer.next();
       assertThat(message)
-          .isNotInstanceOfAny(BlockResponse.class, NoBlocks.class, PuzzleResponse.class);
+          .isNotInstanceOfAny(
+              AleoBlockResponse.class, AleoNoBlocksResponse.class, AleoPuzzleResponse.class);
     } while (!(message instanceof Pong));
   }
 }

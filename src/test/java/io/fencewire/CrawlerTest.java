@@ -18,7 +18,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import io.fencewire.protocol.wire.AddressRequest;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.WireMessage;
@@ -101,7 +101,7 @@ class CrawlerTest implements CrawlListener {
       List<WireMessage> said = heard.get(i);
       assertThat(said).filteredOn(AddressRequest.class::isInstance).hasSizeBetween(1, 2);
       assertThat(said).filteredOn(Ping.class::isInstance).isNotEmpty().allSatisfy(ping -> {
-        BlockLocators locators = Objects.requireNonNull(((Ping) ping).locators());
+        AleoBlockLocators locators = Objects.requireNonNull(((Ping) ping).locators());
         assertThat(locators.height()).isZero();
         assertThat(locators.recents().get(0).hash()).isEqualTo(TESTNET.firstBlock());
       });

@@ -4,12 +4,12 @@ import io.fencewire.RawAleoPeer.Said;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.wire.AddressRequest;
 import io.fencewire.protocol.wire.AddressResponse;
-import io.fencewire.protocol.wire.BlockRequest;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
-import io.fencewire.protocol.wire.PuzzleRequest;
 import io.fencewire.protocol.wire.SampleChain;
 import io.fencewire.protocol.wire.WireMessage;
 import java.io.IOException;
@@ -101,8 +101,8 @@ final class RawAleoHost implements AutoCloseable {
         message = peer.next();
         if (message instanceof Ping) {
           peer.send(new Pong(Pong.Fork.NO_FORK));
-          peer.send(new BlockRequest(1, 6));
-          peer.send(new PuzzleRequest());
+          peer.send(new AleoBlockRequest(1, 6));
+          peer.send(new AleoPuzzleRequest());
         } else if (message instanceof AddressRequest) {
           if (!losing) {
             peer.send(new AddressResponse(others.get()));

@@ -15,7 +15,7 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.RetentionClass;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -63,8 +63,8 @@ public final class JournalIndex {
 
   /** The segments name the default network. A node would leave out those of any other. */
   private static DiskJournal open(Path folder) throws IOException {
-    NetworkFilter network =
-        new NetworkFilter(NodeOptions.fromJson(new JsonObject()).gossip().network(), batch -> true);
+    NetworkBatchFilter network = new NetworkBatchFilter(
+        NodeOptions.fromJson(new JsonObject()).gossip().network(), batch -> true);
     return DiskJournal.open(
         io.fencewire.storage.journal.StorageDirectory.folder(folder),
         JournalOptions.NONE.in(folder).keeping(2 * GIB),

@@ -9,14 +9,14 @@ import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.BlocksTold;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.BlockRequest;
-import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse.Why;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleResponse;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.NoBlocks;
-import io.fencewire.protocol.wire.NoBlocks.Why;
-import io.fencewire.protocol.wire.PuzzleRequest;
-import io.fencewire.protocol.wire.PuzzleResponse;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
@@ -58,7 +58,7 @@ public final class Blocks {
   public Future<Void> tell(long height, LongFunction<byte[]> hashes) {
     return bus.call(() -> {
       given(hashes, "hashes");
-      return tellAll(BlockLocators.upTo(
+      return tellAll(AleoBlockLocators.upTo(
           height, each -> Bytes.of(given(hashes.apply(each), "hash of block " + each))));
     });
   }
@@ -96,8 +96,8 @@ public final class Blocks {
         throw new IllegalArgumentException(
             "consensusVersion must be 1 to " + CONSENSUS_MAX + ", not " + consensusVersion);
       }
-      int named = consensusVersion < BlockResponse.CONSENSUS_MIN ? 0 : consensusVersion;
-      return new BlockResponse(
+      int named = consensusVersion < AleoBlockResponse.CONSENSUS_MIN ? 0 : consensusVersion;
+      return new AleoBlockResponse(
           question.start(), question.end(), Bytes.of(given(blocks, "blocks")), named);
     });
   }
@@ -112,7 +112,8 @@ public final class Blocks {
    */
   public Future<Outcome> answerPruned(PeerQuestion.ForBlocks question, long oldest) {
     return answer(
-        question, () -> new NoBlocks(question.start(), question.end(), Why.PRUNED, oldest));
+        question,
+        () -> new AleoNoBlocksResponse(question.start(), question.end(), Why.PRUNED, oldest));
   }
 
   /**
@@ -123,7 +124,8 @@ public final class Blocks {
    */
   public Future<Outcome> answerNotYet(PeerQuestion.ForBlocks question, long newest) {
     return answer(
-        question, () -> new NoBlocks(question.start(), question.end(), Why.NOT_YET, newest));
+        question,
+        () -> new AleoNoBlocksResponse(question.start(), question.end(), Why.NOT_YET, newest));
   }
 
   /**
@@ -135,7 +137,7 @@ public final class Blocks {
   public Future<Outcome> answer(PeerQuestion.ForPuzzle question, byte[] epochHash, byte[] header) {
     return answer(
         question,
-        () -> new PuzzleResponse(
+        () -> new AleoPuzzleResponse(
             Bytes.of(given(epochHash, "epochHash")), Bytes.of(given(header, "header"))));
   }
 
@@ -165,16 +167,16 @@ public final class Blocks {
   }
 
   private static @Nullable PeerQuestion question(PeerAsks asks, long deadline) {
-    if (asks.request() instanceof BlockRequest blocks) {
+    if (asks.request() instanceof AleoBlockRequest blocks) {
       return new PeerQuestion.ForBlocks(
           asks.token(), asks.peer(), deadline, blocks.start(), blocks.end());
     }
-    return asks.request() instanceof PuzzleRequest
+    return asks.request() instanceof AleoPuzzleRequest
         ? new PeerQuestion.ForPuzzle(asks.token(), asks.peer(), deadline)
         : null;
   }
 
-  private Future<Void> tellAll(@Nullable BlockLocators blocks) {
+  private Future<Void> tellAll(@Nullable AleoBlockLocators blocks) {
     return servers.with(client -> servers
         .inspect()
         .compose(shown -> Future.all(

@@ -2,7 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ final class LastMessagesBuffer<E> {
   void add(E message, LogId log, long publishTime, int size) {
     AuthorTail<E> tail = tail(log.author());
     long time;
-    if (tail.log != null && RunNumbers.isEarlier(log, tail.log)) {
+    if (tail.log != null && LogRunNumber.isEarlier(log, tail.log)) {
       time = Math.min(publishTime, tail.time - 1);
     } else {
       time = Math.max(publishTime, tail.time);

@@ -6,7 +6,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -85,7 +85,7 @@ final class LastValueMap {
       }
       int byRun = batch.log().equals(other.batch.log())
           ? 0
-          : RunNumbers.compare(batch.log(), batch.time(), other.batch.log(), other.batch.time());
+          : LogRunNumber.compare(batch.log(), batch.time(), other.batch.log(), other.batch.time());
       return byRun != 0 ? byRun > 0 : number() > other.number();
     }
   }

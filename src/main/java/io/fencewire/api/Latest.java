@@ -455,7 +455,7 @@ public final class Latest<T> {
   private void audit() {
     int readIn = epoch.get();
     List<Promise<Void>> callers = List.copyOf(rebuilds);
-    TableAudit audit;
+    StaleValueCheck audit;
     synchronized (this) {
       audit = replica.audit();
     }

@@ -196,10 +196,10 @@ final class TableReplica {
   }
 
   /** Starts to check the keys that are stale now. */
-  TableAudit audit() {
+  StaleValueCheck audit() {
     BatchSet settled = progress.settled();
     List<LogRange> ignored = settled.without(horizon.ranges());
-    return new TableAudit(
+    return new StaleValueCheck(
         stale.stream().map(key -> Objects.requireNonNull(table.get(key))).toList(),
         settled.without(ignored),
         ignored,
@@ -208,7 +208,8 @@ final class TableReplica {
   }
 
   /** Takes a part from an audit's cursor, and applies its removals to the stale keys. */
-  List<String> recheck(TableAudit audit, Delivery.Part part, List<Version> versions, long wall) {
+  List<String> recheck(
+      StaleValueCheck audit, Delivery.Part part, List<Version> versions, long wall) {
     audit.take(part);
     List<String> changed = new ArrayList<>();
     for (Version version : versions) {
@@ -225,7 +226,7 @@ final class TableReplica {
    * @param isRebuild whether to remove the keys that another table has dropped
    * @return the removed keys
    */
-  List<String> finish(TableAudit audit, boolean isRebuild) {
+  List<String> finish(StaleValueCheck audit, boolean isRebuild) {
     if (audit.imports() == imports) {
       unchanged(audit.confirmed()).forEach(stale::remove);
     }

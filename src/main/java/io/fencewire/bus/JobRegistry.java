@@ -172,7 +172,7 @@ public final class JobRegistry implements Shareable, Closeable {
     Promise<Void> ended = VertxInternals.promise(vertx.getOrCreateContext());
     Future.join(running.stream().map(job -> job.ended.future()).toList())
         .onComplete(all -> ended.complete());
-    return StopWaitTracker.record(
+    return ShutdownWaitTracker.record(
             vertx, millis, ended.future().timeout(millis, TimeUnit.MILLISECONDS))
         .otherwise(timeout -> {
           List<Job> late = running.stream().filter(Job::end).toList();

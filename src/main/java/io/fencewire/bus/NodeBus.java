@@ -68,7 +68,7 @@ public final class NodeBus {
   private final DeliveryOptions here;
   private final DeliveryOptions records;
   private final DeliveryOptions json;
-  private final RecordFilter filter = new RecordFilter();
+  private final BusRecordFilter filter = new BusRecordFilter();
   private volatile Set<String> members = Set.of();
 
   /** The bus of the node with this name. */
@@ -235,7 +235,7 @@ public final class NodeBus {
         .apply(new DeliveryOptions(options).setLocalOnly(true))
         .recover(problem -> vertx.isClustered()
                 && isAbsence(problem)
-                && !RegistrationRepair.of(vertx).hasNoHandler(address)
+                && !BusRegistrationRepair.of(vertx).hasNoHandler(address)
             ? question.apply(new DeliveryOptions(options))
             : Future.failedFuture(problem));
   }
@@ -253,7 +253,7 @@ public final class NodeBus {
                 jvm,
                 () -> vertx
                     .eventBus()
-                    .request(RegistrationRepair.address(jvm), consumer.address(), options))
+                    .request(BusRegistrationRepair.address(jvm), consumer.address(), options))
             .recover(problem ->
                 isAbsence(problem) ? Future.succeededFuture() : Future.failedFuture(problem)));
       }
@@ -488,7 +488,7 @@ public final class NodeBus {
 
   private <T> MessageConsumer<T> consume(String address, Handler<Message<T>> handler) {
     return vertx.isClustered()
-        ? RegistrationRepair.of(vertx).watch(listen(vertx, address, handler))
+        ? BusRegistrationRepair.of(vertx).watch(listen(vertx, address, handler))
         : listen(vertx, address, handler);
   }
 

@@ -20,7 +20,7 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerClock;
 import io.fencewire.peer.ServerId;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
@@ -144,7 +144,7 @@ public final class ServerClient {
   }
 
   /** Has a server advertise these blocks in its Pings; null for only the first block. */
-  public Future<BlocksTold> tellBlocks(ServerId server, @Nullable BlockLocators blocks) {
+  public Future<BlocksTold> tellBlocks(ServerId server, @Nullable AleoBlockLocators blocks) {
     Kind<BlocksTold> kind = new Kind<>(BlocksTold.class, ANSWER_MILLIS, BlocksTold::undone);
     return command(server, deadline -> new ServerCommand.TellBlocks(blocks, deadline), kind);
   }

@@ -27,7 +27,7 @@ final class BatchCache {
   private final long bytesMax;
   private final ItemFormat format;
   private final LogRegistry logs;
-  private final JoinTracker joinTracker;
+  private final JoinBacklogDetector joinTracker;
   private final TopicUsageTracker usage;
   private final GossipPort port;
   private final LocalStore store;
@@ -52,7 +52,7 @@ final class BatchCache {
       long bytesMax,
       ItemFormat format,
       LogRegistry logs,
-      JoinTracker joinTracker,
+      JoinBacklogDetector joinTracker,
       TopicUsageTracker usage,
       GossipPort port,
       LocalStore store,

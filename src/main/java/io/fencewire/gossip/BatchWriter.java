@@ -6,7 +6,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,8 +125,8 @@ final class BatchWriter {
    * write would be ordered before that batch.
    */
   void observe(LogId log) {
-    if (signs && RunNumbers.start(log) > start && log.author().equals(self)) {
-      raiseStart(RunNumbers.start(log));
+    if (signs && LogRunNumber.start(log) > start && log.author().equals(self)) {
+      raiseStart(LogRunNumber.start(log));
     }
   }
 
@@ -142,7 +142,7 @@ final class BatchWriter {
     start = number;
     for (LogTail tail : tails.values()) {
       tail.log =
-          new LogId(self, RunNumbers.of(start, tail.log.run())); // keeps the bits of the topic
+          new LogId(self, LogRunNumber.of(start, tail.log.run())); // keeps the bits of the topic
       tail.batches = 0;
       tail.messages = 0;
       tail.time = Long.MIN_VALUE;
@@ -152,7 +152,7 @@ final class BatchWriter {
   private LogTail tail(String topic) {
     LogTail known = tails.get(topic);
     if (known == null) {
-      known = new LogTail(new LogId(self, RunNumbers.of(start, firstTopic + tails.size())));
+      known = new LogTail(new LogId(self, LogRunNumber.of(start, firstTopic + tails.size())));
       tails.put(topic, known);
     }
     return known;
@@ -197,7 +197,7 @@ final class BatchWriter {
   }
 
   private List<Batch> write(String topic, LogTail tail, Draft draft) {
-    if (signs && hasSibling && draft.time < tail.time && start < RunNumbers.START_MAX) {
+    if (signs && hasSibling && draft.time < tail.time && start < LogRunNumber.START_MAX) {
       raiseStart(start + 1);
     }
     tail.time = draft.time;

@@ -16,13 +16,13 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchesGoneMessage;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.Gone;
-import io.fencewire.protocol.wire.Have;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Stop;
+import io.fencewire.protocol.wire.StopPushMessage;
 import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.protocol.wire.Want;
+import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.JournalOptions;
@@ -78,7 +78,7 @@ final class GossipEngine {
   private final BatchWriter writer;
   private final GossipCounters counters = new GossipCounters();
   private final LogRegistry logs = new LogRegistry();
-  private final JoinTracker joinTracker = new JoinTracker();
+  private final JoinBacklogDetector joinTracker = new JoinBacklogDetector();
   private final TopicUsageTracker usage;
   private final BatchCache cache;
   private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
@@ -90,7 +90,7 @@ final class GossipEngine {
   private final SourceSelector sources;
   private final RepairScheduler repair;
   private final PublishPipeline publishing;
-  private final PlainItemRelay plain;
+  private final AleoItemRelay plain;
   private final SubscriptionRegistry subscriptions;
   private final BatchValidator validator;
   private final ReplicationEngine replication;
@@ -134,7 +134,7 @@ final class GossipEngine {
     this.publishing =
         new PublishPipeline(format, writer, port, logs, cache, items, links, usage, counters);
     this.plain =
-        new PlainItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
+        new AleoItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
     this.subscriptions =
         new SubscriptionRegistry(logs, cache, repair, joinTracker, usage, port, replication);
   }
@@ -360,13 +360,13 @@ final class GossipEngine {
     link.heard(now);
     if (message instanceof Batch batch) {
       came(link, batch, now);
-    } else if (message instanceof Have have) {
+    } else if (message instanceof HaveBatchesMessage have) {
       have.ranges().forEach(range -> announced(link, range, now));
-    } else if (message instanceof Want want) {
+    } else if (message instanceof WantBatchesMessage want) {
       want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
-    } else if (message instanceof Stop stop) {
+    } else if (message instanceof StopPushMessage stop) {
       stop.logs().forEach(link::stop);
-    } else if (message instanceof Gone gone) {
+    } else if (message instanceof BatchesGoneMessage gone) {
       gone.ranges().forEach(range -> repair.gone(link, range, now));
     } else {
       plain.came(link, message);
@@ -440,7 +440,7 @@ final class GossipEngine {
       last = Math.min(last, pending - 1);
     }
     if (last >= range.from()) {
-      link.hand(new Gone(List.of(new LogRange(range.log(), range.from(), last))));
+      link.hand(new BatchesGoneMessage(List.of(new LogRange(range.log(), range.from(), last))));
     }
   }
 

@@ -56,7 +56,7 @@ final class GossipLink {
   private final GossipCounters counters;
   private final Map<LogId, PeerLogState> logStates = new BoundedMap<>(LOG_STATES_MAX);
   private final SendWindow window = new SendWindow();
-  private final ControlQueue control = new ControlQueue();
+  private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
   private boolean live;
 

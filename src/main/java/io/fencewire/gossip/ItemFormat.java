@@ -39,25 +39,25 @@ public enum ItemFormat {
     }
 
     @Override
-    PlainItem published(String topic, Bytes body) {
+    AleoGossipItem published(String topic, Bytes body) {
       WireMessage message = TopicMessage.of(topic, body);
-      return new PlainItem(topic, ItemKey.of(topic, body), body, message, true);
+      return new AleoGossipItem(topic, ItemKey.of(topic, body), body, message, true);
     }
 
     @Override
     @Nullable
-    PlainItem received(WireMessage message) {
+    AleoGossipItem received(WireMessage message) {
       if (message instanceof UnconfirmedTransaction one) {
         Bytes body = one.transaction();
         boolean hasValidId = one.id().equals(TopicMessage.transactionId(body));
         ItemKey key = ItemKey.of(TopicMessage.TRANSACTIONS, body);
-        return new PlainItem(TopicMessage.TRANSACTIONS, key, body, message, hasValidId);
+        return new AleoGossipItem(TopicMessage.TRANSACTIONS, key, body, message, hasValidId);
       }
       if (message instanceof UnconfirmedSolution one) {
         Bytes body = one.solution();
         boolean hasValidId = one.id() == TopicMessage.solutionId(body);
         ItemKey key = ItemKey.of(TopicMessage.SOLUTIONS, body);
-        return new PlainItem(TopicMessage.SOLUTIONS, key, body, message, hasValidId);
+        return new AleoGossipItem(TopicMessage.SOLUTIONS, key, body, message, hasValidId);
       }
       return null;
     }
@@ -89,13 +89,13 @@ public enum ItemFormat {
     }
 
     @Override
-    PlainItem published(String topic, Bytes body) {
-      return new PlainItem(topic, ItemKey.of(topic, body), body, message(topic, body), true);
+    AleoGossipItem published(String topic, Bytes body) {
+      return new AleoGossipItem(topic, ItemKey.of(topic, body), body, message(topic, body), true);
     }
 
     @Override
     @Nullable
-    PlainItem received(WireMessage message) {
+    AleoGossipItem received(WireMessage message) {
       if (message instanceof UnconfirmedTransaction transaction) {
         Bytes bytes = transaction.transaction();
         ByteWriter whole = new ByteWriter(TRANSACTION_ID + bytes.size());
@@ -119,10 +119,10 @@ public enum ItemFormat {
   abstract boolean needsValidation(String topic);
 
   /** An item that an application of this node publishes. */
-  abstract PlainItem published(String topic, Bytes body);
+  abstract AleoGossipItem published(String topic, Bytes body);
 
   /** The item that a peer's message carries; null if it carries none. */
-  abstract @Nullable PlainItem received(WireMessage message);
+  abstract @Nullable AleoGossipItem received(WireMessage message);
 
   /** What peers without extensions are sent for a batch: nothing, for most topics. */
   List<WireMessage> items(Batch batch) {
@@ -142,9 +142,9 @@ public enum ItemFormat {
     return messages.stream().mapToInt(Bytes::size).max().orElse(0);
   }
 
-  private static PlainItem item(String topic, ByteWriter whole, WireMessage message) {
+  private static AleoGossipItem item(String topic, ByteWriter whole, WireMessage message) {
     Bytes body = Bytes.wrap(whole.toArray());
-    return new PlainItem(topic, ItemKey.of(topic, body), body, message, true);
+    return new AleoGossipItem(topic, ItemKey.of(topic, body), body, message, true);
   }
 
   /** The wire message for an application's body: the id, and then the rest. */

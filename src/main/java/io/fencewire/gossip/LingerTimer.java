@@ -1,6 +1,6 @@
 package io.fencewire.gossip;
 
-import io.fencewire.bus.StopWaitTracker;
+import io.fencewire.bus.ShutdownWaitTracker;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.replica.CopyTracker;
 import io.vertx.core.Context;
@@ -72,7 +72,7 @@ final class LingerTimer {
       gossip.replication().copies().setClosing(true);
       poll(end, done);
     });
-    return StopWaitTracker.record(context.owner(), options.linger().toMillis(), done.future());
+    return ShutdownWaitTracker.record(context.owner(), options.linger().toMillis(), done.future());
   }
 
   /** The same for a caller with a short timeout. False after a second means "ask again". */

@@ -32,7 +32,7 @@ final class LiveSubscription {
   private final LocalStore store;
   private final ReadBuffer disk;
   private final long since;
-  private final JoinTracker joinTracker;
+  private final JoinBacklogDetector joinTracker;
   private final Map<LogId, Offset> offsets = new BoundedMap<>(OFFSETS_MAX, true);
   private boolean waiting;
 
@@ -48,7 +48,7 @@ final class LiveSubscription {
       BatchCache cache,
       Iterable<LogState> present,
       GossipPort port,
-      JoinTracker joinTracker,
+      JoinBacklogDetector joinTracker,
       ReplicationEngine replication,
       Consumer<LogId> loaded,
       long now) {

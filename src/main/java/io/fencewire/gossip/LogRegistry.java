@@ -4,7 +4,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.LogInventory;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +35,7 @@ final class LogRegistry {
   private static final Comparator<LogState> ORDER = Comparator.<LogState, PeerId>comparing(
           log -> log.id().author())
       .thenComparing((one, other) ->
-          RunNumbers.compare(one.id(), one.firstTime(), other.id(), other.firstTime()));
+          LogRunNumber.compare(one.id(), one.firstTime(), other.id(), other.firstTime()));
 
   private final Map<LogId, LogState> all = new HashMap<>();
   private final Map<String, NavigableSet<LogState>> byTopic = new HashMap<>();

@@ -39,7 +39,7 @@ final class LogState {
   private final long firstTime;
   private final long firstAt;
   private final long begunAt;
-  private final LogSource source = new LogSource();
+  private final LogUpstreamLink source = new LogUpstreamLink();
 
   // All up to this one are settled; of those after it, the ones whose bit is set.
   private long settled;
@@ -111,7 +111,7 @@ final class LogState {
   }
 
   /** Who sends it to us. */
-  LogSource source() {
+  LogUpstreamLink source() {
     return source;
   }
 

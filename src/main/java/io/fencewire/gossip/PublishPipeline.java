@@ -216,7 +216,8 @@ final class PublishPipeline {
   }
 
   /** Writes an item of such a peer into a log of ours. */
-  void relay(PlainItem item, List<GossipLink> holders, CachedBatch.Use use, long time, long now) {
+  void relay(
+      AleoGossipItem item, List<GossipLink> holders, CachedBatch.Use use, long time, long now) {
     for (Batch batch : writer.write(item.topic(), List.of(item.body()), time)) {
       relayed.take(batch.cost(), now);
       own.take(batch.cost(), now);

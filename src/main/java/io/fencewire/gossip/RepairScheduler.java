@@ -3,7 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Want;
+import io.fencewire.protocol.wire.WantBatchesMessage;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -326,7 +326,7 @@ final class RepairScheduler {
     if (follow) {
       link.resumed(all.log());
     }
-    link.hand(new Want(List.of(new LogRange(all.log(), all.from(), to)), follow));
+    link.hand(new WantBatchesMessage(List.of(new LogRange(all.log(), all.from(), to)), follow));
     counters.add(GossipCounter.ASKED, to - all.from() + 1);
     search.isBacklog &= to > all.from();
     search.tried.add(link);

@@ -2,8 +2,8 @@ package io.fencewire.gossip;
 
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Stop;
-import io.fencewire.protocol.wire.Want;
+import io.fencewire.protocol.wire.StopPushMessage;
+import io.fencewire.protocol.wire.WantBatchesMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -42,11 +42,11 @@ final class SourceSelector {
    * have pushed it.
    */
   void told(LogState log, GossipLink link, long number, long now) {
-    LogSource source = log.source();
+    LogUpstreamLink source = log.source();
     CachedBatch last = number == log.seen() ? log.held(number) : null;
     boolean earlier = last == null
         ? number > log.seen()
-        : last.acceptedAt() - (now - ControlQueue.ANNOUNCE_NANOS) > LEAD_NANOS;
+        : last.acceptedAt() - (now - GossipControlQueue.ANNOUNCE_NANOS) > LEAD_NANOS;
     if (earlier
         && source.link() != null
         && source.link() != link
@@ -61,7 +61,7 @@ final class SourceSelector {
     GossipLink source = log == null ? null : log.source().link();
     boolean mayStop = log == null || (source != null && source != link);
     if (mayStop && link.asksToStop(batch.log())) {
-      link.hand(new Stop(List.of(batch.log())));
+      link.hand(new StopPushMessage(List.of(batch.log())));
     }
   }
 
@@ -114,7 +114,7 @@ final class SourceSelector {
 
   /** Asks for all that follows in these logs. */
   private static void askFor(Map<GossipLink, List<LogState>> asked) {
-    asked.forEach((link, logs) -> link.hand(new Want(
+    asked.forEach((link, logs) -> link.hand(new WantBatchesMessage(
         logs.stream()
             .map(log -> {
               link.resumed(log.id());

@@ -23,7 +23,7 @@ final class SubscriptionRegistry {
   private final LogRegistry logs;
   private final BatchCache cache;
   private final RepairScheduler repair;
-  private final JoinTracker joinTracker;
+  private final JoinBacklogDetector joinTracker;
   private final TopicUsageTracker usage;
   private final GossipPort port;
   private final ReplicationEngine replication;
@@ -35,7 +35,7 @@ final class SubscriptionRegistry {
       LogRegistry logs,
       BatchCache cache,
       RepairScheduler repair,
-      JoinTracker joinTracker,
+      JoinBacklogDetector joinTracker,
       TopicUsageTracker usage,
       GossipPort port,
       ReplicationEngine replication) {

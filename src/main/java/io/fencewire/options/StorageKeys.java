@@ -3,10 +3,10 @@ package io.fencewire.options;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
-import io.fencewire.storage.journal.TableRule;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ final class StorageKeys {
       "retention limits, by size and age, for a topic or a prefix; no other topic "
           + "evicts its messages");
 
-  static final OptionKey<List<TableRule>> LATEST = OptionKey.of(
+  static final OptionKey<List<ConfiguredTableSpec>> LATEST = OptionKey.of(
       "gossip.latest",
       RuleList.kind(
           "a list such as [{\"topic\": \"prices\", \"key\": \"sku\", \"removed\": \"deleted\"}]",
@@ -102,8 +102,9 @@ final class StorageKeys {
     return rule;
   }
 
-  private static TableRule readTable(RuleList.Entry entry, List<TableRule> earlier) {
-    TableRule rule = new TableRule(
+  private static ConfiguredTableSpec readTable(
+      RuleList.Entry entry, List<ConfiguredTableSpec> earlier) {
+    ConfiguredTableSpec rule = new ConfiguredTableSpec(
         topic(entry),
         Objects.requireNonNullElse(entry.optional("table", NAME), ""),
         entry.required("key", FIELD),
@@ -168,7 +169,7 @@ final class StorageKeys {
         : json.put("keepFor", OptionType.durationOrNone().write().apply(keepFor));
   }
 
-  private static JsonObject write(TableRule rule) {
+  private static JsonObject write(ConfiguredTableSpec rule) {
     return JsonObject.of(
         "topic", rule.topic(), "table", rule.name(), "key", rule.key(), "removed", rule.removed());
   }

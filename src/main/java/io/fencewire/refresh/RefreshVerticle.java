@@ -60,7 +60,7 @@ public final class RefreshVerticle extends VerticleBase {
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
   private final PeerSelector selector;
-  private final ServerRegistry servers = new ServerRegistry();
+  private final OwnServerRegistry servers = new OwnServerRegistry();
 
   // Made in start(), which runs before anything else can.
   @SuppressWarnings("NullAway.Init")

@@ -16,12 +16,12 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.aleo.AleoProtocol;
+import io.fencewire.protocol.handshake.FencewireProtocol;
 import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkProtocol;
-import io.fencewire.protocol.handshake.PrivateProtocol;
 import io.fencewire.protocol.handshake.ProtocolFamily;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ final class PeerServer {
     this.port = port;
     this.protocol = settings.profile().protocol() == ProtocolFamily.ALEO
         ? new AleoProtocol(settings, options.queues().outboundBytes())
-        : new PrivateProtocol(settings.ping());
+        : new FencewireProtocol(settings.ping());
     this.table = new ConnectionTable(serverId);
     this.pauses = new LocalPauseDetector(now);
     this.budget = new ByteBudget(options.queues().totalBytes());
@@ -97,7 +97,10 @@ final class PeerServer {
     this.admission =
         new AdmissionControl(options, table, siblings, serverId.high() ^ serverId.low());
     this.takeover = new PeerTakeover(
-        siblings, new OrphanedPeers(serverId, options.access()::isTrusted, counters), pauses, jvm);
+        siblings,
+        new OrphanedPeerRedialer(serverId, options.access()::isTrusted, counters),
+        pauses,
+        jvm);
     this.dials = new DialRules(table, siblings, admission, protocol);
     this.sender = new MessageSender(table, port, counters, times.stall().toNanos());
     this.exchanges = new ExchangeRouter(table, sender, port, counters);
@@ -108,7 +111,7 @@ final class PeerServer {
         counters,
         new ReferralSelector(table, siblings, random),
         // Only peers of a private network say whether they have enough others.
-        protocol instanceof PrivateProtocol && !options.areForGuests() && options.inboundMax() > 0
+        protocol instanceof FencewireProtocol && !options.areForGuests() && options.inboundMax() > 0
             ? new StrandedPeerDetector()
             : null,
         exchanges,
@@ -364,7 +367,7 @@ final class PeerServer {
   }
 
   /** An application says which blocks there are; answers what is wrong with them, or nothing. */
-  String tellBlocks(@Nullable BlockLocators blocks, long now) {
+  String tellBlocks(@Nullable AleoBlockLocators blocks, long now) {
     return protocol.tellBlocks(blocks, now);
   }
 

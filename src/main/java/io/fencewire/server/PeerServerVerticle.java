@@ -71,7 +71,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   private ServerBus bus;
   private HostResolver resolver;
   private CommandHandler commands;
-  private NodeMembership membership;
+  private NodeInstanceTracker membership;
   private MessageConsumer<BusRecord> consumer;
 
   private @Nullable ListedPeers listed;
@@ -224,7 +224,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     DialHandler dialing = new DialHandler(made, bus, resolver, context, nanoTime, address);
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);
     Home home = new Home(nodeBus.jvm(), identity.peerId());
-    membership = new NodeMembership(vertx, nodeBus, serverId, home, options, nanoTime, made, bus);
+    membership =
+        new NodeInstanceTracker(vertx, nodeBus, serverId, home, options, nanoTime, made, bus);
     if (!options.areForGuests()) {
       LOG.info(
           "{} listens at {} over {} as {}", node, address, options.transport(), home.identity());

@@ -17,7 +17,7 @@ final class PeerTakeover {
   static final long AFTER_PAUSE_NANOS = 15_000_000_000L;
 
   private final SiblingConnections siblings;
-  private final OrphanedPeers orphans;
+  private final OrphanedPeerRedialer orphans;
   private final LocalPauseDetector pauses;
   private final String jvm;
   private long pausedNanos;
@@ -25,7 +25,10 @@ final class PeerTakeover {
 
   /** {@code jvm} is the one this server runs in. */
   PeerTakeover(
-      SiblingConnections siblings, OrphanedPeers orphans, LocalPauseDetector pauses, String jvm) {
+      SiblingConnections siblings,
+      OrphanedPeerRedialer orphans,
+      LocalPauseDetector pauses,
+      String jvm) {
     this.siblings = siblings;
     this.orphans = orphans;
     this.pauses = pauses;

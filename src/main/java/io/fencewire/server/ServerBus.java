@@ -81,7 +81,7 @@ final class ServerBus implements ServerPort {
   private final SocketProvider network;
   private final HandshakeWorkers workers;
   private final FlightLog flight;
-  private final RefusedCommands refusals = new RefusedCommands();
+  private final RefusedCommandLog refusals = new RefusedCommandLog();
   private final ConnectionLog log = new ConnectionLog();
   private final PeerVersionStats versionStats;
   private final Map<ServerConnection, Consumer<ConnectAnswer>> dials = new HashMap<>();
@@ -137,7 +137,7 @@ final class ServerBus implements ServerPort {
   }
 
   /** The commands that were refused. */
-  RefusedCommands refusals() {
+  RefusedCommandLog refusals() {
     return refusals;
   }
 
@@ -514,7 +514,7 @@ final class ServerBus implements ServerPort {
   public void note(@Nullable ServerConnection connection, FlightEvent event) {
     if (event instanceof FlightEvent.Commanded command && !command.isExecuted()) {
       JfrEvents.refused(command.named(), command.outcome());
-      refusals.note(RefusedCommands.What.of(command), reading());
+      refusals.note(RefusedCommandLog.What.of(command), reading());
     }
     flight.note(connection, event);
   }

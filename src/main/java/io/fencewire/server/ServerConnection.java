@@ -8,8 +8,8 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.handshake.Handshake;
-import io.fencewire.protocol.handshake.PeerProtocol;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.exchange.ConnectionStreams;
@@ -54,7 +54,7 @@ final class ServerConnection {
   private ServerPort.@Nullable Ending ending;
   private @Nullable ServerConnection contender;
   private @Nullable ServerConnection incumbent;
-  private @Nullable PeerProtocol protocol;
+  private @Nullable ConnectionProtocolRules protocol;
   private long openedAt;
   private long exchangedAt;
   private long lingerNanos;
@@ -304,7 +304,7 @@ final class ServerConnection {
   }
 
   /** What the protocol of its network says about it; only for a connection that has a token. */
-  PeerProtocol protocol() {
+  ConnectionProtocolRules protocol() {
     return Objects.requireNonNull(protocol, "no protocol yet");
   }
 
@@ -338,7 +338,7 @@ final class ServerConnection {
    * Assigns its token once the peer is authenticated and admitted. Returns the handshake's
    * duration.
    */
-  long named(PeerConnection told, PeerProtocol spoken, long now) {
+  long named(PeerConnection told, ConnectionProtocolRules spoken, long now) {
     facts = told;
     protocol = spoken;
     tokenAt = now;

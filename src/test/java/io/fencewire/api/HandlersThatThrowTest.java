@@ -7,7 +7,7 @@ import io.fencewire.TwoNodes;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.peer.ConnectionToken;
-import io.fencewire.protocol.wire.PuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -181,7 +181,7 @@ class HandlersThatThrowTest {
 
   private Future<?> askForThePuzzle() {
     NodeBus bus = new NodeBus(nodes.vertx, "alpha");
-    var question = new PeerAsks(token, nodes.betaId(), new PuzzleRequest(), 1_000_000_000L);
+    var question = new PeerAsks(token, nodes.betaId(), new AleoPuzzleRequest(), 1_000_000_000L);
     bus.tell(bus.addresses().requests(), question);
     return Future.succeededFuture();
   }

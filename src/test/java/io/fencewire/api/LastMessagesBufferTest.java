@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import org.junit.jupiter.api.Test;
 
 /** Which messages and gaps a replay of the last ones delivers. */
@@ -14,7 +14,7 @@ class LastMessagesBufferTest {
   private static LogId log(int author, int start) {
     byte[] name = new byte[PeerId.SIZE];
     name[0] = (byte) author;
-    return new LogId(PeerId.of(name), RunNumbers.of(start, 0));
+    return new LogId(PeerId.of(name), LogRunNumber.of(start, 0));
   }
 
   @Test

@@ -7,7 +7,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class LastValueMapTest {
     name[0] = (byte) author;
     Batch batch = Batch.signed(
         Bytes.EMPTY,
-        new LogId(PeerId.of(name), RunNumbers.of(start, 0)),
+        new LogId(PeerId.of(name), LogRunNumber.of(start, 0)),
         number,
         number,
         time,

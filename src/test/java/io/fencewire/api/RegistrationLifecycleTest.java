@@ -13,7 +13,7 @@ import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Judgement;
-import io.fencewire.protocol.wire.PuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
@@ -322,7 +322,7 @@ class RegistrationLifecycleTest {
         NodeBus bus = new NodeBus(nodes.vertx, "alpha");
         bus.tell(
             bus.addresses().requests(),
-            new PeerAsks(connect(), nodes.betaId(), new PuzzleRequest(), 1_000_000_000L));
+            new PeerAsks(connect(), nodes.betaId(), new AleoPuzzleRequest(), 1_000_000_000L));
         return "question";
       }
       default -> await(alpha.publish(TOPIC, body));

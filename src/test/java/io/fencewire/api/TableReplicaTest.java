@@ -16,7 +16,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ class TableReplicaTest {
     Batch before = last.get(author);
     Batch batch = Batch.signed(
         Bytes.EMPTY,
-        new LogId(PeerId.of(name), RunNumbers.of(0, 0)),
+        new LogId(PeerId.of(name), LogRunNumber.of(0, 0)),
         before == null ? 1 : before.number() + 1,
         before == null ? 1 : before.first() + before.count(),
         NOW - 100_000 + log.size(),
@@ -114,7 +114,7 @@ class TableReplicaTest {
   }
 
   private static void audit(TableReplica table, List<Delivery.Part> parts, boolean isRebuild) {
-    TableAudit audit = table.audit();
+    StaleValueCheck audit = table.audit();
     parts.forEach(part -> table.recheck(audit, part, versions(part), NOW));
     table.finish(audit, isRebuild);
   }

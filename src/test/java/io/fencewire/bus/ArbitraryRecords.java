@@ -6,9 +6,9 @@ import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.MessageType;
@@ -47,7 +47,7 @@ final class ArbitraryRecords {
       entry(ListenAddress.class, ArbitraryRecords::address),
       entry(HostAddress.class, any -> new HostAddress("a-1.example", 1 + any.nextInt(65_535))),
       entry(KnownAddress.class, ArbitraryRecords::known),
-      entry(BlockLocators.class, random -> new RandomMessages(random).locators()),
+      entry(AleoBlockLocators.class, random -> new RandomMessages(random).locators()),
       entry(
           Locator.class,
           random -> new RandomMessages(random).locators().recents().get(0)),

@@ -48,14 +48,14 @@ class ClusteredBusTest {
   private static TestCluster cluster;
   private static Vertx one;
   private static Vertx other;
-  private static RecordFilter gate;
+  private static BusRecordFilter gate;
 
   @BeforeAll
   static void start() {
     cluster = new TestCluster();
     one = cluster.join();
     other = cluster.join();
-    gate = new RecordFilter();
+    gate = new BusRecordFilter();
     BusCodec.register(one);
     BusCodec.refuseSerialized(one);
     other.eventBus().registerCodec(CODEC);

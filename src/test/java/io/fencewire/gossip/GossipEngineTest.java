@@ -12,12 +12,12 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Have;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.Stop;
+import io.fencewire.protocol.wire.StopPushMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
-import io.fencewire.protocol.wire.Want;
+import io.fencewire.protocol.wire.WantBatchesMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -310,8 +310,8 @@ class GossipEngineTest {
     world.run(3_000);
 
     long told = alice.sent.stream()
-        .filter(Have.class::isInstance)
-        .mapToLong(have -> ((Have) have).ranges().size())
+        .filter(HaveBatchesMessage.class::isInstance)
+        .mapToLong(have -> ((HaveBatchesMessage) have).ranges().size())
         .sum();
     assertThat(told).isLessThan(100);
     assertThat(alice.count(GossipCounter.REFUSED)).isPositive();
@@ -378,7 +378,8 @@ class GossipEngineTest {
     Reader reader = bob.subscribe(TOPIC, true);
     for (int run = 0; run < RepairScheduler.NAMED_MAX; run += LogRange.RANGES_MAX) {
       bob.receives(
-          talker, new Have(logs(run).map(log -> new LogRange(log, 1, 1)).toList()));
+          talker,
+          new HaveBatchesMessage(logs(run).map(log -> new LogRange(log, 1, 1)).toList()));
     }
 
     world.connect(alice, bob);
@@ -399,7 +400,7 @@ class GossipEngineTest {
     Wire wire = world.connect(alice, bob);
     Reader reader = bob.subscribe(TOPIC);
     for (int i = 0; i < 20; i++) {
-      bob.receives(wire, new Stop(logs(i * LogRange.RANGES_MAX).toList()));
+      bob.receives(wire, new StopPushMessage(logs(i * LogRange.RANGES_MAX).toList()));
     }
 
     alice.publish(
@@ -417,7 +418,8 @@ class GossipEngineTest {
     }
     world.run(1_000);
     LogRange all = new LogRange(new LogId(bob.id, 7), 1, GossipLink.WANTED_MAX);
-    Want want = new Want(Collections.nCopies(LogRange.RANGES_MAX, all), false);
+    WantBatchesMessage want =
+        new WantBatchesMessage(Collections.nCopies(LogRange.RANGES_MAX, all), false);
 
     assertTimeout(Duration.ofSeconds(10), () -> {
       for (int i = 0; i < 100; i++) {

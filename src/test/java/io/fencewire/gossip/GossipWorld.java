@@ -36,7 +36,7 @@ import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storage.replica.ReplicationEngine;
 import java.io.IOException;
@@ -403,7 +403,7 @@ final class GossipWorld {
             disk,
             JournalOptions.NONE.keeping(keepBytes),
             new JournalContext(
-                NetworkFilter.any(), id, 64 << 20, this::wallMillis, () -> now, random),
+                NetworkBatchFilter.any(), id, 64 << 20, this::wallMillis, () -> now, random),
             () -> {});
         journal = opened;
         replication().open(opened, opened.inventory());

@@ -8,7 +8,7 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class RepairSchedulerTest {
   private static Batch batch(long start, long number) {
     return Batch.signed(
         Bytes.wrap(new byte[32]),
-        new LogId(AUTHOR.peerId(), RunNumbers.of(start, 1)),
+        new LogId(AUTHOR.peerId(), LogRunNumber.of(start, 1)),
         number,
         number,
         1,

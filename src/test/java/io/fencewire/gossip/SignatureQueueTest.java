@@ -66,7 +66,7 @@ class SignatureQueueTest {
             1 << 20,
             ItemFormat.PRIVATE,
             new LogRegistry(),
-            new JoinTracker(),
+            new JoinBacklogDetector(),
             new TopicUsageTracker(topic -> {}),
             null,
             null,

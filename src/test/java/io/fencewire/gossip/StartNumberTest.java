@@ -9,9 +9,9 @@ import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.Have;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -71,8 +71,8 @@ class StartNumberTest {
     peer.restart();
     Wire wire = world.connect(author, peer);
     write(peer, "another author");
-    LogId log = new LogId(author.id, RunNumbers.of(99, 1));
-    author.receives(wire, new Have(List.of(new LogRange(log, 1, 1))));
+    LogId log = new LogId(author.id, LogRunNumber.of(99, 1));
+    author.receives(wire, new HaveBatchesMessage(List.of(new LogRange(log, 1, 1))));
     author.receives(
         wire,
         Batch.signed(
@@ -88,7 +88,7 @@ class StartNumberTest {
     var published = author.publish(TOPIC, "text");
     world.run(1_000);
 
-    assertThat(RunNumbers.isFirst(published.get(0).log())).isTrue();
+    assertThat(LogRunNumber.isFirst(published.get(0).log())).isTrue();
   }
 
   private void write(Node node, String text) {
@@ -99,6 +99,6 @@ class StartNumberTest {
   private void assertOrdered() {
     assertThat(reader.parts.stream().map(part -> Objects.requireNonNull(part.batch())))
         .isSortedAccordingTo(
-            (one, other) -> RunNumbers.compare(one.log(), one.time(), other.log(), other.time()));
+            (one, other) -> LogRunNumber.compare(one.log(), one.time(), other.log(), other.time()));
   }
 }

@@ -45,7 +45,7 @@ final class HouseRules {
       "io.fencewire.server.ConnectionLog",
       "io.fencewire.server.DialHandler",
       "io.fencewire.server.CommandHandler",
-      "io.fencewire.server.NodeMembership",
+      "io.fencewire.server.NodeInstanceTracker",
       "io.fencewire.server.ListedPeers",
       "io.fencewire.server.JfrEvents",
       "io.fencewire.server.FlightLog",
@@ -161,7 +161,8 @@ final class HouseRules {
   private static final String TLS_IDENTITY = "io.fencewire.protocol.identity.TlsIdentity";
 
   /** Looks whether another JVM's Hazelcast listens, and has nothing to do with peers. */
-  private static final String REACHABLE_MEMBERS = "io.fencewire.app.launcher.ReachableMembers";
+  private static final String REACHABLE_MEMBERS =
+      "io.fencewire.app.launcher.ReachableClusterMembers";
 
   /** Packages that exist for I/O: the root, the program around a node, sockets and configuration. */
   private static final Set<String> IMPURE_ROOMS = Set.of(
@@ -191,13 +192,13 @@ final class HouseRules {
       room(
           "bus",
           "BusCodec JobRegistry JsonCodec JsonMapper NodeBus PendingRemoteCalls"
-              + " ReaderOffsets RecordCodec RecordFilter RegistrationRepair RemoteReaderOffsets"
-              + " RoleAnnouncer RuntimeEnvironment ServerClient StopWaitTracker TableService"
+              + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
+              + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
-          "AsyncSteps DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
-              + " ReaderCommands ReaderState ReaderStore ReaderSync StateCodec StoreClient"
+          "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
+              + " ReaderCommands ReaderState ReaderStore ReaderSync StateFileCodec StoreClient"
               + " SyncClient SyncException SyncServer TableRegistry TableStore"),
       room(
           "service.reach",

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.FencewireOptions;
+import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
-import io.fencewire.storage.journal.TableRule;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -51,7 +51,7 @@ class StorageKeysTest {
         .extracting(one -> NodeOptions.fromJson(one).journal().rules())
         .containsOnly(new StorageRules(
             List.of(new RetentionRule("orders.*", 2 << 20, Duration.ofDays(30))),
-            List.of(new TableRule("prices", "", "sku", ""))));
+            List.of(new ConfiguredTableSpec("prices", "", "sku", ""))));
   }
 
   @Test

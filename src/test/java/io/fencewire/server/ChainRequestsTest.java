@@ -9,15 +9,15 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.handshake.ProtocolFamily;
-import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.BlockRequest;
-import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleResponse;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.Ping;
-import io.fencewire.protocol.wire.PuzzleRequest;
-import io.fencewire.protocol.wire.PuzzleResponse;
 import io.fencewire.protocol.wire.SampleChain;
 import io.fencewire.protocol.wire.WireMessage;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Requests that an application alone can answer, in a server of an Aleo network. */
 class ChainRequestsTest {
   private static final Bytes HASH = Bytes.wrap(new byte[32]);
-  private static final WireMessage PUZZLE = new PuzzleResponse(HASH, Bytes.wrap(new byte[280]));
+  private static final WireMessage PUZZLE = new AleoPuzzleResponse(HASH, Bytes.wrap(new byte[280]));
   private static final NetworkParameters ALEO =
       new NetworkParameters("aleo", ProtocolFamily.ALEO, Bytes.wrap(new byte[280]), HASH, null);
 
@@ -40,24 +40,24 @@ class ChainRequestsTest {
     ToyServer b = server(2, ALEO);
     ServerConnection first = a.dial(b);
     MessageSender.Permit old = a.permit(first);
-    ask(a, first, new BlockRequest(7, 8));
+    ask(a, first, new AleoBlockRequest(7, 8));
     a.server().close(old, io.fencewire.peer.CloseReason.REQUESTED, a.now());
     network.settle();
     ServerConnection second = a.dial(b);
-    ask(a, second, new BlockRequest(7, 8));
+    ask(a, second, new AleoBlockRequest(7, 8));
     assertThat(a.send(old, response(7, 10))).isEqualTo(Outcome.STALE);
     assertThat(a.send(a.permit(second), response(9, 10))).isEqualTo(Outcome.UNSUPPORTED);
     assertThat(second.state()).isEqualTo(ConnectionState.LIVE);
     assertThat(second.protocol().open(a.now())).isEqualTo(1);
     assertThat(a.send(a.permit(second), PUZZLE)).isEqualTo(Outcome.UNSUPPORTED);
-    assertThat(a.send(a.permit(second), new BlockRequest(1, 2))).isEqualTo(Outcome.UNSUPPORTED);
+    assertThat(a.send(a.permit(second), new AleoBlockRequest(1, 2))).isEqualTo(Outcome.UNSUPPORTED);
   }
 
   @Test
   void whatCanNeverLeaveIsTooLargeAndMayBeAnsweredWithLess() {
     ToyServer a = server(1, ALEO);
     ServerConnection connection = a.dial(server(2, ALEO));
-    ask(a, connection, new BlockRequest(7, 8));
+    ask(a, connection, new AleoBlockRequest(7, 8));
     int most = 256 * 1024 - 4 - 2 - 8 - 5;
     assertThat(a.send(a.permit(connection), response(7, most + 1))).isEqualTo(Outcome.TOO_LARGE);
     assertThat(send(a, connection, response(7, most))).isEqualTo(Outcome.WRITTEN);
@@ -69,12 +69,12 @@ class ChainRequestsTest {
     ToyServer a = server(1, ALEO);
     ServerConnection connection = a.dial(server(2, ALEO));
     for (int i = 1; i <= 20; i++) {
-      ask(a, connection, new BlockRequest(i, i + 1));
+      ask(a, connection, new AleoBlockRequest(i, i + 1));
     }
-    ask(a, connection, new BlockRequest(1, 100));
-    a.server().unheard(connection, new BlockRequest(1, 2));
+    ask(a, connection, new AleoBlockRequest(1, 100));
+    a.server().unheard(connection, new AleoBlockRequest(1, 2));
     network.advance(Duration.ofSeconds(20));
-    ask(a, connection, new PuzzleRequest());
+    ask(a, connection, new AleoPuzzleRequest());
     assertThat(connection.protocol().open(a.now())).isEqualTo(1);
     Map<String, Long> counted = a.server().counted();
     assertThat(counted)
@@ -91,7 +91,7 @@ class ChainRequestsTest {
     ToyServer a = server(1, ALEO);
     ServerConnection connection = a.dial(server(2, ALEO));
     a.received.clear();
-    BlockLocators chain = SampleChain.upTo(1_234_567, HASH);
+    AleoBlockLocators chain = SampleChain.upTo(1_234_567, HASH);
     ask(a, connection, new Ping(33, NodeType.CLIENT, chain, 7L));
     assertThat(a.received).containsExactly(new Ping(33, NodeType.CLIENT, null));
     assertThat(connection.protocol().height()).isEqualTo(1_234_567);
@@ -110,7 +110,9 @@ class ChainRequestsTest {
     marked[marked.length - 1] = 3;
     refuses(marked, "block locators at byte 5 of the body is 3; expected 0 to 2");
     refuses(Frame.encode(response(7, 1)), "BLOCK_RESPONSE");
-    refuses(Frame.encode(new NoBlocks(7, 8, NoBlocks.Why.PRUNED, 9)), "BLOCK_RESPONSE");
+    refuses(
+        Frame.encode(new AleoNoBlocksResponse(7, 8, AleoNoBlocksResponse.Why.PRUNED, 9)),
+        "BLOCK_RESPONSE");
   }
 
   private static void refuses(byte[] frame, String why) {
@@ -149,13 +151,13 @@ class ChainRequestsTest {
   void inAPrivateNetworkARequestIsPassedOverAndNobodyAnswersOne() {
     ToyServer a = server(1, NetworkParameters.ofPrivate("ours"));
     ServerConnection connection = a.dial(server(2, NetworkParameters.ofPrivate("ours")));
-    ask(a, connection, new PuzzleRequest());
+    ask(a, connection, new AleoPuzzleRequest());
     assertThat(a.server().counted())
         .containsEntry("ignored", 1L)
         .containsEntry("requests_asked", 0L);
     assertThat(a.send(a.permit(connection), PUZZLE)).isEqualTo(Outcome.UNSUPPORTED);
     assertThat(connection.state()).isEqualTo(ConnectionState.LIVE);
-    ask(a, connection, new BlockRequest(1, 2));
+    ask(a, connection, new AleoBlockRequest(1, 2));
     assertThat(connection.state()).as("as ever").isNotEqualTo(ConnectionState.LIVE);
   }
 
@@ -170,8 +172,8 @@ class ChainRequestsTest {
     server.server().received(connection, Frame.encode(request), server.now());
   }
 
-  private static BlockResponse response(long height, int size) {
-    return new BlockResponse(height, height + 1, Bytes.wrap(new byte[size]));
+  private static AleoBlockResponse response(long height, int size) {
+    return new AleoBlockResponse(height, height + 1, Bytes.wrap(new byte[size]));
   }
 
   private ToyServer server(int number, NetworkParameters profile) {

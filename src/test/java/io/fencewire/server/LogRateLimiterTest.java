@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseReason;
 import org.junit.jupiter.api.Test;
 
-/** RefusedCommands are logged, and can't fill the disk. */
+/** Refused commands are logged, and can't fill the disk. */
 class LogRateLimiterTest {
   private final LogRateLimiter limit = new LogRateLimiter();
 

@@ -9,11 +9,11 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.protocol.aleo.AleoProtocol;
+import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkParameters;
-import io.fencewire.protocol.handshake.PeerProtocol;
 import io.fencewire.protocol.handshake.ProtocolFamily;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.SampleChain;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Pings that name thousands of blocks do what short ones do. */
 class LongPingTest {
   private static final Bytes FIRST = Bytes.parse("ab".repeat(32));
-  private static final BlockLocators MANY = SampleChain.upTo(23_000_000, FIRST);
+  private static final AleoBlockLocators MANY = SampleChain.upTo(23_000_000, FIRST);
   private static final NetworkParameters ALEO = new NetworkParameters(
       "aleo", ProtocolFamily.ALEO, Bytes.wrap(new byte[280]), Bytes.wrap(new byte[32]), FIRST);
 
@@ -72,7 +72,7 @@ class LongPingTest {
     var terms =
         new HandshakeSettings(CheapIdentity.draw(new Random(1)), ALEO, 4130, NodeType.CLIENT);
     AleoProtocol network = new AleoProtocol(terms, queues.outboundBytes());
-    PeerProtocol peer = network.with(new PeerTraits(NodeType.CLIENT, 33, 0));
+    ConnectionProtocolRules peer = network.with(new PeerTraits(NodeType.CLIENT, 33, 0));
     byte[] bare = Frame.encode(peer.ping(0, 0));
     network.tellBlocks(MANY, 0);
     byte[] full = Frame.encode(peer.ping(0, 0));

@@ -5,7 +5,7 @@ import io.fencewire.api.Message;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -30,7 +30,7 @@ final class MessageLedger {
   private static final Comparator<Write> BY_AUTHOR_ORDER =
       (one, other) -> one.id().log().equals(other.id().log())
           ? Long.compare(one.id().number(), other.id().number())
-          : RunNumbers.compare(one.id().log(), one.time, other.id().log(), other.time);
+          : LogRunNumber.compare(one.id().log(), one.time, other.id().log(), other.time);
   private static final Comparator<Write> BY_TIME =
       Comparator.<Write>comparingLong(one -> one.time).thenComparing(one -> one.author);
 

@@ -18,10 +18,10 @@ import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
+import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
-import io.fencewire.storage.journal.NetworkFilter;
-import io.fencewire.storage.journal.TableRule;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -101,7 +101,7 @@ final class ReplicaProcess implements SimServers.Deployer {
 
   private Future<?> deployTables() {
     Future<?> all = Future.succeededFuture();
-    for (TableRule rule : host.journal.rules().tables()) {
+    for (ConfiguredTableSpec rule : host.journal.rules().tables()) {
       all = all.compose(done -> deploy(
           "table " + rule.topic(),
           actor -> new ConfiguredTable(
@@ -124,7 +124,7 @@ final class ReplicaProcess implements SimServers.Deployer {
     }
     RuntimeEnvironment environment = jvm.environment();
     JournalContext context = new JournalContext(
-        new NetworkFilter(gossip.network(), batch -> true),
+        new NetworkBatchFilter(gossip.network(), batch -> true),
         host.node.identity().peerId(),
         gossip.journalBytes(),
         environment.wallMillis(),

@@ -3,10 +3,10 @@ package io.fencewire.sim;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.sim.ReplicaNetwork.Fault;
+import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
-import io.fencewire.storage.journal.TableRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,7 +19,8 @@ final class StorageChecker {
   /** More than a schedule publishes on the quiet topic, even if crashes leave it several times. */
   private static final long QUIET_BYTES = 128 << 10;
 
-  private static final TableRule TABLE = new TableRule("busy", "", "key", "gone");
+  private static final ConfiguredTableSpec TABLE =
+      new ConfiguredTableSpec("busy", "", "key", "gone");
 
   private final ReplicaNetwork network;
   private final ReplicaHost host;

@@ -44,8 +44,8 @@ final class AdminRouter {
         nodes.stream().map(node -> new NodeClient(vertx, node)).toList();
     EventHistory history = new EventHistory(System.currentTimeMillis());
     this.streams = new SseRoutes(views, history, clients);
-    this.rest =
-        new RestRoutes(views, new ConnectionReport(history), configuration, VersionInfo.json());
+    this.rest = new RestRoutes(
+        views, new ConnectionHistoryReport(history), configuration, VersionInfo.json());
     this.own = new AdminMetrics(connections, clients, rest, history);
     this.health = new HealthEndpoints(vertx, views);
     this.metrics = new MetricsEndpoint(views, own);

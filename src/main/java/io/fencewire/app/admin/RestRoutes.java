@@ -34,7 +34,7 @@ final class RestRoutes {
   private static final String LINES = "application/x-ndjson";
 
   private final Map<String, NodeClient> nodes;
-  private final ConnectionReport report;
+  private final ConnectionHistoryReport report;
   private final JsonObject configuration;
   private final JsonObject version;
   private int inFlight;
@@ -44,7 +44,7 @@ final class RestRoutes {
   /** Serves these nodes; the first is the default. */
   RestRoutes(
       List<NodeClient> nodes,
-      ConnectionReport report,
+      ConnectionHistoryReport report,
       JsonObject configuration,
       JsonObject version) {
     this.nodes = index(nodes);

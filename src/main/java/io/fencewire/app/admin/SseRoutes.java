@@ -78,7 +78,7 @@ final class SseRoutes {
 
   private void onEvent(NodeClient node, PeerEvent event) {
     EventHistory.Entry entry =
-        history.add(node.name(), ConnectionReport.of(event), System.currentTimeMillis());
+        history.add(node.name(), ConnectionHistoryReport.of(event), System.currentTimeMillis());
     String kind = entry.json().getString("event");
     streams.send(kind, SseClientRegistry.event(kind, entry.sequence(), entry.json()));
   }

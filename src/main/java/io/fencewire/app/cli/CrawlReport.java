@@ -7,7 +7,7 @@ import io.fencewire.common.EnumNames;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.protocol.aleo.ForkDetector;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;

@@ -10,7 +10,7 @@ import io.fencewire.app.launcher.SignalHandler;
 import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.app.launcher.VertxMetricsSetup;
 import io.fencewire.bus.BusCodec;
-import io.fencewire.bus.StopWaitTracker;
+import io.fencewire.bus.ShutdownWaitTracker;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
@@ -170,7 +170,7 @@ public abstract class ProgramLauncher extends VertxApplication implements VertxA
   private int start() {
     SignalHandler.install(() -> {
       Vertx started = vertx;
-      return started != null && StopWaitTracker.isAnyRunning(started);
+      return started != null && ShutdownWaitTracker.isAnyRunning(started);
     });
     return launch() == 0 ? RUNS : failure;
   }

@@ -3,7 +3,7 @@ package io.fencewire.app.crawl;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

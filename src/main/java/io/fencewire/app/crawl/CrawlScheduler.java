@@ -8,7 +8,7 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

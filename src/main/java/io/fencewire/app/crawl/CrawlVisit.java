@@ -6,7 +6,7 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

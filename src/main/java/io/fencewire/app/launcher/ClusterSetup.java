@@ -36,7 +36,7 @@ public final class ClusterSetup {
    */
   public static VertxBuilder with(VertxBuilder builder) {
     return ClusterCheck.hasHazelcast()
-        ? builder.withClusterManager(ReachableMembers.manager(ConfigUtil.loadConfig()))
+        ? builder.withClusterManager(ReachableClusterMembers.manager(ConfigUtil.loadConfig()))
         : builder;
   }
 }

@@ -3,7 +3,7 @@ package io.fencewire.bus.message;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.PeerConnection;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
@@ -89,7 +89,7 @@ public sealed interface ServerCommand extends BusRecord {
    *
    * @param blocks null if there is no application any more that has any
    */
-  record TellBlocks(@Nullable BlockLocators blocks, long deadline) implements ServerCommand {}
+  record TellBlocks(@Nullable AleoBlockLocators blocks, long deadline) implements ServerCommand {}
 
   /**
    * Asks a peer something; answered with a {@link ServerAnswer.Replied}.

@@ -1,7 +1,7 @@
 package io.fencewire.protocol.aleo;
 
 import io.fencewire.protocol.handshake.HandshakeSettings;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.Ping;
@@ -50,7 +50,7 @@ final class AdvertisedBlocks {
 
   /** The height that Pings name now; 0 if they name none. */
   long height(long now) {
-    BlockLocators named = ping(now).locators();
+    AleoBlockLocators named = ping(now).locators();
     return named == null ? 0 : named.height();
   }
 
@@ -60,12 +60,12 @@ final class AdvertisedBlocks {
    *
    * @return empty, or what is wrong and what would be right; then what was told before stays
    */
-  String tell(@Nullable BlockLocators blocks, long now) {
+  String tell(@Nullable AleoBlockLocators blocks, long now) {
     if (blocks == null) {
       told = null;
       return "";
     }
-    BlockLocators first = bare.locators();
+    AleoBlockLocators first = bare.locators();
     if (first == null) {
       return "cannot advertise blocks: only a client of an Aleo network does";
     }

@@ -1,12 +1,12 @@
 package io.fencewire.protocol.aleo;
 
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.handshake.PeerProtocol;
+import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.wire.AddressResponse;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
-import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse;
 import io.fencewire.protocol.wire.MessageType;
-import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * early, or a message that its version does not know. Such messages are refused here, before they
  * are written.
  */
-final class AleoPeer implements PeerProtocol {
+final class AleoPeer implements ConnectionProtocolRules {
   /** From this message version on, peers take transactions of more than 128,000 bytes. */
   private static final long LONG_TRANSACTIONS_SINCE = 32;
 
@@ -88,9 +88,9 @@ final class AleoPeer implements PeerProtocol {
         message instanceof UnconfirmedTransaction || message instanceof UnconfirmedSolution;
     boolean empty =
         message instanceof AddressResponse response && response.addresses().isEmpty();
-    boolean newer = message instanceof BlockResponse blocks && blocks.consensusVersion() != 0;
+    boolean newer = message instanceof AleoBlockResponse blocks && blocks.consensusVersion() != 0;
     boolean unknown = (newer && version < NEWER_BLOCKS_SINCE)
-        || (message instanceof NoBlocks && version < NO_BLOCKS_SINCE);
+        || (message instanceof AleoNoBlocksResponse && version < NO_BLOCKS_SINCE);
     if ((carriesItem && !vouched) || empty || unknown) {
       return Outcome.UNSUPPORTED;
     }

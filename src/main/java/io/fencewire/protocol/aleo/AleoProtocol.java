@@ -4,10 +4,10 @@ import io.fencewire.peer.Attempts;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerTraits;
+import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkProtocol;
-import io.fencewire.protocol.handshake.PeerProtocol;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ public final class AleoProtocol implements NetworkProtocol {
   }
 
   @Override
-  public PeerProtocol with(PeerTraits traits) {
+  public ConnectionProtocolRules with(PeerTraits traits) {
     return new AleoPeer(this, traits.version());
   }
 
@@ -61,7 +61,7 @@ public final class AleoProtocol implements NetworkProtocol {
   }
 
   @Override
-  public String tellBlocks(@Nullable BlockLocators told, long now) {
+  public String tellBlocks(@Nullable AleoBlockLocators told, long now) {
     return blocks.tell(told, now);
   }
 

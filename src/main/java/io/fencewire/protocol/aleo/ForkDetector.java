@@ -1,6 +1,6 @@
 package io.fencewire.protocol.aleo;
 
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class ForkDetector {
   private final Map<Locator, Integer> named = new HashMap<>();
   private final Map<Long, Integer> most = new HashMap<>();
 
-  /** A node names these, see {@link io.fencewire.protocol.wire.BlockLocators#landmarks}. */
+  /** A node names these, see {@link io.fencewire.protocol.wire.AleoBlockLocators#landmarks}. */
   public void add(List<Locator> landmarks) {
     for (Locator landmark : landmarks) {
       int count = named.merge(landmark, 1, Integer::sum);

@@ -1,11 +1,11 @@
 package io.fencewire.protocol.aleo;
 
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.wire.BlockRequest;
-import io.fencewire.protocol.wire.BlockResponse;
-import io.fencewire.protocol.wire.NoBlocks;
-import io.fencewire.protocol.wire.PuzzleRequest;
-import io.fencewire.protocol.wire.PuzzleResponse;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleResponse;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ public final class PendingBlockRequests {
   /** How long a request is open; shorter than the 30 s for which a snarkOS node waits at least. */
   public static final long PATIENCE_NANOS = 20_000_000_000L;
 
-  private static final PuzzleRequest PUZZLE = new PuzzleRequest();
+  private static final AleoPuzzleRequest PUZZLE = new AleoPuzzleRequest();
 
   private final Map<WireMessage, Long> open = new LinkedHashMap<>();
   private final MessageRateLimiter blockRequests = MessageRateLimiter.ofBlockRequests();
@@ -35,14 +35,14 @@ public final class PendingBlockRequests {
    * already.
    */
   boolean take(WireMessage request, long now) {
-    MessageRateLimiter rate = request instanceof PuzzleRequest ? puzzleRequests : blockRequests;
-    boolean asksFine = !(request instanceof BlockRequest blocks)
-        || (blocks.start() > 0 && blocks.end() - blocks.start() <= BlockRequest.BLOCKS_MAX);
+    MessageRateLimiter rate = request instanceof AleoPuzzleRequest ? puzzleRequests : blockRequests;
+    boolean asksFine = !(request instanceof AleoBlockRequest blocks)
+        || (blocks.start() > 0 && blocks.end() - blocks.start() <= AleoBlockRequest.BLOCKS_MAX);
     if (!asksFine || rate.isSpent(now)) {
       return false;
     }
     rate.take(now);
-    boolean full = request instanceof BlockRequest && openBlocks() >= OPEN_MAX;
+    boolean full = request instanceof AleoBlockRequest && openBlocks() >= OPEN_MAX;
     return !full && open.putIfAbsent(request, now + PATIENCE_NANOS) == null;
   }
 
@@ -99,12 +99,12 @@ public final class PendingBlockRequests {
   }
 
   private static @Nullable WireMessage requestOf(WireMessage answer) {
-    if (answer instanceof BlockResponse blocks) {
-      return new BlockRequest(blocks.start(), blocks.end());
+    if (answer instanceof AleoBlockResponse blocks) {
+      return new AleoBlockRequest(blocks.start(), blocks.end());
     }
-    if (answer instanceof NoBlocks none) {
-      return new BlockRequest(none.start(), none.end());
+    if (answer instanceof AleoNoBlocksResponse none) {
+      return new AleoBlockRequest(none.start(), none.end());
     }
-    return answer instanceof PuzzleResponse ? PUZZLE : null;
+    return answer instanceof AleoPuzzleResponse ? PUZZLE : null;
   }
 }

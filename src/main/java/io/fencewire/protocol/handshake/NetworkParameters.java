@@ -3,8 +3,8 @@ package io.fencewire.protocol.handshake;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.NodeType;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
-import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeResponse;
@@ -102,10 +102,10 @@ public record NetworkParameters(
    * which must not. We have only the genesis block.
    */
   public Ping ping(NodeType nodeType) {
-    BlockLocators locators = null;
+    AleoBlockLocators locators = null;
     if (firstBlock != null && nodeType != NodeType.PROVER) {
       List<Locator> first = List.of(new Locator(0, firstBlock));
-      locators = new BlockLocators(first, first);
+      locators = new AleoBlockLocators(first, first);
     }
     return new Ping(version, nodeType, locators);
   }

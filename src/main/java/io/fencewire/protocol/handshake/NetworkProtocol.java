@@ -2,14 +2,14 @@ package io.fencewire.protocol.handshake;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerTraits;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The behaviour that differs between protocol families. Each server has its own instance. */
 public interface NetworkProtocol {
   /** What holds on a connection whose peer has said this of itself. */
-  PeerProtocol with(PeerTraits traits);
+  ConnectionProtocolRules with(PeerTraits traits);
 
   /** Whether another dial of this IP address would look like an attack to the node there. */
   default boolean isDialledTooOften(ListenAddress address, long now) {
@@ -29,7 +29,7 @@ public interface NetworkProtocol {
    *
    * @return empty, or what is wrong and what would be right; then what was told before stays
    */
-  String tellBlocks(@Nullable BlockLocators blocks, long now);
+  String tellBlocks(@Nullable AleoBlockLocators blocks, long now);
 
   /** The height that our Pings name now; 0 if they name none. */
   default long height(long now) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ImmutableEnumChecker") // a decoder has no state
 public enum MessageType {
-  BLOCK_REQUEST(0, BlockRequest.class, BlockRequest::decode),
-  BLOCK_RESPONSE(1, BlockResponse.class, BlockResponse::decode),
+  BLOCK_REQUEST(0, AleoBlockRequest.class, AleoBlockRequest::decode),
+  BLOCK_RESPONSE(1, AleoBlockResponse.class, AleoBlockResponse::decode),
   CHALLENGE_REQUEST(2, ChallengeRequest.class, ChallengeRequest::decode),
   CHALLENGE_RESPONSE(3, ChallengeResponse.class, ChallengeResponse::decode),
   DISCONNECT(4, Disconnect.class, Disconnect::decode, Disconnect::decodeLonger),
@@ -23,8 +23,8 @@ public enum MessageType {
   PEER_RESPONSE(6, AddressResponse.class, AddressResponse::decode, AddressResponse::decodeLonger),
   PING(7, Ping.class, Ping::decode),
   PONG(8, Pong.class, Pong::decode),
-  PUZZLE_REQUEST(9, PuzzleRequest.class, in -> new PuzzleRequest()),
-  PUZZLE_RESPONSE(10, PuzzleResponse.class, PuzzleResponse::decode),
+  PUZZLE_REQUEST(9, AleoPuzzleRequest.class, in -> new AleoPuzzleRequest()),
+  PUZZLE_RESPONSE(10, AleoPuzzleResponse.class, AleoPuzzleResponse::decode),
   UNCONFIRMED_SOLUTION(11, UnconfirmedSolution.class, UnconfirmedSolution::decode),
   UNCONFIRMED_TRANSACTION(12, UnconfirmedTransaction.class, UnconfirmedTransaction::decode),
   /** The responder's last word of the handshake. */
@@ -35,13 +35,13 @@ public enum MessageType {
   /** Messages of one author on one topic, with the author's signature. */
   BATCH(259, Batch.class, Batch::decode),
   /** What the sender has. */
-  HAVE(260, Have.class, Have::decode),
+  HAVE(260, HaveBatchesMessage.class, HaveBatchesMessage::decode),
   /** What the sender asks for. */
-  WANT(261, Want.class, Want::decode),
+  WANT(261, WantBatchesMessage.class, WantBatchesMessage::decode),
   /** What the sender gets from another peer. */
-  STOP(262, Stop.class, Stop::decode),
+  STOP(262, StopPushMessage.class, StopPushMessage::decode),
   /** What the sender was asked for but does not have. */
-  GONE(263, Gone.class, Gone::decode),
+  GONE(263, BatchesGoneMessage.class, BatchesGoneMessage::decode),
   /** A question to one peer, and its answer. */
   REQUEST(264, Request.class, Request::decode),
   REPLY(265, Reply.class, Reply::decode),

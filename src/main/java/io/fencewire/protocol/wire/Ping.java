@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Ping(
     long version,
     NodeType nodeType,
-    @Nullable BlockLocators locators,
+    @Nullable AleoBlockLocators locators,
     @Nullable Long oldest) implements WireMessage {
   private static final int NO_BLOCKS = 0;
   private static final int BLOCKS = 1;
@@ -34,7 +34,7 @@ public record Ping(
   }
 
   /** One that does not say which block is the oldest. */
-  public Ping(long version, NodeType nodeType, @Nullable BlockLocators locators) {
+  public Ping(long version, NodeType nodeType, @Nullable AleoBlockLocators locators) {
     this(version, nodeType, locators, null);
   }
 
@@ -61,7 +61,7 @@ public record Ping(
     long version = in.u32("version");
     NodeType nodeType = in.constant(NodeType.values(), "node type");
     int marker = in.upTo(BLOCKS_AND_OLDEST, "block locators");
-    BlockLocators locators = marker == NO_BLOCKS ? null : BlockLocators.decode(in);
+    AleoBlockLocators locators = marker == NO_BLOCKS ? null : AleoBlockLocators.decode(in);
     return new Ping(
         version, nodeType, locators, marker == BLOCKS_AND_OLDEST ? in.u32("oldest block") : null);
   }

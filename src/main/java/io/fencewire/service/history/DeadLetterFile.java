@@ -53,7 +53,7 @@ final class DeadLetterFile {
     while (in.remaining() > 0) {
       int before = in.remaining();
       try {
-        decode(StateCodec.open(in.array(in.u32("length"), "record"), HEAD), all);
+        decode(StateFileCodec.open(in.array(in.u32("length"), "record"), HEAD), all);
         size = (long) content.length - in.remaining();
       } catch (WireException problem) {
         boolean isLengthWrong = before - in.remaining() <= Integer.BYTES;
@@ -82,7 +82,7 @@ final class DeadLetterFile {
     }
     Letter.Key key = new Letter.Key(in.u64("origin"), in.u64("serial"));
     long revision = in.u64("revision");
-    MessageId id = new MessageId(StateCodec.readLog(in), in.u64("message"));
+    MessageId id = new MessageId(StateFileCodec.readLog(in), in.u64("message"));
     long time = in.u64("time");
     int reason = in.u8("reason");
     if (reason >= Letter.Reason.values().length) {
@@ -101,19 +101,19 @@ final class DeadLetterFile {
   private static byte[] encode(Changes changes) {
     ByteWriter out = new ByteWriter(4_096);
     if (!changes.removed().isEmpty()) {
-      ByteWriter record = StateCodec.begin(HEAD).u8(REMOVALS);
+      ByteWriter record = StateFileCodec.begin(HEAD).u8(REMOVALS);
       changes.removed().forEach(one -> record.u64(one.origin()).u64(one.from()).u64(one.to()));
       frame(record, out);
     }
     for (Letter letter : changes.letters()) {
       Letter.Status status = letter.status();
       byte[] cause = status.cause().getBytes(StandardCharsets.UTF_8);
-      ByteWriter record = StateCodec.begin(HEAD)
+      ByteWriter record = StateFileCodec.begin(HEAD)
           .u8(LETTER)
           .u64(letter.key().origin())
           .u64(letter.key().serial())
           .u64(letter.revision());
-      StateCodec.writeLog(record, letter.id().log())
+      StateFileCodec.writeLog(record, letter.id().log())
           .u64(letter.id().number())
           .u64(letter.time())
           .constant(status.reason())
@@ -128,7 +128,7 @@ final class DeadLetterFile {
   }
 
   private static void frame(ByteWriter record, ByteWriter out) {
-    byte[] bytes = StateCodec.finish(record);
+    byte[] bytes = StateFileCodec.finish(record);
     out.u32(bytes.length).bytes(bytes);
   }
 

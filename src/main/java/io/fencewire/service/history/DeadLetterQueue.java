@@ -38,9 +38,9 @@ final class DeadLetterQueue {
   private final Map<MessageId, Entry> entries = new LinkedHashMap<>();
   private final TreeSet<Entry> retries =
       new TreeSet<>(Comparator.comparingLong(Entry::dueMillis).thenComparingLong(Entry::sequence));
-  private final RangeTable<Long> removed = new RangeTable<>(REMOVED_RANGES_MAX);
+  private final BoundedRangeMap<Long> removed = new BoundedRangeMap<>(REMOVED_RANGES_MAX);
   private final Set<MessageId> unsaved = new LinkedHashSet<>();
-  private final RangeTable<Long> unsavedRemovals = new RangeTable<>(REMOVED_RANGES_MAX);
+  private final BoundedRangeMap<Long> unsavedRemovals = new BoundedRangeMap<>(REMOVED_RANGES_MAX);
   private final Set<MessageId> unsent = new LinkedHashSet<>();
   private boolean hasUnsent;
   private long serial;

@@ -20,8 +20,8 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.service.history.ProbeCodec.ProbeReply;
 import io.fencewire.service.history.ReplicaDiscovery.Topology;
+import io.fencewire.service.history.TopologyProbeCodec.ProbeReply;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -102,7 +102,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   }
 
   private void notifyWatchers(PeerId newPeer) {
-    Bytes hash = ProbeCodec.hash(newPeer);
+    Bytes hash = TopologyProbeCodec.hash(newPeer);
     new LinkedHashMap<>(watchers).forEach((watcher, known) -> {
       if (!watcher.equals(newPeer) && !known.contains(hash)) {
         watchers.remove(watcher);
@@ -117,7 +117,8 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
 
   /** Answers a peer's probe or notice. */
   Future<Buffer> handle(PeerRequest request) {
-    return AsyncSteps.decode(() -> ProbeCodec.decodeProbe(request.body().getBytes()))
+    return FutureLoops.decode(
+            () -> TopologyProbeCodec.decodeProbe(request.body().getBytes()))
         .compose(known -> {
           if (known.isEmpty()) {
             discovery.changed();
@@ -128,9 +129,10 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
             boolean hasOthers = all.stream()
                 .filter(one -> one.state() != ConnectionState.CLOSING)
                 .map(one -> one.connection().peer())
-                .anyMatch(
-                    peer -> !peer.equals(request.from()) && !known.contains(ProbeCodec.hash(peer)));
-            return Buffer.buffer(ProbeCodec.encodeReply(new ProbeReply(hasOthers, isReplica)));
+                .anyMatch(peer ->
+                    !peer.equals(request.from()) && !known.contains(TopologyProbeCodec.hash(peer)));
+            return Buffer.buffer(
+                TopologyProbeCodec.encodeReply(new ProbeReply(hasOthers, isReplica)));
           });
         });
   }
@@ -139,7 +141,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     return peers.request(
         peer,
         TOPIC,
-        Buffer.buffer(ProbeCodec.encodeProbe(known)),
+        Buffer.buffer(TopologyProbeCodec.encodeProbe(known)),
         Duration.ofMillis(timeoutMillis));
   }
 
@@ -159,7 +161,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
                 ? Future.succeededFuture(Topology.UNKNOWN)
                 : withoutPeers();
           }
-          return live.size() > ProbeCodec.PEERS_MAX
+          return live.size() > TopologyProbeCodec.PEERS_MAX
               ? Future.succeededFuture(Topology.OPEN)
               : probeAll(live, timeoutMillis, replicas);
         })
@@ -177,7 +179,8 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   private Future<Topology> probeAll(List<PeerId> live, long timeoutMillis, List<PeerId> replicas) {
     return Future.all(live.stream()
             .map(peer -> request(peer, live, timeoutMillis)
-                .compose(body -> AsyncSteps.decode(() -> ProbeCodec.decodeReply(body.getBytes())))
+                .compose(body ->
+                    FutureLoops.decode(() -> TopologyProbeCodec.decodeReply(body.getBytes())))
                 .otherwise(problem ->
                     new ProbeReply(!SyncException.is(problem, Failure.UNSUPPORTED), false))
                 .compose(reply -> {

@@ -64,7 +64,7 @@ final class LegacyClient {
   Future<SyncReply> send(SendRequest command) {
     PeerId peer = command.to().peer();
     if (command.request() instanceof CatalogRequest) {
-      return AsyncSteps.forEach(
+      return FutureLoops.forEach(
               command.tableTopics(), STREAMS_MAX, topic -> mergeSnapshot(peer, topic))
           .compose(merged -> list(peer, command.topics()));
     }
@@ -79,7 +79,7 @@ final class LegacyClient {
   private Future<SyncReply> list(PeerId peer, List<String> topics) {
     List<CatalogEntry> entries = new ArrayList<>();
     int[] ranges = {0};
-    return AsyncSteps.forEach(
+    return FutureLoops.forEach(
             topics,
             STREAMS_MAX,
             topic -> listTopic(peer, topic).map(logs -> {
@@ -106,7 +106,7 @@ final class LegacyClient {
         stream -> stream
             .write(List.of(LegacyCodec.encodeQuery(new ListQuery(0))))
             .compose(sent -> stream.read())
-            .compose(frame -> AsyncSteps.decode(() -> LegacyCodec.decodeList(frame))));
+            .compose(frame -> FutureLoops.decode(() -> LegacyCodec.decodeList(frame))));
   }
 
   /**
@@ -171,11 +171,11 @@ final class LegacyClient {
   /** Reads up to the empty frame, or until the consumer returns false. */
   private static Future<Void> readBatches(
       LegacyStream stream, Function<AgedBatch, Future<Boolean>> consumer) {
-    return AsyncSteps.repeat(() -> stream
+    return FutureLoops.repeat(() -> stream
         .read()
         .compose(frame -> frame.size() == 0
             ? Future.succeededFuture(false)
-            : AsyncSteps.decode(() -> LegacyCodec.decodeBatch(frame)).compose(consumer)));
+            : FutureLoops.decode(() -> LegacyCodec.decodeBatch(frame)).compose(consumer)));
   }
 
   /**
@@ -204,7 +204,7 @@ final class LegacyClient {
           boolean isBusy = problem instanceof PeerException refusal
               && (refusal.failure() == Failure.BUSY || refusal.code() == LegacyCodec.BUSY);
           return isBusy && retries > 0
-              ? AsyncSteps.delay(vertx, BUSY_MILLIS)
+              ? FutureLoops.delay(vertx, BUSY_MILLIS)
                   .compose(due -> exchange(peer, service, ifAbsent, retries - 1, body))
               : Future.failedFuture(problem);
         });

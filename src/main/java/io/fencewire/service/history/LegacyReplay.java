@@ -9,7 +9,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.service.history.LegacyCodec.LogListing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class LegacyReplay {
     listed.stream()
         .filter(one -> ranges.containsKey(one.log()))
         .sorted(
-            (one, other) -> RunNumbers.compare(one.log(), one.time(), other.log(), other.time()))
+            (one, other) -> LogRunNumber.compare(one.log(), one.time(), other.log(), other.time()))
         .forEachOrdered(one -> authors
             .computeIfAbsent(one.log().author(), none -> new AuthorQueue())
             .ranges

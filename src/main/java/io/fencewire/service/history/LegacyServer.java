@@ -99,7 +99,7 @@ final class LegacyServer {
     } else {
       Session session = new Session(stream, topic);
       sessions.add(session);
-      (table != null ? session.sendTable() : AsyncSteps.repeat(session::answerNext))
+      (table != null ? session.sendTable() : FutureLoops.repeat(session::answerNext))
           .onComplete(end -> {
             sessions.remove(session);
             boolean isReadError = end.failed()
@@ -128,7 +128,7 @@ final class LegacyServer {
     Future<Boolean> answerNext() {
       return stream
           .read()
-          .compose(frame -> AsyncSteps.decode(() -> LegacyCodec.decodeQuery(frame)))
+          .compose(frame -> FutureLoops.decode(() -> LegacyCodec.decodeQuery(frame)))
           .compose(query -> withKeepalive(store.list(topic).compose(page -> answer(query, page))))
           .map(answered -> {
             queryBytes = 0;
@@ -150,7 +150,7 @@ final class LegacyServer {
       }
       LegacyReplay replay =
           new LegacyReplay(LegacyReplay.listing(page, 0), ((GiveQuery) query).logs());
-      return AsyncSteps.repeat(() -> {
+      return FutureLoops.repeat(() -> {
         PullRequest request = replay.nextPull();
         return request == null
             ? stream.write(List.of(Bytes.EMPTY)).map(false)
@@ -170,7 +170,7 @@ final class LegacyServer {
           .compose(reply -> retries > 0
                   && reply instanceof SyncFailure failure
                   && failure.kind() == FailureKind.TEMPORARY
-              ? AsyncSteps.delay(vertx, RETRY_MILLIS).compose(due -> pull(request, retries - 1))
+              ? FutureLoops.delay(vertx, RETRY_MILLIS).compose(due -> pull(request, retries - 1))
               : Future.succeededFuture(SyncException.expect(PullReply.class, reply)));
     }
 
@@ -186,7 +186,7 @@ final class LegacyServer {
     }
 
     private Future<Void> write(Iterator<AgedBatch> batches) {
-      return AsyncSteps.repeat(() -> {
+      return FutureLoops.repeat(() -> {
         List<Bytes> frames = new ArrayList<>();
         int size = 0;
         while (batches.hasNext() && size < WRITE_BYTES) {

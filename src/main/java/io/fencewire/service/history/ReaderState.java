@@ -36,8 +36,8 @@ final class ReaderState {
   private final Map<LogId, Position> starts = new LinkedHashMap<>();
   private final SkippedRanges skipped = new SkippedRanges();
   // The batches of the gaps, and those of them that have become dead letters.
-  private final RangeTable<LogId> missed = new RangeTable<>(SkippedRanges.MAX);
-  private final RangeTable<LogId> recovered = new RangeTable<>(SkippedRanges.MAX);
+  private final BoundedRangeMap<LogId> missed = new BoundedRangeMap<>(SkippedRanges.MAX);
+  private final BoundedRangeMap<LogId> recovered = new BoundedRangeMap<>(SkippedRanges.MAX);
   private final long generation;
   private long startId = FROM_BEGINNING;
   private long startMillis;
@@ -189,32 +189,32 @@ final class ReaderState {
   }
 
   byte[] encode() {
-    ByteWriter out = StateCodec.begin(HEAD).u64(generation).u64(startId).u64(startMillis);
-    StateCodec.writeOffsets(out, starts.values());
+    ByteWriter out = StateFileCodec.begin(HEAD).u64(generation).u64(startId).u64(startMillis);
+    StateFileCodec.writeOffsets(out, starts.values());
     List<Gap> gaps = skipped.all();
     out.u32(gaps.size());
-    gaps.forEach(gap -> StateCodec.writeLog(out, gap.log())
+    gaps.forEach(gap -> StateFileCodec.writeLog(out, gap.log())
         .u64(gap.from())
         .u64(gap.to())
         .u8(REASONS.indexOf(gap.reason())));
-    for (RangeTable<LogId> table : List.of(missed, recovered)) {
+    for (BoundedRangeMap<LogId> table : List.of(missed, recovered)) {
       out.u32(table.rangeCount());
       table
           .list(null, LogRange::new)
-          .forEach(
-              range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+          .forEach(range ->
+              StateFileCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
     }
-    return StateCodec.finish(out);
+    return StateFileCodec.finish(out);
   }
 
   static ReaderState decode(byte[] file) throws WireException {
-    ByteReader in = StateCodec.open(file, HEAD);
+    ByteReader in = StateFileCodec.open(file, HEAD);
     ReaderState state = new ReaderState(in.u64("generation"), null, 0);
     state.startId = in.u64("start id");
     state.startMillis = in.u64("start time");
-    StateCodec.readOffsets(in).forEach(state::moveStart);
+    StateFileCodec.readOffsets(in).forEach(state::moveStart);
     for (long left = in.u32("gaps"); left > 0; left--) {
-      LogId log = StateCodec.readLog(in);
+      LogId log = StateFileCodec.readLog(in);
       long from = in.u64("first message");
       long to = in.u64("last message");
       int reason = in.u8("reason");
@@ -223,9 +223,9 @@ final class ReaderState {
       }
       state.skipped.add(new Gap(log, from, to, REASONS.get(reason)));
     }
-    for (RangeTable<LogId> table : List.of(state.missed, state.recovered)) {
+    for (BoundedRangeMap<LogId> table : List.of(state.missed, state.recovered)) {
       for (long left = in.u32("ranges"); left > 0; left--) {
-        table.add(StateCodec.readLog(in), in.u64("first batch"), in.u64("last batch"));
+        table.add(StateFileCodec.readLog(in), in.u64("first batch"), in.u64("last batch"));
       }
     }
     return state;

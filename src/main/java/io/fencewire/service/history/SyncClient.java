@@ -66,11 +66,12 @@ final class SyncClient {
         .compose(
             body -> {
               noHandlerSince.remove(peer);
-              return AsyncSteps.decode(() -> Optional.ofNullable(SyncCodec.decodeFragment(body, 0)))
+              return FutureLoops.decode(
+                      () -> Optional.ofNullable(SyncCodec.decodeFragment(body, 0)))
                   .compose(first ->
                       first.isEmpty() ? Future.succeededFuture(body) : fetchRest(peer, first.get()))
                   .compose(whole ->
-                      AsyncSteps.decode(() -> SyncCodec.decodeReply(whole, command.request())));
+                      FutureLoops.decode(() -> SyncCodec.decodeReply(whole, command.request())));
             },
             problem -> SyncException.is(problem, Failure.NO_HANDLER)
                 ? fallBack(command)
@@ -86,17 +87,17 @@ final class SyncClient {
 
   /** Memory grows with what arrives, not with the size that the peer claims. */
   private Future<Bytes> fetchRest(PeerId peer, Fragment first) {
-    Bytes[] parts = new Bytes[FragmentBuffer.count(first.total())];
+    Bytes[] parts = new Bytes[ReplyFragmentBuffer.count(first.total())];
     long deadline = millis.getAsLong() + FRAGMENTS_MILLIS;
     parts[0] = first.bytes();
-    return AsyncSteps.forEach(
+    return FutureLoops.forEach(
             IntStream.range(1, parts.length).boxed().toList(),
             FRAGMENTS_IN_FLIGHT,
             index -> millis.getAsLong() > deadline
                 ? Future.failedFuture(
                     "the sync reply timed out after " + FRAGMENTS_MILLIS / 1_000 + " s")
                 : call(peer, new FragmentCall(first.id(), index))
-                    .compose(body -> AsyncSteps.decode(() -> {
+                    .compose(body -> FutureLoops.decode(() -> {
                       Fragment next = SyncCodec.decodeFragment(body, index);
                       if (next == null
                           || next.id() != first.id()

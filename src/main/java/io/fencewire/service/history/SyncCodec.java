@@ -126,7 +126,8 @@ final class SyncCodec {
                         : null));
           case FRAGMENT ->
             new FragmentCall(
-                target, in.count("fragment", FragmentBuffer.count(FragmentBuffer.REPLY_MAX) - 1));
+                target,
+                in.count("fragment", ReplyFragmentBuffer.count(ReplyFragmentBuffer.REPLY_MAX) - 1));
           default -> throw new WireException("unknown sync request " + in.kind);
         });
   }
@@ -325,9 +326,9 @@ final class SyncCodec {
       return null;
     }
     long id = in.bytes.u64("reply id");
-    int total = in.count("reply size", FragmentBuffer.REPLY_MAX);
-    int size =
-        Math.min(FragmentBuffer.FRAGMENT_BYTES, total - index * FragmentBuffer.FRAGMENT_BYTES);
+    int total = in.count("reply size", ReplyFragmentBuffer.REPLY_MAX);
+    int size = Math.min(
+        ReplyFragmentBuffer.FRAGMENT_BYTES, total - index * ReplyFragmentBuffer.FRAGMENT_BYTES);
     if (size < 1) {
       throw new WireException("a reply of " + total + " bytes has no fragment " + index);
     }

@@ -30,7 +30,7 @@ final class SyncServer {
   private final StoreClient store;
   private final LongSupplier millis;
   private final RandomGenerator random;
-  private final FragmentBuffer fragments = new FragmentBuffer();
+  private final ReplyFragmentBuffer fragments = new ReplyFragmentBuffer();
   private long open;
   private long refused;
 
@@ -48,7 +48,7 @@ final class SyncServer {
   Future<Buffer> handle(PeerRequest request) {
     Asked asked = new Asked(
         request.from(), TOPIC, request.call(), Bytes.wrap(request.body().getBytes()));
-    return AsyncSteps.decode(() -> SyncCodec.decodeCall(asked.body()))
+    return FutureLoops.decode(() -> SyncCodec.decodeCall(asked.body()))
         .compose(call -> isHere(asked.peer(), call)
             .compose(isHere -> isHere ? Future.succeededFuture(Bytes.EMPTY) : forward(asked))
             .compose(reply ->
@@ -59,7 +59,7 @@ final class SyncServer {
 
   /** Answers a request that another JVM forwarded. The body is empty if it is not for this one. */
   Future<Handled> handleForwarded(Asked asked) {
-    return AsyncSteps.decode(() -> SyncCodec.decodeCall(asked.body()))
+    return FutureLoops.decode(() -> SyncCodec.decodeCall(asked.body()))
         .compose(call -> isHere(asked.peer(), call)
             .compose(
                 isHere -> isHere ? serve(asked.peer(), call) : Future.succeededFuture(Bytes.EMPTY)))

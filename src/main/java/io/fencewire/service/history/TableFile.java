@@ -38,8 +38,8 @@ final class TableFile {
   record Content(Saved table, @Nullable Bytes network) {}
 
   static byte[] encode(Saved table, Bytes network) {
-    ByteWriter out = StateCodec.begin(HEAD);
-    StateCodec.writeOffsets(out, List.of()); // so a released node replays the topic
+    ByteWriter out = StateFileCodec.begin(HEAD);
+    StateFileCodec.writeOffsets(out, List.of()); // so a released node replays the topic
     out.u32(table.batches().size());
     for (Kept kept : table.batches()) {
       out.u32(kept.batch().size());
@@ -59,15 +59,17 @@ final class TableFile {
         coverage.dropped())) {
       out.u32(ranges.size());
       ranges.forEach(
-          range -> StateCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+          range -> StateFileCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
     }
     out.u32(coverage.dropTimes().size());
-    coverage.dropTimes().forEach((log, time) -> StateCodec.writeLog(out, log).u64(time));
+    coverage
+        .dropTimes()
+        .forEach((log, time) -> StateFileCodec.writeLog(out, log).u64(time));
     out.u64(coverage.horizon())
         .u64(coverage.coveredAt())
         .u32(coverage.staleKeys().size());
     coverage.staleKeys().forEach(key -> writeKey(out, key));
-    return StateCodec.finish(out);
+    return StateFileCodec.finish(out);
   }
 
   private static void writeKey(ByteWriter out, String key) {
@@ -78,8 +80,8 @@ final class TableFile {
   /** Null if the file is damaged. */
   static @Nullable Content decode(byte[] all) {
     try {
-      ByteReader in = StateCodec.open(all, HEAD);
-      StateCodec.readOffsets(in); // a released node's offsets may have passed missing messages
+      ByteReader in = StateFileCodec.open(all, HEAD);
+      StateFileCodec.readOffsets(in); // a released node's offsets may have passed missing messages
       List<Kept> batches = readBatches(in);
       if (in.remaining() <= NETWORK_SIZE) {
         return new Content(
@@ -106,7 +108,7 @@ final class TableFile {
   private static List<LogRange> readRanges(ByteReader in) throws WireException {
     List<LogRange> ranges = new ArrayList<>();
     for (long left = in.u32("ranges"); left > 0; left--) {
-      ranges.add(new LogRange(StateCodec.readLog(in), in.u64("first"), in.u64("last")));
+      ranges.add(new LogRange(StateFileCodec.readLog(in), in.u64("first"), in.u64("last")));
     }
     return ranges;
   }
@@ -114,7 +116,7 @@ final class TableFile {
   private static Map<LogId, Long> readTimes(ByteReader in) throws WireException {
     Map<LogId, Long> times = new LinkedHashMap<>();
     for (long left = in.u32("logs"); left > 0; left--) {
-      times.put(StateCodec.readLog(in), in.u64("time"));
+      times.put(StateFileCodec.readLog(in), in.u64("time"));
     }
     return times;
   }

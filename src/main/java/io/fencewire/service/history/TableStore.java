@@ -3,7 +3,7 @@ package io.fencewire.service.history;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.common.Sha256;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,12 +23,12 @@ final class TableStore {
   private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
 
   private final StorageDirectory disk;
-  private final NetworkFilter network;
+  private final NetworkBatchFilter network;
 
   // Files with another network's messages. A mistyped network.name must not overwrite them.
   private final Set<String> foreign = new HashSet<>();
 
-  TableStore(StorageDirectory disk, NetworkFilter network) {
+  TableStore(StorageDirectory disk, NetworkBatchFilter network) {
     this.disk = disk;
     this.network = network;
   }

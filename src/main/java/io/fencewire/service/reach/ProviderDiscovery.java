@@ -52,7 +52,7 @@ final class ProviderDiscovery {
   private final PeerId self;
   private final Ask ask;
   private final Function<byte[], Future<Boolean>> publish;
-  private final ReplySuppressor suppressor = new ReplySuppressor();
+  private final DiscoveryReplySuppressor suppressor = new DiscoveryReplySuppressor();
   private final Map<Provider, Long> cachedOffers = new BoundedMap<>(CACHE_MAX);
   private final Map<ProviderQuery, Long> recentQueries = new BoundedMap<>(CACHE_MAX);
 
@@ -125,12 +125,13 @@ final class ProviderDiscovery {
     if (wanted.odds() == FindProviders.RELEASED) {
       return;
     }
-    if (wanted.odds() >= 0 && !ReplySuppressor.isSampled(self, queryId, wanted.odds())) {
+    if (wanted.odds() >= 0 && !DiscoveryReplySuppressor.isSampled(self, queryId, wanted.odds())) {
       return;
     }
     long before = suppressor.offerCount(wanted.service());
     long millis = 1
-        + ReplySuppressor.pause(RuntimeEnvironment.of(context.owner()).random().nextDouble())
+        + DiscoveryReplySuppressor.pause(
+                RuntimeEnvironment.of(context.owner()).random().nextDouble())
             / 1_000_000;
     isHere(wanted.service()).onSuccess(isHere -> {
       if (isHere) {

@@ -52,7 +52,7 @@ record ProviderQuery(Service service, int odds) {
   }
 
   /** Encodes an offer: the service and the provider's peer record. */
-  static byte[] offer(Service service, PeerRecord peerRecord) {
+  static byte[] offer(Service service, PeerRouteRecord peerRecord) {
     ByteWriter out = new ByteWriter(256).u8(OFFER);
     write(service, out);
     peerRecord.writeTo(out);

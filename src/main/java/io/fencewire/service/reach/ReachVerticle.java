@@ -192,7 +192,7 @@ public final class ReachVerticle extends VerticleBase {
       case WHERE ->
         neighbours.all().map(all -> yes(options.passBytes() > 0 && all.contains(asked.peer())));
       case ASK_NETWORK ->
-        askNetwork(request.from(), PeerRecord.query(Objects.requireNonNull(asked.peer())));
+        askNetwork(request.from(), PeerRouteRecord.query(Objects.requireNonNull(asked.peer())));
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
       case WHERE_ARE_YOU -> neighbours.ownAddress().map(ReachRequestCodec::answer);
       case DIAL_ME -> dialBack(request.from());
@@ -286,15 +286,15 @@ public final class ReachVerticle extends VerticleBase {
     ByteReader in = new ByteReader(message.body().getBytes(), 0, message.body().length());
     try {
       int kind = in.u8("kind");
-      if (kind == PeerRecord.RECORD) {
-        routes.recordReceived(message.author(), PeerRecord.decode(in));
+      if (kind == PeerRouteRecord.RECORD) {
+        routes.recordReceived(message.author(), PeerRouteRecord.decode(in));
       } else if (kind == ProviderQuery.OFFER) {
         Service service = ProviderQuery.readService(in);
-        routes.recordReceived(message.author(), PeerRecord.decode(in));
+        routes.recordReceived(message.author(), PeerRouteRecord.decode(in));
         providers.offered(message.author(), service);
       } else if (kind == ProviderQuery.QUERY) {
         providers.wanted(ProviderQuery.read(in), message.id().toString(), this::offer);
-      } else if (kind == PeerRecord.QUERY
+      } else if (kind == PeerRouteRecord.QUERY
           && self.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))
           && !recordLimit.isOver(now())) {
         recordLimit.take(1, now());
@@ -314,7 +314,7 @@ public final class ReachVerticle extends VerticleBase {
   /**
    * Builds this node's record. Outbound peers come first, because they are known to be dialable.
    */
-  private Future<PeerRecord> peerRecord() {
+  private Future<PeerRouteRecord> peerRecord() {
     return neighbours.peers().compose(all -> {
       Stream<PeerRoute> dialled = all.stream()
           .filter(one ->
@@ -327,10 +327,10 @@ public final class ReachVerticle extends VerticleBase {
               .onFailure(this::failed)
               .otherwiseEmpty() // the relays still lead here
               .map(own -> own == null
-                  ? new PeerRecord(dialled.toList())
-                  : new PeerRecord(Stream.concat(Stream.of(new PeerRoute(null, own)), dialled)
+                  ? new PeerRouteRecord(dialled.toList())
+                  : new PeerRouteRecord(Stream.concat(Stream.of(new PeerRoute(null, own)), dialled)
                       .toList()))
-          : Future.succeededFuture(new PeerRecord(dialled.toList()));
+          : Future.succeededFuture(new PeerRouteRecord(dialled.toList()));
     });
   }
 }

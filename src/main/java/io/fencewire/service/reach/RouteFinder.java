@@ -54,7 +54,7 @@ final class RouteFinder {
   private final Ask ask;
   private final ReachVerticle.Guests onDemand;
   private final Consumer<byte[]> publish;
-  private final PeerRecordCache records = new PeerRecordCache();
+  private final PeerRouteCache records = new PeerRouteCache();
   private final Map<PeerId, RunningLookup> lookups = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
   private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * LOOKUPS_MAX));
@@ -83,7 +83,7 @@ final class RouteFinder {
   }
 
   /** Handles a received peer record. */
-  void recordReceived(PeerId author, PeerRecord peerRecord) {
+  void recordReceived(PeerId author, PeerRouteRecord peerRecord) {
     records.add(author, peerRecord, now());
     RunningLookup running = lookups.get(author);
     if (running != null) {
@@ -134,7 +134,7 @@ final class RouteFinder {
           ask != Ask.NETWORK ? List.of() : neighbours.isEmpty() ? List.of(self) : neighbours;
       RouteLookup begun =
           new RouteLookup(neighbours, publishers, RouteFinder.this::isUnreliable, this, now());
-      PeerRecord known = records.of(peer, now());
+      PeerRouteRecord known = records.of(peer, now());
       if (ask == Ask.NETWORK && known != null && !known.routes().isEmpty()) {
         begun.remember(known.routes().get(0));
       }
@@ -173,7 +173,7 @@ final class RouteFinder {
     @Override
     public void askNetwork(PeerId neighbour) {
       if (neighbour.equals(self)) {
-        publish.accept(PeerRecord.query(peer));
+        publish.accept(PeerRouteRecord.query(peer));
       } else {
         neighbours
             .ask(neighbour, ReachRequestCodec.ASK_NETWORK.of(peer))

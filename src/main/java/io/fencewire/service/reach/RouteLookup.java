@@ -116,7 +116,7 @@ final class RouteLookup {
   }
 
   /** The peer's record has arrived. */
-  void recordReceived(PeerRecord peerRecord, long now) {
+  void recordReceived(PeerRouteRecord peerRecord, long now) {
     awaitsRecord = false;
     peerRecord.routes().stream().filter(seen::add).forEach(routes::add);
     settle(now);

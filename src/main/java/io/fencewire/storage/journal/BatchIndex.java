@@ -83,7 +83,7 @@ final class BatchIndex {
           authors.computeIfAbsent(one.log().author(), first -> first), one.log().run());
       LogLocations log = logFor(id, one.topic(), one.extents().get(0).from(), one.time());
       ids.add(log.id);
-      for (BatchExtent extent : one.extents()) {
+      for (SegmentBatchRange extent : one.extents()) {
         log.add(extent);
         segment.oldestIndexed = Math.min(segment.oldestIndexed, extent.oldest());
       }
@@ -147,7 +147,8 @@ final class BatchIndex {
       RangeSet before = log.removeAll(segment);
       Integer slot = slots.get(log.id);
       if (slot != null) {
-        BatchExtent.of(segment, entries.entries(log.id), slot, entry -> before.has(entry.number()))
+        SegmentBatchRange.of(
+                segment, entries.entries(log.id), slot, entry -> before.has(entry.number()))
             .forEach(log::add);
       }
       report(log, before, Removal.LOST);
@@ -184,7 +185,8 @@ final class BatchIndex {
   }
 
   /** Replaces an extent with parts of it, unless it has changed meanwhile. */
-  synchronized void shrink(LogId id, BatchExtent extent, List<BatchExtent> parts, Removal why) {
+  synchronized void shrink(
+      LogId id, SegmentBatchRange extent, List<SegmentBatchRange> parts, Removal why) {
     LogLocations log = logs.get(id);
     if (log != null && log.remove(extent)) {
       parts.forEach(log::add);
@@ -306,12 +308,12 @@ final class BatchIndex {
     return log == null ? new RangeSet() : log.messages(withQueued);
   }
 
-  synchronized @Nullable BatchExtent extentAt(LogId id, SegmentInfo segment, long number) {
+  synchronized @Nullable SegmentBatchRange extentAt(LogId id, SegmentInfo segment, long number) {
     LogLocations log = logs.get(id);
     return log == null ? null : log.extentAt(segment, number);
   }
 
-  synchronized List<BatchExtent> extents(LogId id, SegmentInfo segment) {
+  synchronized List<SegmentBatchRange> extents(LogId id, SegmentInfo segment) {
     LogLocations log = logs.get(id);
     return log == null ? List.of() : log.extents(segment);
   }

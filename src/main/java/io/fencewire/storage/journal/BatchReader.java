@@ -76,7 +76,7 @@ final class BatchReader {
         if (at == null || at.from() > last) {
           return;
         }
-        BatchExtent extent = at.extent();
+        SegmentBatchRange extent = at.extent();
         if (extent == null) {
           readQueued(Objects.requireNonNull(at.queued()));
         } else if (retention.isExpired(extent.segment(), extent.oldest())
@@ -200,7 +200,7 @@ final class BatchReader {
         synchronized (store.fileLock) {
           expire(log.id, segment);
         }
-        for (BatchExtent extent : index.extents(log.id, segment)) {
+        for (SegmentBatchRange extent : index.extents(log.id, segment)) {
           oldest = Math.min(oldest, extent.oldest());
         }
       }
@@ -223,13 +223,13 @@ final class BatchReader {
   private void remove(
       LogId log,
       SegmentInfo segment,
-      Predicate<BatchExtent> extents,
+      Predicate<SegmentBatchRange> extents,
       Predicate<IndexEntry> entries,
       Removal why)
       throws IOException {
     // The writer changes the extents of an open segment, whose entries are in memory.
     synchronized (segment.isOpen() ? index : store.fileLock) {
-      for (BatchExtent extent : index.extents(log, segment)) {
+      for (SegmentBatchRange extent : index.extents(log, segment)) {
         if (extents.test(extent)) {
           List<IndexEntry> all = store.entries(log, extent, extent.from(), extent.to());
           if (all == null) {
@@ -237,7 +237,10 @@ final class BatchReader {
             return;
           }
           index.shrink(
-              log, extent, BatchExtent.of(segment, all, extent.slot(), entries.negate()), why);
+              log,
+              extent,
+              SegmentBatchRange.of(segment, all, extent.slot(), entries.negate()),
+              why);
         }
       }
     }
@@ -267,7 +270,7 @@ final class BatchReader {
       for (Location at = index.locate(log, 1);
           at != null;
           at = index.locate(log, last == null ? 1 : last.number() + 1)) {
-        BatchExtent extent = at.extent();
+        SegmentBatchRange extent = at.extent();
         if (extent != null
             && at.to() - at.from() + 1 == extent.count()
             && extent.nextMessage() <= nextMessageMax

@@ -391,7 +391,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     return store.options;
   }
 
-  public NetworkFilter network() {
+  public NetworkBatchFilter network() {
     return store.context.network();
   }
 

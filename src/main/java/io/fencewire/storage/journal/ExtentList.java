@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * The extents of one log, packed into rows of bytes. Each column is as wide as its largest value
  * needs. A row has about 16 bytes, where an object has 56.
  */
-final class ExtentList extends AbstractList<BatchExtent> {
+final class ExtentList extends AbstractList<SegmentBatchRange> {
   private static final int FROM = 0;
   private static final int COUNT = 1;
   private static final int SLOT = 2;
@@ -36,9 +36,9 @@ final class ExtentList extends AbstractList<BatchExtent> {
   }
 
   @Override
-  public BatchExtent get(int index) {
+  public SegmentBatchRange get(int index) {
     Objects.checkIndex(index, size);
-    return new BatchExtent(
+    return new SegmentBatchRange(
         segments[index],
         read(index, FROM),
         (int) read(index, COUNT),
@@ -62,7 +62,7 @@ final class ExtentList extends AbstractList<BatchExtent> {
   }
 
   @Override
-  public void add(int index, BatchExtent extent) {
+  public void add(int index, SegmentBatchRange extent) {
     if (size == 0) {
       baseTime = extent.oldest();
       baseOrder = extent.maxOrder();
@@ -89,8 +89,8 @@ final class ExtentList extends AbstractList<BatchExtent> {
   }
 
   @Override
-  public BatchExtent remove(int index) {
-    BatchExtent removed = get(index);
+  public SegmentBatchRange remove(int index) {
+    SegmentBatchRange removed = get(index);
     move(index + 1, index, size - index - 1);
     truncate(size - 1);
     return removed;

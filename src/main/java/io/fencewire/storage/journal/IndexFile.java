@@ -70,7 +70,8 @@ final class IndexFile {
 
   /** The entries of a part of an extent; null if one is damaged. */
   static @Nullable List<IndexEntry> readEntries(
-      StorageDirectory.Input file, BatchExtent extent, long from, long to) throws IOException {
+      StorageDirectory.Input file, SegmentBatchRange extent, long from, long to)
+      throws IOException {
     int count = (int) (to - from + 1);
     long position = HEADER + (extent.slot() + from - extent.from()) * ENTRY;
     ByteBuffer in = file.readAt(position, count * ENTRY);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param queueBytes how many bytes may wait for the disk
  */
 public record JournalContext(
-    NetworkFilter network,
+    NetworkBatchFilter network,
     @Nullable PeerId self,
     long queueBytes,
     LongSupplier wallMillis,
@@ -22,7 +22,7 @@ public record JournalContext(
   /** For a journal outside a node, with the batches of any network. */
   public static JournalContext standalone(long queueBytes, LongSupplier wallMillis) {
     return new JournalContext(
-        NetworkFilter.any(),
+        NetworkBatchFilter.any(),
         null,
         queueBytes,
         wallMillis,

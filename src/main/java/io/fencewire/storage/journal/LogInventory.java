@@ -46,7 +46,7 @@ public final class LogInventory {
     return logs;
   }
 
-  void add(LogLocations log, BatchExtent extent) {
+  void add(LogLocations log, SegmentBatchRange extent) {
     Part part = logs.computeIfAbsent(log.id, id -> new Part(log.topic, log.firstTime));
     part.batches.add(extent.from(), extent.to());
     part.behind = Math.max(part.behind, extent.nextMessage());

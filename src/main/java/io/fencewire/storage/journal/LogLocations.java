@@ -19,7 +19,7 @@ final class LogLocations {
   record Location(
       long from,
       long to,
-      @Nullable BatchExtent extent,
+      @Nullable SegmentBatchRange extent,
       @Nullable QueuedRecord queued) {}
 
   final LogId id;
@@ -88,12 +88,12 @@ final class LogLocations {
     return low;
   }
 
-  void add(BatchExtent extent) {
+  void add(SegmentBatchRange extent) {
     extents.add(countBelow(extent.from() + 1), extent);
     longest = Math.max(longest, extent.count());
   }
 
-  boolean remove(BatchExtent extent) {
+  boolean remove(SegmentBatchRange extent) {
     return extents
         .subList(countBelow(extent.from()), countBelow(extent.from() + 1))
         .remove(extent);
@@ -102,23 +102,23 @@ final class LogLocations {
   /** Adds a batch of an open segment, and joins it with its neighbours there. */
   void append(SegmentInfo segment, SegmentIndex entries, IndexEntry entry) {
     long number = entry.number();
-    BatchExtent joined = BatchExtent.of(segment, entry, BatchExtent.UNSAVED);
-    BatchExtent copy = extentAt(segment, number);
+    SegmentBatchRange joined = SegmentBatchRange.of(segment, entry, SegmentBatchRange.UNSAVED);
+    SegmentBatchRange copy = extentAt(segment, number);
     if (copy != null) {
       remove(copy);
-      add(BatchExtent.of(
+      add(SegmentBatchRange.of(
               segment,
               entries.entries(id, copy.from(), copy.to()),
-              BatchExtent.UNSAVED,
+              SegmentBatchRange.UNSAVED,
               all -> true)
           .get(0));
       return;
     }
-    BatchExtent before = extentAt(segment, number - 1);
+    SegmentBatchRange before = extentAt(segment, number - 1);
     if (before != null && remove(before)) {
       joined = before.join(joined);
     }
-    BatchExtent after = extentAt(segment, number + 1);
+    SegmentBatchRange after = extentAt(segment, number + 1);
     if (after != null && remove(after)) {
       joined = joined.join(after);
     }
@@ -126,7 +126,7 @@ final class LogLocations {
   }
 
   @Nullable
-  BatchExtent extentAt(SegmentInfo segment, long number) {
+  SegmentBatchRange extentAt(SegmentInfo segment, long number) {
     for (int i = countBelow(number + 1) - 1; i >= 0; i--) {
       if (extents.segment(i).equals(segment) || extents.from(i) + longest <= number) {
         return extents.to(i) >= number
@@ -141,8 +141,8 @@ final class LogLocations {
     return extents;
   }
 
-  List<BatchExtent> extents(SegmentInfo segment) {
-    List<BatchExtent> found = new ArrayList<>(1);
+  List<SegmentBatchRange> extents(SegmentInfo segment) {
+    List<SegmentBatchRange> found = new ArrayList<>(1);
     for (int i = 0; i < extents.size(); i++) {
       if (extents.segment(i).equals(segment)) {
         found.add(extents.get(i));
@@ -182,7 +182,7 @@ final class LogLocations {
   /** The numbers of the messages in segments, and optionally of those in the write queue. */
   RangeSet messages(boolean withQueued) {
     RangeSet numbers = new RangeSet();
-    for (BatchExtent extent : extents) {
+    for (SegmentBatchRange extent : extents) {
       if (extent.firstMessage() > 0 && extent.firstMessage() < extent.nextMessage()) {
         numbers.add(extent.firstMessage(), extent.nextMessage() - 1);
       }
@@ -202,7 +202,7 @@ final class LogLocations {
     Map.Entry<Long, QueuedRecord> waiting = queued == null ? null : queued.ceilingEntry(number);
     long end = waiting == null ? Long.MAX_VALUE : waiting.getKey();
     long from = number;
-    BatchExtent best = null;
+    SegmentBatchRange best = null;
     for (int i = countBelow(number - longest + 1); i < extents.size(); i++) {
       long first = extents.from(i);
       if (best != null && first > from) {

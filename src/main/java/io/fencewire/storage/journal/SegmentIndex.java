@@ -104,7 +104,10 @@ final class SegmentIndex {
     for (Map.Entry<LogId, Entries> log : logs.entrySet()) {
       Entries all = log.getValue();
       summary.logs.add(new SegmentSummary.LogExtents(
-          log.getKey(), all.topic, all.time, BatchExtent.of(segment, all, slot, entry -> true)));
+          log.getKey(),
+          all.topic,
+          all.time,
+          SegmentBatchRange.of(segment, all, slot, entry -> true)));
       slot += all.size;
     }
   }

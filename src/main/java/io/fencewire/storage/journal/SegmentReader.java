@@ -34,7 +34,7 @@ final class SegmentReader implements Closeable {
   private boolean isEmpty = true;
   private boolean over;
   private @Nullable Bytes network;
-  private final OrderKeys keys = new OrderKeys();
+  private final BatchOrderKeys keys = new BatchOrderKeys();
   private @Nullable Batch batch;
   private long order;
   private long orderFor; // the offset of the batch whose key the last order record had

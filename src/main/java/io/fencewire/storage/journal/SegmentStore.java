@@ -265,7 +265,8 @@ final class SegmentStore {
    * @return null if the segment had to be indexed again, so the extent is outdated
    */
   @Nullable
-  List<IndexEntry> entries(LogId log, BatchExtent extent, long from, long to) throws IOException {
+  List<IndexEntry> entries(LogId log, SegmentBatchRange extent, long from, long to)
+      throws IOException {
     SegmentInfo segment = extent.segment();
     SegmentIndex inMemory = segment.isOpen() ? segment.openIndex : cached.get(segment);
     if (inMemory != null) {

@@ -16,7 +16,7 @@ import java.util.Map;
 /** The part of a segment's index that is read at the start. */
 final class SegmentSummary {
   /** A log's batches in the segment, and the author's time of the first. */
-  record LogExtents(LogId log, String topic, long time, List<BatchExtent> extents) {}
+  record LogExtents(LogId log, String topic, long time, List<SegmentBatchRange> extents) {}
 
   final List<LogExtents> logs = new ArrayList<>();
   final Map<String, Bytes> metadata = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ final class SegmentSummary {
       out.bytes(one.log.author().toBytes()).u64(one.log.run());
       TopicMessage.encode(one.topic, out);
       out.u64(one.time).u32(one.extents.size());
-      for (BatchExtent extent : one.extents) {
+      for (SegmentBatchRange extent : one.extents) {
         out.u64(extent.from())
             .u32(extent.count())
             .u64(extent.firstMessage())
@@ -81,7 +81,7 @@ final class SegmentSummary {
             || slot + count > Math.min(Integer.MAX_VALUE, summary.bytes) / IndexEntry.BYTES) {
           throw new WireException("the segment can't have " + count + " batches from " + from);
         }
-        one.extents.add(new BatchExtent(
+        one.extents.add(new SegmentBatchRange(
             segment,
             from,
             (int) count,

@@ -45,7 +45,7 @@ final class SegmentWriter implements Closeable {
 
   private final StorageDirectory.Output out;
   private final int syncMarker;
-  private final OrderKeys keys = new OrderKeys();
+  private final BatchOrderKeys keys = new BatchOrderKeys();
   private ByteBuffer piece;
 
   // The chunk's file offset. It is block-aligned, so its first bytes may have been written before.

@@ -15,22 +15,22 @@ public final class StorageRules {
   public static final StorageRules NONE = new StorageRules(List.of(), List.of());
 
   private final List<RetentionRule> retention;
-  private final List<TableRule> tables;
+  private final List<ConfiguredTableSpec> tables;
   private final List<RetentionClass> retentionClasses;
   private final TreeMap<String, RetentionClass> byStem = new TreeMap<>();
   private final Set<String> tableTopics;
 
   /** The retention rules must not overlap. */
-  public StorageRules(List<RetentionRule> retention, List<TableRule> tables) {
+  public StorageRules(List<RetentionRule> retention, List<ConfiguredTableSpec> tables) {
     this.retention = List.copyOf(retention);
     this.tables = List.copyOf(tables);
     this.retentionClasses = retention.stream().map(RetentionClass::new).toList();
-    this.tableTopics = tables.stream().map(TableRule::topic).collect(Collectors.toSet());
+    this.tableTopics = tables.stream().map(ConfiguredTableSpec::topic).collect(Collectors.toSet());
     retentionClasses.forEach(retentionClass ->
         byStem.put(Objects.requireNonNull(retentionClass.rule()).stem(), retentionClass));
   }
 
-  public List<TableRule> tables() {
+  public List<ConfiguredTableSpec> tables() {
     return tables;
   }
 

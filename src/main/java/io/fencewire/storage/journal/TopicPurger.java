@@ -80,7 +80,7 @@ final class TopicPurger {
         + summary.logs.stream()
             .filter(log -> !log.topic().equals(topic))
             .flatMap(log -> log.extents().stream())
-            .mapToLong(BatchExtent::count)
+            .mapToLong(SegmentBatchRange::count)
             .sum();
   }
 

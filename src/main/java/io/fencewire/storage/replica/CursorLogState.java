@@ -3,7 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class CursorLogState {
   static final Comparator<CursorLogState> BY_RUN = Comparator.<CursorLogState, PeerId>comparing(
           track -> track.log.id.author())
       .thenComparing(
-          (one, other) -> RunNumbers.compare(one.log.id, one.time, other.log.id, other.time));
+          (one, other) -> LogRunNumber.compare(one.log.id, one.time, other.log.id, other.time));
 
   final LogIndex log;
   private final long time;

@@ -148,7 +148,7 @@ final class PullTransfer {
             answers =
                 reply.batches().size() + reply.absent().size() + reply.omitted().size();
             noteMasks(reply);
-            new BatchValidation(
+            new FetchedBatchValidator(
                     gossip, replica.address.peer(), reply.batches(), this::take, isWhole -> {
                       if (isWhole) {
                         takeRanges(reply);

@@ -14,7 +14,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.HashMap;
@@ -268,10 +268,10 @@ final class ReplayCursor extends StoreCursor {
     CursorLogState earlier = earlierRun(track);
     if (offset.hasBegun) { // JVMs of one node write side by side, and a hint must not stop a log
       return earlier == null
-          || !RunNumbers.isEarlier(earlier.log.id, log.id)
+          || !LogRunNumber.isEarlier(earlier.log.id, log.id)
           || !needs(earlier.log, earlier.log.highest);
     }
-    if (earlier == null && !offset.isInRunOrder && !RunNumbers.isFirst(log.id)) {
+    if (earlier == null && !offset.isInRunOrder && !LogRunNumber.isFirst(log.id)) {
       if (track.orderRound == null) {
         track.orderRound =
             node.rounds().after(log.createdTick, SyncRound.Purpose.RUN_ORDER, topic.name);

@@ -6,7 +6,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
@@ -183,7 +183,7 @@ final class ReplayStart {
       LogIndex log = track.log;
       if (log.id.equals(id.log())) {
         unfinished.add(log.id.author());
-      } else if (RunNumbers.isEarlier(log.id, id.log())) {
+      } else if (LogRunNumber.isEarlier(log.id, id.log())) {
         starts.add(new Position(log.id, RangeSet.NONE / 2, RangeSet.NONE / 2));
       } else if (cut.named != null && !unfinished.contains(log.id.author())) {
         Position start = offset(log, store.floor(log), cut.before.get(log.id));

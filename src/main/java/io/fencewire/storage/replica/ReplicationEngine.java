@@ -274,7 +274,7 @@ public final class ReplicationEngine {
         .filter(batch -> batch.topic().equals(snapshot.topic()) && !tables.isEmpty())
         .map(batch -> new AgedBatch(batch, 0))
         .toList();
-    new BatchValidation(
+    new FetchedBatchValidator(
             gossip,
             snapshot.from(),
             batches,
@@ -310,7 +310,9 @@ public final class ReplicationEngine {
     List<LogRange> late = asked.cursor() == null ? List.of() : asked.cursor().late();
     StoreCursor cursor = table != null
         ? new TableCursor(context, asked, table, this::list)
-        : late.isEmpty() ? new ReplayCursor(context, asked) : new LateCursor(context, asked, late);
+        : late.isEmpty()
+            ? new ReplayCursor(context, asked)
+            : new GapRecoveryCursor(context, asked, late);
     if (cursor.topic.cursors.isEmpty()) {
       port.topicUse(new TopicUse(asked.topic(), true));
     }

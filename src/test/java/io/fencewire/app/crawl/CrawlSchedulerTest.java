@@ -9,7 +9,7 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.Bytes;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.identity.Ed25519Identity;
-import io.fencewire.protocol.wire.BlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Ping;
@@ -23,8 +23,8 @@ class AdvertisedBlocksTest {
   private static final Bytes FIRST = Bytes.parse("ab".repeat(32));
   private static final NetworkParameters ALEO = new NetworkParameters(
       "aleo", ProtocolFamily.ALEO, Bytes.wrap(new byte[280]), Bytes.wrap(new byte[32]), FIRST);
-  private static final BlockLocators ONE = SampleChain.upTo(0, FIRST);
-  private static final BlockLocators MANY = SampleChain.upTo(23_000_000, FIRST);
+  private static final AleoBlockLocators ONE = SampleChain.upTo(0, FIRST);
+  private static final AleoBlockLocators MANY = SampleChain.upTo(23_000_000, FIRST);
 
   private final AdvertisedBlocks blocks = blocks(ALEO, NodeType.CLIENT, QUEUE);
 
@@ -48,7 +48,7 @@ class AdvertisedBlocksTest {
   @Test
   void aRepeatedWordIsGoodForAnotherSixtyAndTheLastOneCounts() {
     blocks.tell(MANY, 0);
-    BlockLocators next = SampleChain.upTo(120, FIRST);
+    AleoBlockLocators next = SampleChain.upTo(120, FIRST);
     blocks.tell(next, 59 * SECOND);
     assertThat(blocks.ping(118 * SECOND).locators()).isEqualTo(next);
     assertThat(blocks.tell(null, 118 * SECOND)).isEmpty();
@@ -74,7 +74,7 @@ class AdvertisedBlocksTest {
     assertThat(blocks(ALEO, NodeType.CLIENT, size - 1).tell(MANY, 0))
         .isEqualTo("a Ping with these blocks has %d bytes; the limit is %d (server.queue)"
             .formatted(size - 4, size - 5));
-    BlockLocators endless = SampleChain.upTo(300_000_000, FIRST);
+    AleoBlockLocators endless = SampleChain.upTo(300_000_000, FIRST);
     assertThat(blocks(ALEO, NodeType.CLIENT, 1 << 30).tell(endless, 0)).contains("1048576");
   }
 

@@ -3,9 +3,9 @@ package io.fencewire.protocol.aleo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoNoBlocksResponse;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.NoBlocks;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
@@ -61,7 +61,8 @@ class AleoPeerTest {
   @ParameterizedTest
   @CsvSource({"17, 0, true", "22, 0, true", "22, 12, false", "23, 12, true", "33, 21, true"})
   void aPeerIsSentTheFormThatItKnows(long version, int consensus, boolean sent) {
-    BlockResponse response = new BlockResponse(1, 2, Bytes.wrap(new byte[200_000]), consensus);
+    AleoBlockResponse response =
+        new AleoBlockResponse(1, 2, Bytes.wrap(new byte[200_000]), consensus);
     assertThat(AleoPeer.refusal(response, 200_015, version, false))
         .isEqualTo(sent ? null : Outcome.UNSUPPORTED);
   }
@@ -69,7 +70,7 @@ class AleoPeerTest {
   @ParameterizedTest
   @CsvSource({"17, false", "33, false", "34, true", "35, true"})
   void thatThereAreNoSuchBlocksIsToldToThoseWhoKnowTheWord(long version, boolean sent) {
-    WireMessage none = new NoBlocks(1, 2, NoBlocks.Why.PRUNED, 7);
+    WireMessage none = new AleoNoBlocksResponse(1, 2, AleoNoBlocksResponse.Why.PRUNED, 7);
     assertThat(AleoPeer.refusal(none, 19, version, false))
         .isEqualTo(sent ? null : Outcome.UNSUPPORTED);
   }

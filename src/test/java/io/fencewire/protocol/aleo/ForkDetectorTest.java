@@ -2,8 +2,8 @@ package io.fencewire.protocol.aleo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.List;
@@ -35,7 +35,7 @@ class ForkDetectorTest {
 
   /** The landmarks of a node whose blocks from a height on are others. */
   private static List<Locator> chain(long height, long forkedAt) {
-    return BlockLocators.upTo(height, each -> block(each, each >= forkedAt).hash())
+    return AleoBlockLocators.upTo(height, each -> block(each, each >= forkedAt).hash())
         .landmarks();
   }
 

@@ -3,12 +3,12 @@ package io.fencewire.protocol.aleo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.wire.BlockRequest;
-import io.fencewire.protocol.wire.BlockResponse;
+import io.fencewire.protocol.wire.AleoBlockRequest;
+import io.fencewire.protocol.wire.AleoBlockResponse;
+import io.fencewire.protocol.wire.AleoPuzzleRequest;
+import io.fencewire.protocol.wire.AleoPuzzleResponse;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.NoncePing;
-import io.fencewire.protocol.wire.PuzzleRequest;
-import io.fencewire.protocol.wire.PuzzleResponse;
 import io.fencewire.protocol.wire.WireMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class PendingBlockRequestsTest {
       Duration.ofNanos(Long.MAX_VALUE).minusSeconds(5).toNanos();
 
   private static final WireMessage PUZZLE =
-      new PuzzleResponse(Bytes.wrap(new byte[32]), Bytes.wrap(new byte[280]));
+      new AleoPuzzleResponse(Bytes.wrap(new byte[32]), Bytes.wrap(new byte[280]));
 
   private final PendingBlockRequests talk = new PendingBlockRequests();
 
@@ -38,7 +38,7 @@ class PendingBlockRequestsTest {
     "4294967290, 4294967295, true"
   })
   void aPeerMayAskForFiveBlocksAndNeverForTheFirst(long start, long end, boolean taken) {
-    assertThat(talk.take(new BlockRequest(start, end), START)).isEqualTo(taken);
+    assertThat(talk.take(new AleoBlockRequest(start, end), START)).isEqualTo(taken);
     assertThat(talk.openCount()).isEqualTo(taken ? 1 : 0);
   }
 
@@ -46,9 +46,9 @@ class PendingBlockRequestsTest {
   void whatIsOpenIsAnsweredOnce() {
     assertThat(talk.refusal(response(1), START)).isEqualTo(Outcome.UNSUPPORTED);
     talk.take(request(1), START);
-    talk.take(new PuzzleRequest(), START);
+    talk.take(new AleoPuzzleRequest(), START);
     assertThat(talk.refusal(response(2), START)).isEqualTo(Outcome.UNSUPPORTED);
-    assertThat(talk.refusal(new BlockResponse(1, 3, Bytes.EMPTY), START))
+    assertThat(talk.refusal(new AleoBlockResponse(1, 3, Bytes.EMPTY), START))
         .as("one block more than was asked for")
         .isEqualTo(Outcome.UNSUPPORTED);
     for (WireMessage answer : new WireMessage[] {response(1), PUZZLE}) {
@@ -77,8 +77,8 @@ class PendingBlockRequestsTest {
       assertThat(talk.take(request(i), START)).isFalse();
     }
     assertThat(talk.take(request(17), START)).isFalse();
-    assertThat(talk.take(new PuzzleRequest(), START)).as("counted apart").isTrue();
-    assertThat(talk.take(new PuzzleRequest(), START)).isFalse();
+    assertThat(talk.take(new AleoPuzzleRequest(), START)).as("counted apart").isTrue();
+    assertThat(talk.take(new AleoPuzzleRequest(), START)).isFalse();
     assertThat(talk.openCount()).isEqualTo(17);
     talk.drop(request(3));
     assertThat(talk.take(request(17), START)).isTrue();
@@ -105,7 +105,7 @@ class PendingBlockRequestsTest {
   private int takenOf(int count, long now, boolean puzzle) {
     int taken = 0;
     for (int i = 1; i <= count; i++) {
-      WireMessage request = puzzle ? new PuzzleRequest() : request(i);
+      WireMessage request = puzzle ? new AleoPuzzleRequest() : request(i);
       if (talk.take(request, now)) {
         taken++;
         talk.drop(request);
@@ -114,11 +114,11 @@ class PendingBlockRequestsTest {
     return taken;
   }
 
-  private static BlockRequest request(long height) {
-    return new BlockRequest(height, height + 1);
+  private static AleoBlockRequest request(long height) {
+    return new AleoBlockRequest(height, height + 1);
   }
 
-  private static BlockResponse response(long height) {
-    return new BlockResponse(height, height + 1, Bytes.EMPTY);
+  private static AleoBlockResponse response(long height) {
+    return new AleoBlockResponse(height, height + 1, Bytes.EMPTY);
   }
 }

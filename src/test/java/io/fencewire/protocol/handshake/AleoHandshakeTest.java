@@ -10,8 +10,8 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
-import io.fencewire.protocol.wire.BlockLocators;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
@@ -125,7 +125,7 @@ class AleoHandshakeTest {
   @Test
   void aClientSaysThatItHasTheFirstBlockAndAProverSaysNothing() {
     Locator first = new Locator(0, AleoNetwork.TESTNET.firstBlock());
-    BlockLocators locators = new BlockLocators(List.of(first), List.of(first));
+    AleoBlockLocators locators = new AleoBlockLocators(List.of(first), List.of(first));
     assertThat(TESTNET.ping(NodeType.CLIENT)).isEqualTo(new Ping(33, NodeType.CLIENT, locators));
     assertThat(TESTNET.ping(NodeType.PROVER)).isEqualTo(new Ping(33, NodeType.PROVER, null));
     assertThat(NetworkParameters.ofPrivate("any").ping(NodeType.CLIENT))

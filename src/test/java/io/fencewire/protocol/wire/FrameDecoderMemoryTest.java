@@ -50,7 +50,7 @@ class FrameDecoderMemoryTest {
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void oneByteAtATimeIsNotQuadratic() throws WireException {
-    WireMessage message = new BlockResponse(1, 2, Bytes.wrap(new byte[1024 * 1024]));
+    WireMessage message = new AleoBlockResponse(1, 2, Bytes.wrap(new byte[1024 * 1024]));
     byte[] frame = Frame.encode(message);
     FrameDecoder decoder = new FrameDecoder(Golden.NO_LIMITS);
     for (int i = 0; i < frame.length - 1; i++) {

@@ -5,7 +5,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.BlockLocators.Locator;
+import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -91,22 +91,24 @@ record Golden(WireMessage message, Bytes bytes) {
     Locator first = new Locator(0, Bytes.parse(HASH_0));
     Locator second = new Locator(1, Bytes.parse(HASH_1));
     return List.of(
-        of(new BlockRequest(1, 5), "0a000000 0000 01000000 05000000"),
+        of(new AleoBlockRequest(1, 5), "0a000000 0000 01000000 05000000"),
         of(
-            new BlockResponse(0x01020304, 0x01020306, Bytes.parse("aabbcc")),
+            new AleoBlockResponse(0x01020304, 0x01020306, Bytes.parse("aabbcc")),
             "12000000 0100 04030201 06030201 01 03000000 aabbcc"),
         of(
-            new BlockResponse(0x01020304, 0x01020306, Bytes.parse("aabbcc"), 21),
+            new AleoBlockResponse(0x01020304, 0x01020306, Bytes.parse("aabbcc"), 21),
             "18000000 0100 00000000 04030201 06030201 01 03000000 aabbcc 1500"),
         of(
-            new NoBlocks(0x01020304, 0x01020306, NoBlocks.Why.PRUNED, 0x01020305),
+            new AleoNoBlocksResponse(
+                0x01020304, 0x01020306, AleoNoBlocksResponse.Why.PRUNED, 0x01020305),
             "13000000 0100 ffffffff 04030201 06030201 00 05030201"),
         of(
-            new NoBlocks(0x01020304, 0x01020306, NoBlocks.Why.NOT_YET, 0x01020304),
+            new AleoNoBlocksResponse(
+                0x01020304, 0x01020306, AleoNoBlocksResponse.Why.NOT_YET, 0x01020304),
             "13000000 0100 ffffffff 04030201 06030201 01 04030201"),
         of(
             new Ping(
-                18, NodeType.CLIENT, new BlockLocators(List.of(first, second), List.of(first))),
+                18, NodeType.CLIENT, new AleoBlockLocators(List.of(first, second), List.of(first))),
             "7c000000 0700 12000000 00 01",
             "02000000 00000000" + HASH_0 + "01000000" + HASH_1,
             "01000000 00000000" + HASH_0),
@@ -114,15 +116,15 @@ record Golden(WireMessage message, Bytes bytes) {
             new Ping(
                 34,
                 NodeType.CLIENT,
-                new BlockLocators(List.of(first, second), List.of(first)),
+                new AleoBlockLocators(List.of(first, second), List.of(first)),
                 0x01020304L),
             "80000000 0700 22000000 00 02",
             "02000000 00000000" + HASH_0 + "01000000" + HASH_1,
             "01000000 00000000" + HASH_0,
             "04030201"),
-        of(new PuzzleRequest(), "02000000 0900"),
+        of(new AleoPuzzleRequest(), "02000000 0900"),
         of(
-            new PuzzleResponse(Bytes.parse("d1".repeat(32)), Bytes.parse("07".repeat(280))),
+            new AleoPuzzleResponse(Bytes.parse("d1".repeat(32)), Bytes.parse("07".repeat(280))),
             "3f010000 0a00" + "d1".repeat(32),
             "01 18010000" + "07".repeat(280)));
   }
@@ -168,10 +170,13 @@ record Golden(WireMessage message, Bytes bytes) {
             "95000000 0301 e8030000" + "aa".repeat(64),
             "01".repeat(32) + "0900000000000000 0300000000000000 0700000000000000",
             "0201000000000000 02 c3a9 0200 02000000 6869 00000000"),
-        of(new Have(List.of(range)), "3c000000 0401 0100", digits),
-        of(new Want(List.of(range), true), "3d000000 0501 01 0100", digits),
-        of(new Stop(List.of(log)), "2c000000 0601 0100" + "01".repeat(32), "0900000000000000"),
-        of(new Gone(List.of(range)), "3c000000 0701 0100", digits),
+        of(new HaveBatchesMessage(List.of(range)), "3c000000 0401 0100", digits),
+        of(new WantBatchesMessage(List.of(range), true), "3d000000 0501 01 0100", digits),
+        of(
+            new StopPushMessage(List.of(log)),
+            "2c000000 0601 0100" + "01".repeat(32),
+            "0900000000000000"),
+        of(new BatchesGoneMessage(List.of(range)), "3c000000 0701 0100", digits),
         of(
             new Request(7, 0x0102, 5_000, "chess", Bytes.parse("6869")),
             "1e000000 0801 07000000 0201000000000000 88130000 05 6368657373 02000000 6869"),

@@ -45,16 +45,17 @@ class MessageRulesTest {
     refused(() -> new Disconnect(14, 65536), "0 to 65535");
     refused(() -> new AddressResponse(Collections.nCopies(256, address)), "256; expected 0 to 255");
     refused(() -> new Ping(-1, NodeType.CLIENT, null), "version is -1");
-    refused(() -> new BlockRequest(5, 5), "expected start < end");
-    refused(() -> new BlockRequest(0, 1L << 32), "end is 4294967296");
-    refused(() -> new BlockResponse(7, 5, Bytes.EMPTY), "expected start < end");
-    refused(() -> new BlockResponse(0, 5, Bytes.EMPTY), "start is 0; expected 1 to");
-    refused(() -> new BlockResponse(1, 5, Bytes.EMPTY, 11), "version is 11; expected 12 to 65535");
+    refused(() -> new AleoBlockRequest(5, 5), "expected start < end");
+    refused(() -> new AleoBlockRequest(0, 1L << 32), "end is 4294967296");
+    refused(() -> new AleoBlockResponse(7, 5, Bytes.EMPTY), "expected start < end");
+    refused(() -> new AleoBlockResponse(0, 5, Bytes.EMPTY), "start is 0; expected 1 to");
     refused(
-        () -> new BlockResponse(1, 5, Bytes.EMPTY, 65_536),
+        () -> new AleoBlockResponse(1, 5, Bytes.EMPTY, 11), "version is 11; expected 12 to 65535");
+    refused(
+        () -> new AleoBlockResponse(1, 5, Bytes.EMPTY, 65_536),
         "version is 65536; expected 12 to 65535");
-    refused(() -> new PuzzleResponse(zeros(31), zeros(280)), "epoch hash is 31; expected 32");
-    refused(() -> new PuzzleResponse(ID, zeros(0)), "header is 0; expected 280");
+    refused(() -> new AleoPuzzleResponse(zeros(31), zeros(280)), "epoch hash is 31; expected 32");
+    refused(() -> new AleoPuzzleResponse(ID, zeros(0)), "header is 0; expected 280");
   }
 
   @Test
@@ -62,16 +63,16 @@ class MessageRulesTest {
     refused(
         () -> new UnconfirmedTransaction(zeros(31), Bytes.EMPTY),
         "transaction id is 31; expected 32");
-    refused(() -> new Have(List.of()), "number of ranges is 0; expected 1 to 1024");
-    refused(() -> new Want(Batches.ranges(1025), true), "1025; expected 1 to 1024");
-    refused(() -> new Gone(Batches.ranges(1025)), "1025; expected 1 to 1024");
-    refused(() -> new Stop(List.of()), "number of logs is 0; expected 1 to 1024");
+    refused(() -> new HaveBatchesMessage(List.of()), "number of ranges is 0; expected 1 to 1024");
+    refused(() -> new WantBatchesMessage(Batches.ranges(1025), true), "1025; expected 1 to 1024");
+    refused(() -> new BatchesGoneMessage(Batches.ranges(1025)), "1025; expected 1 to 1024");
+    refused(() -> new StopPushMessage(List.of()), "number of logs is 0; expected 1 to 1024");
   }
 
   @Test
   void aMessageKeepsACopyOfItsList() {
     List<LogRange> ranges = new ArrayList<>(Batches.ranges(1));
-    Have have = new Have(ranges);
+    HaveBatchesMessage have = new HaveBatchesMessage(ranges);
     ranges.clear();
     assertThat(have.ranges()).hasSize(1);
   }

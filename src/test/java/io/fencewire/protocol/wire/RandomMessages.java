@@ -21,7 +21,7 @@ public final class RandomMessages {
 
   public WireMessage next(MessageType type) {
     return switch (type) {
-      case BLOCK_REQUEST -> new BlockRequest(random.nextInt(1000), 1000 + u32() / 2);
+      case BLOCK_REQUEST -> new AleoBlockRequest(random.nextInt(1000), 1000 + u32() / 2);
       case BLOCK_RESPONSE -> random.nextInt(4) == 0 ? noBlocks() : blocks();
       case CHALLENGE_REQUEST -> new ChallengeRequest(u32(), u16(), nodeType(), peer(), u64());
       case CHALLENGE_RESPONSE ->
@@ -34,8 +34,8 @@ public final class RandomMessages {
             ? new Ping(u32(), nodeType(), null)
             : new Ping(u32(), nodeType(), locators(), random.nextBoolean() ? null : u32());
       case PONG -> new Pong(oneOf(Pong.Fork.values()));
-      case PUZZLE_REQUEST -> new PuzzleRequest();
-      case PUZZLE_RESPONSE -> new PuzzleResponse(bytes(32), bytes(280));
+      case PUZZLE_REQUEST -> new AleoPuzzleRequest();
+      case PUZZLE_RESPONSE -> new AleoPuzzleResponse(bytes(32), bytes(280));
       case UNCONFIRMED_SOLUTION -> new UnconfirmedSolution(u64(), upTo(200));
       case UNCONFIRMED_TRANSACTION -> new UnconfirmedTransaction(bytes(32), upTo(5000));
       case VERDICT ->
@@ -46,10 +46,11 @@ public final class RandomMessages {
       case NONCE_PING -> new NoncePing(u64());
       case NONCE_PONG -> new NoncePong(u64());
       case BATCH -> batch();
-      case HAVE -> new Have(list(1, LogRange.RANGES_MAX, this::range));
-      case WANT -> new Want(list(1, LogRange.RANGES_MAX, this::range), random.nextBoolean());
-      case STOP -> new Stop(list(1, LogRange.RANGES_MAX, this::log));
-      case GONE -> new Gone(list(1, LogRange.RANGES_MAX, this::range));
+      case HAVE -> new HaveBatchesMessage(list(1, LogRange.RANGES_MAX, this::range));
+      case WANT ->
+        new WantBatchesMessage(list(1, LogRange.RANGES_MAX, this::range), random.nextBoolean());
+      case STOP -> new StopPushMessage(list(1, LogRange.RANGES_MAX, this::log));
+      case GONE -> new BatchesGoneMessage(list(1, LogRange.RANGES_MAX, this::range));
       case REQUEST -> new Request(u32(), u64(), 1 + u32() / 2, topic(), upTo(200));
       case REPLY -> new Reply(u32(), random.nextBoolean() ? null : failure(), upTo(200));
       case STREAM_OPEN -> new StreamOpen(u32(), topic());
@@ -59,19 +60,21 @@ public final class RandomMessages {
     };
   }
 
-  private BlockResponse blocks() {
-    return new BlockResponse(
+  private AleoBlockResponse blocks() {
+    return new AleoBlockResponse(
         1 + random.nextInt(9),
         10 + u32() / 2,
         upTo(999),
         random.nextBoolean() ? 0 : 12 + random.nextInt(20));
   }
 
-  private NoBlocks noBlocks() {
+  private AleoNoBlocksResponse noBlocks() {
     long start = random.nextInt(1000);
     return random.nextBoolean()
-        ? new NoBlocks(start, start + 5, NoBlocks.Why.PRUNED, start + 1 + u32() / 2)
-        : new NoBlocks(start, start + 5, NoBlocks.Why.NOT_YET, start + random.nextInt(4));
+        ? new AleoNoBlocksResponse(
+            start, start + 5, AleoNoBlocksResponse.Why.PRUNED, start + 1 + u32() / 2)
+        : new AleoNoBlocksResponse(
+            start, start + 5, AleoNoBlocksResponse.Why.NOT_YET, start + random.nextInt(4));
   }
 
   private Failure failure() {
@@ -104,7 +107,7 @@ public final class RandomMessages {
   }
 
   /** Which blocks a node has, up to some height. */
-  public BlockLocators locators() {
+  public AleoBlockLocators locators() {
     return SampleChain.upTo(random.nextInt(50_000), bytes(32));
   }
 

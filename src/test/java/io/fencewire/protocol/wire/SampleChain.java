@@ -9,8 +9,8 @@ public final class SampleChain {
   private SampleChain() {}
 
   /** What one says who has the blocks up to this height, on the chain with this first block. */
-  public static BlockLocators upTo(long height, Bytes first) {
-    return BlockLocators.upTo(height, each -> hash(each, first));
+  public static AleoBlockLocators upTo(long height, Bytes first) {
+    return AleoBlockLocators.upTo(height, each -> hash(each, first));
   }
 
   /** The same as an application has it: the hash of each block. */

@@ -87,8 +87,8 @@ class WireLimitsTest {
         new AddressResponse(Collections.nCopies(255, address)),
         new Ping(17, NodeType.CLIENT, null),
         new Pong(Pong.Fork.NO_FORK),
-        new PuzzleRequest(),
-        new PuzzleResponse(id, zeros(280)),
+        new AleoPuzzleRequest(),
+        new AleoPuzzleResponse(id, zeros(280)),
         new UnconfirmedSolution(1, body),
         new UnconfirmedTransaction(id, body),
         new NoncePing(1),
@@ -102,10 +102,10 @@ class WireLimitsTest {
             "é".repeat(127) + "e",
             List.of(body),
             digest -> Bytes.wrap(new byte[64])),
-        new Have(Batches.ranges(1024)),
-        new Want(Batches.ranges(1024), true),
-        new Stop(Collections.nCopies(1024, Batches.LOG)),
-        new Gone(Batches.ranges(1024)));
+        new HaveBatchesMessage(Batches.ranges(1024)),
+        new WantBatchesMessage(Batches.ranges(1024), true),
+        new StopPushMessage(Collections.nCopies(1024, Batches.LOG)),
+        new BatchesGoneMessage(Batches.ranges(1024)));
   }
 
   /** One that names more than it may is cut, so that no record of ours is as long. */

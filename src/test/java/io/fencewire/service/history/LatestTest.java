@@ -16,7 +16,7 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
@@ -137,7 +137,7 @@ class LatestTest {
     TableService.Coverage coverage = new TableService.Coverage(
         none, covered, none, none, none, Map.of(), SyncMessage.Compaction.NO_HORIZON, 0, List.of());
     try (StorageDirectory disk = StorageDirectory.folder(folder.resolve("shop"))) {
-      new TableStore(disk, NetworkFilter.any())
+      new TableStore(disk, NetworkBatchFilter.any())
           .save("prices", "", () -> new TableService.Saved(List.of(), coverage));
     }
     Node shop = keeping("shop");

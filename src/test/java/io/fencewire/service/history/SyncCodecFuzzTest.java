@@ -44,15 +44,15 @@ class SyncCodecFuzzTest {
     check(body, LegacyCodec::decodeList, LegacyCodec::encodeList);
     check(body, LegacyCodec::decodeBatch, LegacyCodec::encodeBatch);
     check(body, SyncCodecFuzzTest::split, frames -> Bytes.wrap(LegacyCodec.join(frames)));
-    check(body, bytes -> ProbeCodec.decodeProbe(bytes.unwrap()), hashes -> {
+    check(body, bytes -> TopologyProbeCodec.decodeProbe(bytes.unwrap()), hashes -> {
       ByteWriter out = new ByteWriter(0).u8(1).u8(hashes.size());
       hashes.forEach(out::bytes);
       return Bytes.wrap(out.toArray());
     });
     check(
         body,
-        bytes -> ProbeCodec.decodeReply(bytes.unwrap()),
-        one -> Bytes.wrap(ProbeCodec.encodeReply(one)));
+        bytes -> TopologyProbeCodec.decodeReply(bytes.unwrap()),
+        one -> Bytes.wrap(TopologyProbeCodec.encodeReply(one)));
   }
 
   /** Chunk boundaries change nothing. */
@@ -89,14 +89,14 @@ class SyncCodecFuzzTest {
         List.of(new LogListing(LOG, 5, List.of(new LogRange(LOG, 1, 3), new LogRange(LOG, 7, 9))));
     Stream<Bytes> others = Stream.of(
         SyncCodec.encodeFragment(
-            new SyncCodec.Fragment(1, FragmentBuffer.FRAGMENT_BYTES + 1, Bytes.parse("07"))),
+            new SyncCodec.Fragment(1, ReplyFragmentBuffer.FRAGMENT_BYTES + 1, Bytes.parse("07"))),
         LegacyCodec.encodeQuery(new ListQuery(3)),
         LegacyCodec.encodeQuery(new GiveQuery(logs)),
         LegacyCodec.encodeList(logs),
         LegacyCodec.encodeBatch(batch(LOG, 1, 3, 9)),
         Bytes.wrap(LegacyCodec.join(
             List.of(LegacyCodec.tableHeader(), LegacyCodec.keepalive(), Bytes.EMPTY))),
-        Bytes.wrap(ProbeCodec.encodeProbe(List.of(peer(1)))));
+        Bytes.wrap(TopologyProbeCodec.encodeProbe(List.of(peer(1)))));
     return Stream.of(
             SyncCodecTest.calls().map(SyncCodec::encodeCall),
             SyncCodecTest.replies().map(SyncCodec::encodeReply),

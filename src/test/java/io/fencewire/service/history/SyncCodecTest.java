@@ -169,9 +169,9 @@ class SyncCodecTest {
 
   @Test
   void peersThatFillTheBufferKeepNoOtherPeerOut() {
-    FragmentBuffer buffer = new FragmentBuffer();
-    Bytes reply = Bytes.wrap(new byte[FragmentBuffer.REPLY_MAX]);
-    for (int i = 0; i < FragmentBuffer.BYTES_MAX / reply.size(); i++) {
+    ReplyFragmentBuffer buffer = new ReplyFragmentBuffer();
+    Bytes reply = Bytes.wrap(new byte[ReplyFragmentBuffer.REPLY_MAX]);
+    for (int i = 0; i < ReplyFragmentBuffer.BYTES_MAX / reply.size(); i++) {
       assertThat(buffer.add(peer(i), i, reply, 0)).isNotNull();
     }
     assertThat(buffer.add(peer(99), 99, reply.slice(0, 200_000), 0)).isNotNull();
@@ -179,7 +179,7 @@ class SyncCodecTest {
     assertThat(buffer.take(peer(0), 1, 1, 0)).as("another peer's reply").isNull();
     assertThat(buffer.take(peer(1), 1, 1, 10)).isNotNull();
     assertThat(buffer.take(peer(2), 2, 0, 10)).as("a repeat").isNotNull();
-    buffer.expire(FragmentBuffer.IDLE_MILLIS);
+    buffer.expire(ReplyFragmentBuffer.IDLE_MILLIS);
     assertThat(buffer.size()).isOne();
   }
 }

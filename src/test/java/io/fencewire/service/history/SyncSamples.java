@@ -11,7 +11,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.RunNumbers;
+import io.fencewire.protocol.wire.LogRunNumber;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +29,7 @@ final class SyncSamples {
   }
 
   static LogId log(int author, int start) {
-    return new LogId(peer(author), RunNumbers.of(start, 7));
+    return new LogId(peer(author), LogRunNumber.of(start, 7));
   }
 
   static AgedBatch batch(LogId log, long number, int size, long age) {

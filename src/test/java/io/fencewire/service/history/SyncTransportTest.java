@@ -237,16 +237,16 @@ class SyncTransportTest {
   @Test
   void aPeerThatTricklesFragmentsIsGivenUp() {
     AtomicLong now = new AtomicLong();
-    FragmentBuffer buffer = new FragmentBuffer();
+    ReplyFragmentBuffer buffer = new ReplyFragmentBuffer();
     TestNode slow = new TestNode(2, any -> new NoticeReceipt());
     await(slow.network.handle(
         SyncServer.TOPIC,
-        request -> AsyncSteps.decode(() -> {
+        request -> FutureLoops.decode(() -> {
           now.addAndGet(50_000);
           var fragment = SyncCodec.decodeCall(Bytes.wrap(request.body().getBytes()))
                   instanceof SyncCodec.FragmentCall call
               ? buffer.take(asker.id, 1, call.index(), 0)
-              : buffer.add(asker.id, 1, Bytes.wrap(new byte[FragmentBuffer.REPLY_MAX]), 0);
+              : buffer.add(asker.id, 1, Bytes.wrap(new byte[ReplyFragmentBuffer.REPLY_MAX]), 0);
           return Buffer.buffer(SyncCodec.encodeFragment(fragment).unwrap());
         })));
     SyncClient client = new SyncClient(

@@ -13,7 +13,7 @@ import io.fencewire.bus.TableService.Saved;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.ForgetfulDisk;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class TableFileTest {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
     // No signature passes, so only the trailer can say that the batches are of this network.
-    TableStore store = new TableStore(disk, new NetworkFilter(NETWORK, batch -> false));
+    TableStore store = new TableStore(disk, new NetworkBatchFilter(NETWORK, batch -> false));
 
     Saved opened = Objects.requireNonNull(store.load(TOPIC, "open"));
 

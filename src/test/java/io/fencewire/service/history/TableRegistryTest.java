@@ -7,7 +7,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.NetworkFilter;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.lang.reflect.InvocationHandler;
@@ -38,7 +38,7 @@ class TableRegistryTest {
         (self, method, args) -> Future.succeededFuture(((Callable<?>) args[0]).call()));
     TableRegistry desk = new TableRegistry(
         inline,
-        new TableStore(new ForgetfulDisk(), NetworkFilter.any()),
+        new TableStore(new ForgetfulDisk(), NetworkBatchFilter.any()),
         new FailureLog("test", () -> 0),
         new JournalOptions(null, 64 << 20, Duration.ofSeconds(keepSeconds), 1, 1, true),
         (topic, isOpen) -> {});

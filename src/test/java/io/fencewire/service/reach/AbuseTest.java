@@ -124,7 +124,7 @@ class AbuseTest {
         })
         .listen(0, "127.0.0.1"));
     PeerRoute way = new PeerRoute(null, new ListenAddress("127.0.0.1", victim.actualPort()));
-    Buffer card = Buffer.buffer(new PeerRecord(List.of(way)).encode());
+    Buffer card = Buffer.buffer(new PeerRouteRecord(List.of(way)).encode());
 
     for (int i = 0; i < 3; i++) {
       Future<Buffer> answer = alice.network().request(liar.identity(), "any", Buffer.buffer());

@@ -25,13 +25,13 @@ class ReachFuzzTest {
   @FuzzTest
   void body(byte[] input) throws Exception {
     check(input, bytes -> ReachRequestCodec.read(Buffer.buffer(bytes)), ReachFuzzTest::encode);
-    check(input, bytes -> PeerRecord.decode(afterKind(bytes)), PeerRecord::encode);
+    check(input, bytes -> PeerRouteRecord.decode(afterKind(bytes)), PeerRouteRecord::encode);
     check(input, bytes -> ProviderQuery.read(afterKind(bytes)), ProviderQuery::encode);
     check(
         input,
         bytes -> {
           ByteReader in = afterKind(bytes);
-          return Map.entry(ProviderQuery.readService(in), PeerRecord.decode(in));
+          return Map.entry(ProviderQuery.readService(in), PeerRouteRecord.decode(in));
         },
         offer -> ProviderQuery.offer(offer.getKey(), offer.getValue()));
     check(
@@ -75,12 +75,12 @@ class ReachFuzzTest {
   static Stream<byte[]> seeds() {
     PeerId peer = PeerId.of(new byte[PeerId.SIZE]);
     ListenAddress address = new ListenAddress("127.0.0.1", 4130);
-    PeerRecord card = new PeerRecord(
+    PeerRouteRecord card = new PeerRouteRecord(
         List.of(new PeerRoute(null, address), new PeerRoute(peer, new ListenAddress("::1", 1))));
     ProviderQuery wanted = new ProviderQuery(new Service("resize", false), 5);
     return Stream.of(
         card.encode(),
-        PeerRecord.query(peer),
+        PeerRouteRecord.query(peer),
         wanted.encode(),
         ProviderQuery.offer(wanted.service(), card),
         ReachRequestCodec.DO_YOU.of(wanted).getBytes(),

@@ -43,7 +43,7 @@ class ReplicaDiscoveryTest {
     private final PeerId id =
         PeerId.of(ByteBuffer.allocate(PeerId.SIZE).putInt(members.size()).array());
     private final ReplicaDiscovery discovery = new ReplicaDiscovery(this, () -> now, random);
-    private final ReplySuppressor offers = new ReplySuppressor();
+    private final DiscoveryReplySuppressor offers = new DiscoveryReplySuppressor();
     private final Set<PeerId> found = new HashSet<>();
     private final boolean isReplica;
     private boolean isReleased;
@@ -75,7 +75,7 @@ class ReplicaDiscoveryTest {
       discovery.overheard(wanted.service());
       long before = offers.offerCount(wanted.service());
       if (wanted.service().isStream() ? isReleased : isReplica) {
-        after(1 + ReplySuppressor.pause(random.nextDouble()) / 1_000_000, () -> {
+        after(1 + DiscoveryReplySuppressor.pause(random.nextDouble()) / 1_000_000, () -> {
           if (offers.shouldReply(wanted, before, now * 1_000_000)) {
             offer(wanted.service());
           }

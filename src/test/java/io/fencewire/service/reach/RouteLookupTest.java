@@ -77,7 +77,7 @@ class RouteLookupTest {
     search.answered(ANN, false, now);
     assertThat(events).containsExactly("ask 1", "dial");
     search.routeFailed(OWN, now);
-    search.recordReceived(new PeerRecord(List.of(OWN, THROUGH_BEN)), now);
+    search.recordReceived(new PeerRouteRecord(List.of(OWN, THROUGH_BEN)), now);
 
     assertThat(events).containsExactly("ask 1", "dial", "publish 1", "through 2");
   }
@@ -108,7 +108,7 @@ class RouteLookupTest {
     RouteLookup search = search(ANN);
     search.answered(ANN, true, now);
     later(search);
-    search.recordReceived(new PeerRecord(List.of(new PeerRoute(ANN, OWN.address()))), now);
+    search.recordReceived(new PeerRouteRecord(List.of(new PeerRoute(ANN, OWN.address()))), now);
     assertThat(events).containsExactly("ask 1", "through 1", "publish 1");
 
     search.routeFailed(THROUGH_ANN, now);
@@ -145,7 +145,7 @@ class RouteLookupTest {
     search.answered(ANN, false, now);
     assertThat(events).containsExactly("ask 1", "ask 2");
     search.answered(BEN, false, now);
-    search.recordReceived(new PeerRecord(List.of(OWN)), now);
+    search.recordReceived(new PeerRouteRecord(List.of(OWN)), now);
     search.routeFailed(OWN, now);
 
     assertThat(events).containsExactly("ask 1", "ask 2", "publish 1", "dial", "publish 2");

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many nodes that look for each other with the real {@link RouteLookup}, {@link PeerRecordCache} and {@link PeerRecord},
+ * Many nodes that look for each other with the real {@link RouteLookup}, {@link PeerRouteCache} and {@link PeerRouteRecord},
  * in one thread and in simulated time. Half of them can't be dialled, and a share of them leaves
  * and comes back all the time. Questions to everybody and their answers go over the real gossip, or
  * over a model of it that is good for more nodes: there they take the quickest way.
@@ -174,7 +174,7 @@ final class SearchWorld {
     private final Set<Node> peers = new LinkedHashSet<>();
     private final Set<Node> dialled = new LinkedHashSet<>();
     private final Map<PeerId, Errand> errands = new HashMap<>();
-    private PeerRecordCache cards = new PeerRecordCache();
+    private PeerRouteCache cards = new PeerRouteCache();
     private long since = crowd.now();
 
     private Node(int number, PeerId id) {
@@ -221,7 +221,7 @@ final class SearchWorld {
       }
       peers.clear();
       dialled.clear();
-      cards = new PeerRecordCache();
+      cards = new PeerRouteCache();
       open -= errands.size();
       errands.clear();
       if (isReal) {
@@ -253,15 +253,15 @@ final class SearchWorld {
     private void hear(PeerId author, byte[] body) {
       ByteReader in = new ByteReader(body, 0, body.length);
       try {
-        if (in.u8("kind") == PeerRecord.RECORD) {
-          PeerRecord card = PeerRecord.decode(in);
+        if (in.u8("kind") == PeerRouteRecord.RECORD) {
+          PeerRouteRecord card = PeerRouteRecord.decode(in);
           cards.add(author, card, crowd.now());
           Errand errand = errands.get(author);
           if (errand != null) {
             errand.turn(search -> search.recordReceived(card, crowd.now()));
           }
         } else if (id.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))) {
-          publish(new PeerRecord(Stream.concat(dialled.stream(), peers.stream())
+          publish(new PeerRouteRecord(Stream.concat(dialled.stream(), peers.stream())
                   .filter(peer -> !peer.isHidden())
                   .distinct()
                   .map(peer -> new PeerRoute(peer.id, peer.address))
@@ -285,7 +285,7 @@ final class SearchWorld {
   /** The model of gossip. Only nodes that make something of it are told. */
   private void spread(Node author, byte[] body) {
     Set<Node> concerned = new HashSet<>();
-    if (body[0] == PeerRecord.RECORD) {
+    if (body[0] == PeerRouteRecord.RECORD) {
       latest.put(author.id, new Told(Bytes.wrap(body), crowd.now() + SPREAD_NANOS));
       nodes.stream().filter(node -> node.errands.containsKey(author.id)).forEach(concerned::add);
     } else {
@@ -338,7 +338,7 @@ final class SearchWorld {
           new ArrayList<>(asker.peers.stream().map(peer -> peer.id).toList());
       Collections.shuffle(neighbours, random);
       search = new RouteLookup(neighbours, neighbours, doubted -> false, this, crowd.now());
-      PeerRecord known = asker.cards.of(wanted.id, crowd.now());
+      PeerRouteRecord known = asker.cards.of(wanted.id, crowd.now());
       if (known != null && !known.routes().isEmpty()) {
         search.remember(known.routes().get(0));
       }
@@ -384,7 +384,7 @@ final class SearchWorld {
       crowd.after(delay(asker, other), () -> {
         if (other.peers.contains(asker)) {
           questions++;
-          other.publish(PeerRecord.query(wanted.id));
+          other.publish(PeerRouteRecord.query(wanted.id));
         }
       });
     }

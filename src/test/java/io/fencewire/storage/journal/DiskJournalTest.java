@@ -58,7 +58,7 @@ class DiskJournalTest {
 
   private JournalContext context(long memory) {
     return new JournalContext(
-        NetworkFilter.any(), null, memory, () -> wall, () -> nanos, new Random());
+        NetworkBatchFilter.any(), null, memory, () -> wall, () -> nanos, new Random());
   }
 
   private void add(DiskJournal journal, Batch batch, RetentionClass row) {

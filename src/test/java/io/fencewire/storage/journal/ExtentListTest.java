@@ -18,7 +18,7 @@ class ExtentListTest {
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
       ExtentList packed = new ExtentList();
-      List<BatchExtent> model = new ArrayList<>();
+      List<SegmentBatchRange> model = new ArrayList<>();
       for (int step = 0; step < 140; step++) {
         int shift = Math.max(0, 63 - step / 2);
         LongSupplier value = () -> random.nextLong() >> shift;
@@ -31,7 +31,7 @@ class ExtentListTest {
         } else if (action < 3 && index < model.size()) {
           assertThat(packed.remove(index)).as("seed %d", seed).isEqualTo(model.remove(index));
         } else {
-          BatchExtent extent = new BatchExtent(
+          SegmentBatchRange extent = new SegmentBatchRange(
               segment,
               value.getAsLong(),
               (int) value.getAsLong(),

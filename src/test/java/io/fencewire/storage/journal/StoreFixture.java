@@ -69,7 +69,7 @@ final class StoreFixture {
 
   private DiskJournal open(StorageDirectory folder, JournalOptions told) throws IOException {
     JournalContext context = new JournalContext(
-        NetworkFilter.any(),
+        NetworkBatchFilter.any(),
         log(0).author(),
         queueBytes,
         this::now,

@@ -1,0 +1,120 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outgoing control messages of a link: who has which batches, and who sends them. A message
+ * that the server's full queue refused is retried on its own.
+ */
+final class GossipControlQueue {
+  /**
+   * The delay from a batch to its announcement. Sent batches are announced too: they may be lost.
+   */
+  static final long ANNOUNCE_NANOS = 1_000_000_000L;
+
+  /** The announcement interval while batches keep arriving. */
+  static final long FLOWING_NANOS = 3_000_000_000L;
+
+  /** Ranges in one message, and messages in one turn: many topics are announced in parts. */
+  private static final int RANGES_MAX = 256;
+
+  private static final int HAVES_MAX = 4;
+  private static final long PAUSE_NANOS = 10_000_000L;
+
+  private static final int RANGES_PER_LOG = 4;
+
+  /** How many sent messages are kept for a retry. */
+  private static final int REMEMBERED_MAX = 64;
+
+  private final Set<LogState> unannounced = new LinkedHashSet<>();
+  private long unannouncedSince;
+  private @Nullable Long announceAt;
+  private boolean urgent;
+
+  private final Map<Long, WireMessage> sent = new BoundedMap<>(REMEMBERED_MAX);
+  private final ArrayDeque<WireMessage> retries = new ArrayDeque<>();
+  private long count;
+
+  /** Announces this log immediately. */
+  void announce(LogState log, long now) {
+    unannounced.add(log);
+    urgent = true;
+    announceAt = now;
+  }
+
+  /** Announces this log when it is idle, or after the announcement interval. */
+  void announceLater(LogState log, long now) {
+    if (unannounced.isEmpty()) {
+      unannouncedSince = now;
+    }
+    unannounced.add(log);
+    if (!urgent) {
+      long latest = unannouncedSince + FLOWING_NANOS;
+      announceAt = latest - now < ANNOUNCE_NANOS ? latest : now + ANNOUNCE_NANOS;
+    }
+  }
+
+  /** When the next announcement is due; null if there is none. */
+  @Nullable
+  Long deadline() {
+    return announceAt;
+  }
+
+  /**
+   * Sends the retries and the announcements that are due.
+   *
+   * @param isKnown whether the other end knows of these already
+   */
+  void turn(Predicate<LogRange> isKnown, Consumer<WireMessage> hand, long now) {
+    while (!retries.isEmpty()) {
+      hand.accept(retries.remove());
+    }
+    if (announceAt == null || now - announceAt < 0) {
+      return;
+    }
+    List<LogRange> ranges = new ArrayList<>();
+    Iterator<LogState> next = unannounced.iterator();
+    while (next.hasNext() && ranges.size() < RANGES_MAX * HAVES_MAX) {
+      for (LogRange range : next.next().ranges(RANGES_PER_LOG)) {
+        if (!isKnown.test(range)) {
+          ranges.add(range);
+        }
+      }
+      next.remove();
+    }
+    for (int from = 0; from < ranges.size(); from += RANGES_MAX) {
+      hand.accept(
+          new HaveBatchesMessage(ranges.subList(from, Math.min(from + RANGES_MAX, ranges.size()))));
+    }
+    urgent = !unannounced.isEmpty();
+    announceAt = urgent ? Long.valueOf(now + PAUSE_NANOS) : null;
+  }
+
+  /** Assigns an id to an outgoing message. It is negative, unlike a cache position. */
+  long name(WireMessage message) {
+    long name = -2 - count++;
+    sent.put(name, message);
+    return name;
+  }
+
+  /** Queues the message with this id for a retry: the server's queue was full. */
+  void refused(long name) {
+    WireMessage message = sent.remove(name);
+    if (message != null) {
+      retries.add(message);
+    }
+  }
+}

@@ -1,8 +1,0 @@
-package io.fencewire.protocol.wire;
-
-/** Requests the puzzle of the epoch. */
-public record PuzzleRequest() implements WireMessage {
-  /** Appends nothing: the message has no body. */
-  @Override
-  public void encode(ByteWriter out) {}
-}

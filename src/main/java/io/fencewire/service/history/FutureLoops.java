@@ -1,0 +1,75 @@
+package io.fencewire.service.history;
+
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Loops over futures of one context. Neither the stack nor a chain of futures grows. */
+final class FutureLoops {
+  private FutureLoops() {}
+
+  /** Decodes a peer's bytes. */
+  interface Decoding<T> {
+    T run() throws WireException;
+  }
+
+  static <T> Future<T> decode(Decoding<T> decoding) {
+    try {
+      return Future.succeededFuture(decoding.run());
+    } catch (WireException malformed) {
+      return Future.failedFuture(malformed);
+    }
+  }
+
+  static Future<Void> delay(Vertx vertx, long millis) {
+    Promise<Void> due = Promise.promise();
+    vertx.setTimer(millis, fired -> due.complete());
+    return due.future();
+  }
+
+  /** Repeats a step while it returns true. */
+  static Future<Void> repeat(Supplier<Future<Boolean>> step) {
+    Promise<Void> end = Promise.promise();
+    resume(Future.succeededFuture(true), step, end);
+    return end.future();
+  }
+
+  private static void resume(
+      Future<Boolean> last, Supplier<Future<Boolean>> step, Promise<Void> end) {
+    Future<Boolean> next = last;
+    try {
+      while (next.succeeded() && next.result()) {
+        next = step.get();
+      }
+    } catch (RuntimeException problem) {
+      next = Future.failedFuture(problem);
+    }
+    next.onFailure(end::fail).onSuccess(hasMore -> {
+      if (hasMore) {
+        resume(Future.succeededFuture(true), step, end);
+      } else {
+        end.complete();
+      }
+    });
+  }
+
+  /** Runs a task for each item, this many at a time. After a failure it starts no more. */
+  static <T> Future<Void> forEach(List<T> items, int parallel, Function<T, Future<?>> task) {
+    Queue<T> left = new ArrayDeque<>(items);
+    List<Future<Void>> lanes = new ArrayList<>();
+    for (int i = 0; i < parallel; i++) {
+      lanes.add(repeat(() -> left.isEmpty()
+              ? Future.succeededFuture(false)
+              : task.apply(left.remove()).map(true))
+          .onFailure(problem -> left.clear()));
+    }
+    return Future.all(lanes).mapEmpty();
+  }
+}

@@ -1,0 +1,57 @@
+package io.fencewire.service.reach;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches received peer records, and remembers which of their addresses were dialled. A record may
+ * name a victim's address. So an address is dialled only when an application needs its peer, and
+ * only once in ten minutes unless that peer has authenticated there.
+ */
+final class PeerRouteCache {
+  static final int RECORDS_MAX = 10_000;
+  static final long AGE_NANOS = 600_000_000_000L;
+
+  private final Map<PeerId, Entry> records = new BoundedMap<>(RECORDS_MAX);
+  private final Map<ListenAddress, Long> dialled = new BoundedMap<>(RECORDS_MAX);
+
+  private record Entry(PeerRouteRecord peerRecord, long at) {}
+
+  /** Stores a received record. */
+  void add(PeerId author, PeerRouteRecord peerRecord, long now) {
+    records.remove(author);
+    records.put(author, new Entry(peerRecord, now));
+  }
+
+  /** A peer's record; null if there is none, or it has expired. */
+  @Nullable
+  PeerRouteRecord of(PeerId peer, long now) {
+    Entry known = records.get(peer);
+    return known != null && now - known.at < AGE_NANOS ? known.peerRecord : null;
+  }
+
+  /** Whether this address may be dialled now. If so, it counts as dialled. */
+  boolean mayDial(ListenAddress address, long now) {
+    Long before = dialled.get(address);
+    if (before != null && now - before < AGE_NANOS) {
+      return false;
+    }
+    dialled.remove(address);
+    dialled.put(address, now);
+    return true;
+  }
+
+  /** The expected peer has authenticated at this address, so it may be dialled again. */
+  void authenticated(ListenAddress address) {
+    dialled.remove(address);
+  }
+
+  /** The numbers of records and of dialled addresses. */
+  List<Integer> sizes() {
+    return List.of(records.size(), dialled.size());
+  }
+}

@@ -1,0 +1,77 @@
+package io.fencewire.service.reach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.WireException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Cards as bytes, and what is remembered of them. */
+class PeerRouteRecordTest {
+  private static final ListenAddress FOUR = new ListenAddress("203.0.113.7", 4130);
+  private static final ListenAddress SIX = new ListenAddress("2001:db8::7", 1);
+  private static final PeerId ANN = PeerId.of(new byte[PeerId.SIZE]);
+
+  private final PeerRouteCache cards = new PeerRouteCache();
+
+  private static PeerRouteRecord read(byte[] bytes) throws WireException {
+    return PeerRouteRecord.decode(new ByteReader(bytes, 1, bytes.length));
+  }
+
+  @Test
+  void aCardIsReadAsItWasWritten() throws WireException {
+    PeerRouteRecord card = new PeerRouteRecord(
+        List.of(new PeerRoute(null, FOUR), new PeerRoute(null, SIX), new PeerRoute(ANN, SIX)));
+
+    assertThat(read(card.encode())).isEqualTo(card);
+  }
+
+  @Test
+  void aCardNamesAtMostThreeWaysOfAKind() throws WireException {
+    PeerRouteRecord card = new PeerRouteRecord(IntStream.range(1, 9)
+        .boxed()
+        .flatMap(port -> Stream.of(
+            new PeerRoute(null, new ListenAddress("203.0.113.7", port)),
+            new PeerRoute(ANN, new ListenAddress("203.0.113.8", port))))
+        .toList());
+
+    assertThat(read(card.encode()).routes()).hasSize(6);
+  }
+
+  @Test
+  void aCardThatIsCutOffIsNone() {
+    byte[] whole =
+        new PeerRouteRecord(List.of(new PeerRoute(null, FOUR), new PeerRoute(ANN, SIX))).encode();
+
+    for (int length = 1; length < whole.length; length++) {
+      byte[] part = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> read(part)).isInstanceOf(WireException.class);
+    }
+  }
+
+  @Test
+  void anAddressIsDialledOnceInTenMinutesUnlessThePeerWasThere() {
+    assertThat(cards.mayDial(FOUR, 0)).isTrue();
+    assertThat(cards.mayDial(FOUR, PeerRouteCache.AGE_NANOS - 1)).isFalse();
+    assertThat(cards.mayDial(SIX, 0)).isTrue();
+    assertThat(cards.mayDial(FOUR, PeerRouteCache.AGE_NANOS)).isTrue();
+    cards.authenticated(FOUR);
+    assertThat(cards.mayDial(FOUR, PeerRouteCache.AGE_NANOS)).isTrue();
+  }
+
+  @Test
+  void anOldCardIsForgotten() {
+    PeerRouteRecord card = new PeerRouteRecord(List.of(new PeerRoute(null, FOUR)));
+    cards.add(ANN, card, 0);
+
+    assertThat(cards.of(ANN, PeerRouteCache.AGE_NANOS - 1)).isEqualTo(card);
+    assertThat(cards.of(ANN, PeerRouteCache.AGE_NANOS)).isNull();
+  }
+}
