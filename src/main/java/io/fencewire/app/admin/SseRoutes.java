@@ -164,7 +164,7 @@ final class SseRoutes {
   }
 
   /**
-   * The connections and metrics of all nodes. A node that does not reply is listed without them.
+   * The connections and metrics of all nodes. A node that does not reply is listed with the cause.
    */
   private Future<JsonObject> snapshot() {
     long at = System.currentTimeMillis();
@@ -172,13 +172,17 @@ final class SseRoutes {
         .map(all -> new JsonObject().put("at", at).put("nodes", new JsonArray(all.list())));
   }
 
-  private static Future<JsonObject> snapshot(NodeClient node) {
-    JsonObject collected = new JsonObject().put("node", node.name());
-    Future<JsonObject> peers = node.peers().otherwise(absent -> new JsonObject());
+  /** One node's part of the snapshot. What did not arrive is null, and {@code error} says why. */
+  static Future<JsonObject> snapshot(NodeClient node) {
+    Future<JsonArray> peers = node.peers().map(list -> list.getJsonArray("peers"));
     Future<JsonObject> figures = node.figures().map(NodeMetrics::toJson);
-    return Future.join(peers, figures)
-        .transform(all -> Future.succeededFuture(collected
-            .put("peers", peers.result().getJsonArray("peers"))
-            .put("figures", figures.result())));
+    return Future.join(peers, figures).transform(all -> {
+      JsonObject collected = new JsonObject()
+          .put("node", node.name())
+          .put("peers", peers.result())
+          .put("figures", figures.result());
+      return Future.succeededFuture(
+          all.failed() ? collected.put("error", all.cause().getMessage()) : collected);
+    });
   }
 }

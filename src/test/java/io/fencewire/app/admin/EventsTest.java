@@ -62,6 +62,15 @@ class EventsTest {
   }
 
   @Test
+  void aSnapshotNamesTheCauseIfANodeDoesNotReply() {
+    JsonObject absent =
+        SseRoutes.snapshot(new NodeClient(port.nodes.vertx, "gamma")).await();
+
+    assertThat(absent.getJsonArray("peers")).isNull();
+    assertThat(absent.getString("error")).contains("gamma");
+  }
+
+  @Test
   void theMessagesOfATopicAreHeard() {
     Events items = http.events("/api/v1/topics/prices/messages?node=alpha", Map.of());
 

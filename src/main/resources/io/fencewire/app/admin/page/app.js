@@ -115,7 +115,7 @@ function draw(picture) {
   const others = new Map(picture.nodes.map(one => [one.node, one.peers ?? []]));
   network.show(others, chosen.node);
   if (!chosen.peers || !chosen.figures) {
-    status.textContent = `${chosen.node} does not answer`;
+    status.textContent = `${chosen.node} does not answer: ${chosen.error}`;
     status.dataset.state = 'lost';
     return;
   }
