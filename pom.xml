@@ -754,6 +754,7 @@
         <proof.mutants/>
         <proof.mutant.node.seeds>100000</proof.mutant.node.seeds>
         <proof.mutant.minutes>10</proof.mutant.minutes>
+        <proof.shrink.seconds>20</proof.shrink.seconds>
       </properties>
       <build>
         <plugins>
@@ -778,6 +779,7 @@
                     <argument>-Dproof.mutants=${proof.mutants}</argument>
                     <argument>-Dproof.mutant.node.seeds=${proof.mutant.node.seeds}</argument>
                     <argument>-Dproof.mutant.minutes=${proof.mutant.minutes}</argument>
+                    <argument>-Dproof.shrink.seconds=${proof.shrink.seconds}</argument>
                     <argument>-classpath</argument>
                     <classpath/>
                     <argument>io.fencewire.sim.proof.Proof</argument>

@@ -29,8 +29,8 @@ final class Hunt {
   private static final int TRIES_MIN = 100;
   private static final int TRIES_MAX = 5_000;
 
-  /** About so long a failure is shrunk. */
-  private static final long SHRINK_NANOS = 20_000_000_000L;
+  /** The property for how long a failure is shrunk; 0 keeps it as it is. */
+  static final String SHRINK_SECONDS = "proof.shrink.seconds";
 
   private static final Set<String> UNSHRINKABLE = Set.of(Campaign.DETERMINISM, Campaign.HANG);
 
@@ -40,6 +40,10 @@ final class Hunt {
   Hunt(Function<String, Supplier<Schedule>> schedules, Path report) {
     this.schedules = schedules;
     this.report = report;
+  }
+
+  static long shrinkSeconds() {
+    return Long.getLong(SHRINK_SECONDS, 20);
   }
 
   /** Hunts; a world that hangs ends with this process. */
@@ -112,7 +116,10 @@ final class Hunt {
     long start = System.nanoTime();
     SeededChoices choices = new SeededChoices(finding.seed());
     Trial.of(schedule, choices, Trace.silent());
-    long tries = SHRINK_NANOS / Math.max(1, System.nanoTime() - start);
+    if (shrinkSeconds() == 0) {
+      return choices.picks();
+    }
+    long tries = shrinkSeconds() * 1_000_000_000L / Math.max(1, System.nanoTime() - start);
     return new Shrinker(schedule, rule, (int) Math.min(TRIES_MAX, Math.max(TRIES_MIN, tries)))
         .shrink(choices.picks());
   }

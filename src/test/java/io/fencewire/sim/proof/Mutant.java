@@ -36,6 +36,7 @@ record Mutant(String name, List<String> about, Map<String, String> sources) {
   static final Path DIRECTORY = Path.of("src/mutants");
 
   private static final Pattern TEST = Pattern.compile("Found by (\\w+Test)\\.");
+  private static final Pattern SCHEDULE = Pattern.compile("Found by the (\\w+) schedules\\.");
   private static final String SUFFIX = ".patch";
   private static final Path CODE = Path.of("src/main/java");
   private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
@@ -89,6 +90,12 @@ record Mutant(String name, List<String> about, Map<String, String> sources) {
   /** The test that finds it, if schedules can't, or too seldom. */
   Optional<String> test() {
     Matcher named = TEST.matcher(String.join(" ", about));
+    return named.find() ? Optional.of(named.group(1)) : Optional.empty();
+  }
+
+  /** The kind of schedule that finds it, if the patch names one. */
+  Optional<String> schedule() {
+    Matcher named = SCHEDULE.matcher(String.join(" ", about));
     return named.find() ? Optional.of(named.group(1)) : Optional.empty();
   }
 

@@ -23,13 +23,13 @@ import javax.tools.StandardJavaFileManager;
 final class MutantRun {
   private final Path directory;
   private final List<Leg> legs;
-  private final Duration patience;
+  private final Duration timeout;
 
-  /** Leaves classes, logs and reports in a directory; gives up a mutant after its patience. */
-  MutantRun(Path directory, List<Leg> legs, Duration patience) {
+  /** Leaves classes, logs and reports in a directory; gives up a mutant after its timeout. */
+  MutantRun(Path directory, List<Leg> legs, Duration timeout) {
     this.directory = directory;
     this.legs = legs;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -72,7 +72,7 @@ final class MutantRun {
         .redirectOutput(log.toFile())
         .start();
     try {
-      hunt.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+      hunt.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } finally {
       hunt.destroyForcibly().waitFor();
     }
@@ -89,11 +89,17 @@ final class MutantRun {
         "-ea",
         "-Xmx512m",
         "-XX:+UseSerialGC",
+        "-D" + Hunt.SHRINK_SECONDS + "=" + Hunt.shrinkSeconds(),
         "-cp",
         classes(mutant) + File.pathSeparator + System.getProperty("java.class.path"),
         Hunt.class.getName(),
         directory.resolve(mutant.name() + ".txt").toString()));
-    List<Leg> its = mutant.test().map(Leg::test).map(List::of).orElse(legs);
+    List<Leg> its = mutant
+        .test()
+        .map(Leg::test)
+        .or(() -> mutant.schedule().map(name -> new Leg(name, Integer.MAX_VALUE)))
+        .map(List::of)
+        .orElse(legs);
     its.forEach(leg -> command.add(leg.toString()));
     return command;
   }

@@ -55,7 +55,7 @@ final class Proof {
       return;
     }
     Path place = Files.createDirectories(directory.resolve("mutants"));
-    MutantRun hunt = new MutantRun(place, options.mutant(), options.patience());
+    MutantRun hunt = new MutantRun(place, options.mutant(), options.timeout());
     Table table = new Table("mutant", "found by", "rule", "seeds", "choices", "s");
     for (MutantRun.Row row : hunt.run(mutants, options.threads())) {
       String name = row.mutant().name();
@@ -67,7 +67,7 @@ final class Proof {
               () -> {
                 table.add(name, "SURVIVED", "", "", "", seconds);
                 problems.add(name + " survived " + options.mutant() + " within "
-                    + options.patience().toMinutes() + " min");
+                    + options.timeout().toMinutes() + " min");
               });
     }
     say(table.toString());

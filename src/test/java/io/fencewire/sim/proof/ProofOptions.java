@@ -13,7 +13,7 @@ import java.util.Set;
  * @param mutant the same for each mutant
  * @param mutants the names of those to hunt; all of them if there is no name, and none for {@code
  *     none}
- * @param patience how long one mutant is hunted
+ * @param timeout how long one mutant is hunted
  * @param threads how many seeds, or mutants, at a time
  */
 record ProofOptions(
@@ -21,7 +21,7 @@ record ProofOptions(
     long from,
     List<Leg> mutant,
     Set<String> mutants,
-    Duration patience,
+    Duration timeout,
     int threads) {
   /** From the system properties. */
   static ProofOptions ofSystem() {
