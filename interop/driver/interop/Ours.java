@@ -122,7 +122,7 @@ final class Ours {
     return List.copyOf(lives);
   }
 
-  /** The connection to whoever listens there, if there is one now. */
+  /** The connection to the peer at that address, if there is one now. */
   Optional<PeerConnection> connectionTo(String listening) {
     return lives().stream()
         .filter(life -> life.end().isEmpty())

@@ -7,7 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Prices for whoever wants them. {@code PriceFeed PORT} publishes, {@code PriceFeed ADDRESS…} shows all
+ * A price feed. {@code PriceFeed PORT} publishes, {@code PriceFeed ADDRESS…} shows all
  * that its peers still have, and then what is new. Kill any of them, and start it again: nothing that
  * the others have is lost.
  */

@@ -6,7 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 
-/** Greets whoever asks it to. */
+/** Replies to each request with a greeting. */
 public final class Greeter {
   private Greeter() {}
 

@@ -49,7 +49,7 @@ record AnycastClient(
   private static final long RESTART_REACH_NANOS = 300_000_000L;
 
   Future<Buffer> ask(String topic, Buffer body, Asking how) {
-    RequestClient.check(topic, how.patience());
+    RequestClient.check(topic, how.timeout());
     PeerException tooLarge = RequestClient.tooLarge(body);
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
@@ -130,7 +130,7 @@ record AnycastClient(
       this.service = new Service(topic, false);
       this.body = body;
       this.how = how;
-      this.until = since + how.patience().toNanos();
+      this.until = since + how.timeout().toNanos();
     }
 
     private long millisLeft() {
@@ -196,8 +196,8 @@ record AnycastClient(
       long reachUntil = chosen.isRestarting() && soon - until < 0 ? soon : until;
       Future<Buffer> answer = chosen.isHere()
           ? requests.askHere(
-              new Asked(peer, service.topic(), call, body), millisLeft(), how.patience())
-          : requests.ask(peer, service.topic(), body, call, how.patience(), until, reachUntil);
+              new Asked(peer, service.topic(), call, body), millisLeft(), how.timeout())
+          : requests.ask(peer, service.topic(), body, call, how.timeout(), until, reachUntil);
       answer.onComplete(result -> {
         vertx.cancelTimer(timer);
         open.remove(peer);

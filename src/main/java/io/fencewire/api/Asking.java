@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /** Options of a load-balanced request, which any node that handles the topic may answer. */
 public final class Asking {
-  private Duration patience = PeerNetwork.PATIENCE;
+  private Duration timeout = PeerNetwork.REQUEST_TIMEOUT;
   private boolean repeatable;
   private Consumer<PeerId> tried = peer -> {};
 
@@ -17,8 +17,8 @@ public final class Asking {
    * Sets the timeout, at most an hour. It covers all nodes that are tried. With more than 5 s, the
    * request also stays queued that long while all nodes are busy.
    */
-  public Asking setPatience(Duration waits) {
-    patience = PeerNetwork.given(waits, "timeout");
+  public Asking setPatience(Duration timeout) {
+    this.timeout = PeerNetwork.given(timeout, "timeout");
     return this;
   }
 
@@ -37,12 +37,12 @@ public final class Asking {
     return this;
   }
 
-  Duration patience() {
-    return patience;
+  Duration timeout() {
+    return timeout;
   }
 
   boolean isPatient() {
-    return patience.compareTo(PeerNetwork.PATIENCE) > 0;
+    return timeout.compareTo(PeerNetwork.REQUEST_TIMEOUT) > 0;
   }
 
   boolean isRepeatable() {

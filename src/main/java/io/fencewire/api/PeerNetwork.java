@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * it; the others throw.
  */
 public final class PeerNetwork {
-  static final Duration PATIENCE = Duration.ofSeconds(5);
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   /** Deleting a topic rewrites every file that has it. */
   private static final long FORGET_MILLIS = 60_000;
@@ -312,7 +312,7 @@ public final class PeerNetwork {
 
   /** Sends a request to one peer, with a timeout of 5 s. */
   public Future<Buffer> request(PeerId peer, String topic, Buffer body) {
-    return request(peer, topic, body, PATIENCE);
+    return request(peer, topic, body, REQUEST_TIMEOUT);
   }
 
   /**
@@ -322,11 +322,11 @@ public final class PeerNetwork {
    *
    * @param topic 1 to 255 bytes of UTF-8
    * @param body at most 128 KiB, like the reply
-   * @param patience the timeout, at most an hour
+   * @param timeout the timeout, at most an hour
    */
-  public Future<Buffer> request(PeerId peer, String topic, Buffer body, Duration patience) {
+  public Future<Buffer> request(PeerId peer, String topic, Buffer body, Duration timeout) {
     return bus.call(() ->
-        requests.ask(given(peer, "peer"), topic, given(body, "body"), given(patience, "timeout")));
+        requests.ask(given(peer, "peer"), topic, given(body, "body"), given(timeout, "timeout")));
   }
 
   /** Sends a request to any node that handles the topic, with a timeout of 5 s. */

@@ -145,7 +145,7 @@ final class ConnectionPromoter {
     Lease lease = nextLease();
     connection.leases().give(role, chosen, lease);
     if (role == Role.GOSSIP) {
-      connection.credit().taken(connection.credit().received()); // whoever had it gives none back
+      connection.credit().taken(connection.credit().received()); // the old instance returns none
       connection.queue().countAnew();
     }
     port.note(

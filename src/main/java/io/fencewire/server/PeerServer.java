@@ -215,7 +215,7 @@ final class PeerServer {
     return connection;
   }
 
-  /** Dials an address, with the usual patience; {@link #refusalToDial} is asked before. */
+  /** Dials an address, with the default timeout; {@link #refusalToDial} is asked before. */
   ServerConnection dial(ListenAddress address, long now) {
     return dial(address, null, dialNanos(), now);
   }
@@ -226,16 +226,16 @@ final class PeerServer {
   }
 
   /**
-   * Dials an address, and gives up after {@code patience} nanoseconds without an open socket.
+   * Dials an address, and gives up after {@code timeout} nanoseconds without an open socket.
    *
    * @param expected the only identity that is accepted there, if the address alone permits others
    */
-  ServerConnection dial(ListenAddress address, @Nullable PeerId expected, long patience, long now) {
+  ServerConnection dial(ListenAddress address, @Nullable PeerId expected, long timeout, long now) {
     counters.count(ServerCounters.Event.DIALLED);
     protocol.dialled(address, now);
     ServerConnection connection = open(port.dial(address), Direction.OUTBOUND, address);
     connection.expect(expected);
-    connection.deadlines().set(TimeoutKind.DIAL, now + patience);
+    connection.deadlines().set(TimeoutKind.DIAL, now + timeout);
     return connection;
   }
 

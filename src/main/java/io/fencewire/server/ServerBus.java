@@ -64,7 +64,7 @@ final class ServerBus implements ServerPort {
   private static final long PARTING_MILLIS = 4_000;
 
   /** How long an application may work on a peer's request, whatever the peer says. */
-  private static final long PATIENCE_MILLIS_MAX = 3_600_000;
+  private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
 
   /** How much longer it may take than the peer waits: that knows by itself that time is up. */
   private static final long PEER_FIRST_MILLIS = 1_000;
@@ -436,7 +436,7 @@ final class ServerBus implements ServerPort {
 
   @Override
   public void asked(ServerConnection connection, WireMessage request) {
-    long nanos = PendingBlockRequests.PATIENCE_NANOS;
+    long nanos = PendingBlockRequests.TIMEOUT_NANOS;
     var asks = new PeerAsks(connection.token(), connection.facts().peer(), request, nanos);
     bus.askNear(bus.addresses().requests(), asks, nanos / 1_000_000, RoleAnswer.Taken.class)
         .onFailure(problem -> {
@@ -450,8 +450,8 @@ final class ServerBus implements ServerPort {
   public void requested(ServerConnection connection, Request request) {
     ConnectionToken token = connection.token();
     long id = request.id();
-    long patience = Math.min(request.patience(), PATIENCE_MILLIS_MAX) + PEER_FIRST_MILLIS;
-    bus.handle(request.topic(), () -> asked(token, id), patience).onComplete(answer -> {
+    long timeout = Math.min(request.timeout(), TIMEOUT_MILLIS_MAX) + PEER_FIRST_MILLIS;
+    bus.handle(request.topic(), () -> asked(token, id), timeout).onComplete(answer -> {
       Reply reply =
           answer.succeeded() ? new Reply(id, null, answer.result()) : refusal(id, answer.cause());
       inTurn(() -> server.exchange(reading(), exchanges -> exchanges.handled(token, reply)));

@@ -57,10 +57,10 @@ interface ServerPort {
   /** Notes that so many refused peers find too few other nodes. */
   default void stranded(int peers) {}
 
-  /** Tells whoever asked for this dial that it led to a LIVE connection. */
+  /** Tells the caller of this dial that it led to a LIVE connection. */
   void dialSucceeded(ServerConnection connection);
 
-  /** Tells whoever asked for this dial why it led to none. */
+  /** Tells the caller of this dial why it led to none. */
   void dialFailed(ServerConnection connection, Ending ending);
 
   /**

@@ -21,7 +21,7 @@ public final class PendingBlockRequests {
   static final int OPEN_MAX = 16;
 
   /** How long a request is open; shorter than the 30 s for which a snarkOS node waits at least. */
-  public static final long PATIENCE_NANOS = 20_000_000_000L;
+  public static final long TIMEOUT_NANOS = 20_000_000_000L;
 
   private static final AleoPuzzleRequest PUZZLE = new AleoPuzzleRequest();
 
@@ -43,7 +43,7 @@ public final class PendingBlockRequests {
     }
     rate.take(now);
     boolean full = request instanceof AleoBlockRequest && openBlocks() >= OPEN_MAX;
-    return !full && open.putIfAbsent(request, now + PATIENCE_NANOS) == null;
+    return !full && open.putIfAbsent(request, now + TIMEOUT_NANOS) == null;
   }
 
   /** Why this is no answer now; null if it is one, or none that a request stands behind. */

@@ -383,7 +383,7 @@ public final class KeyFile {
     SigningIdentity identity =
         Objects.requireNonNull(form.read(key, random), "a generated key must be valid");
     return """
-        # The private key of a Fencewire node. Whoever has it can pose as the node: keep it secret.
+        # The private key of a Fencewire node. Anyone who has it can pose as the node: keep it secret.
         # The identity it gives, which is no secret: %s
         %s
         """.formatted(form.named(identity), key);

@@ -105,8 +105,8 @@ public final class ConnectionRequests {
     line.remove();
     last = (last + 1) & 0xffffffffL;
     Ask ask = next.ask;
-    long patience = Math.max(1, (ask.deadline() - now) / 1_000_000);
-    byte[] frame = Frame.encode(new Request(last, ask.call(), patience, ask.topic(), ask.body()));
+    long timeout = Math.max(1, (ask.deadline() - now) / 1_000_000);
+    byte[] frame = Frame.encode(new Request(last, ask.call(), timeout, ask.topic(), ask.body()));
     asked.put(last, new Asked(frame, next));
     askedBytes += next.size();
     return frame;

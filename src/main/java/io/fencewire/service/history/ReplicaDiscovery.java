@@ -264,7 +264,7 @@ public final class ReplicaDiscovery {
       current.step = Step.ASK;
       current.dueAt = clock.getAsLong();
     } else {
-      current.since = NEVER; // whoever is not a peer is gone
+      current.since = NEVER; // a node that is not a peer is gone
       succeed(current);
     }
     wake();
