@@ -59,7 +59,7 @@ public final class ConfiguredTable extends VerticleBase {
 
   private Key key(Buffer message) {
     try {
-      Key key = JsonTables.key(message, keyField, removedField);
+      Key key = JsonTableCommands.key(message, keyField, removedField);
       return key.text().startsWith(Latest.UNKNOWN_PREFIX) ? unknown() : key;
     } catch (RuntimeException noKey) {
       return unknown();

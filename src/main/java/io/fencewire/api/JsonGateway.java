@@ -34,10 +34,10 @@ public final class JsonGateway extends VerticleBase {
   private JsonCommands commands;
 
   @SuppressWarnings("NullAway.Init")
-  private JsonTables tables;
+  private JsonTableCommands tables;
 
   @SuppressWarnings("NullAway.Init")
-  private JsonHandlers handlers;
+  private JsonHandlerCommands handlers;
 
   /** The gateway of the node with this name. */
   public JsonGateway(String node) {
@@ -50,8 +50,8 @@ public final class JsonGateway extends VerticleBase {
     bus = new NodeBus(vertx, node);
     network = PeerNetwork.of(vertx, node);
     commands = new JsonCommands(network);
-    tables = new JsonTables(network);
-    handlers = new JsonHandlers(vertx, bus, network);
+    tables = new JsonTableCommands(network);
+    handlers = new JsonHandlerCommands(vertx, bus, network);
     return Future.all(handlers.start(), bus.listenInJson(this::onCommand).completion());
   }
 
@@ -67,7 +67,7 @@ public final class JsonGateway extends VerticleBase {
       case "subscribe" -> subscribe(body);
       case "continue" -> read(body);
       case "deadLetters", "retry", "discard", "seek" ->
-        new JsonReaders(network).execute(command, body);
+        new JsonReaderCommands(network).execute(command, body);
       case "latest" -> tables.read(body);
       case "handle" -> handlers.handle(body);
       case "drain" -> handlers.drain(body);
@@ -104,7 +104,7 @@ public final class JsonGateway extends VerticleBase {
       JsonCommandParser request = JsonCommandParser.of(body);
       String topic = request.text("topic", JsonCommands::topic);
       String name = request.text("as");
-      Reading how = JsonReaders.options(request, (JsonObject) body);
+      Reading how = JsonReaderCommands.options(request, (JsonObject) body);
       request.end();
       String address = bus.addresses().jsonReader(topic, name);
       if (readers.size() >= TOPICS_MAX && !readers.containsKey(address)) {

@@ -21,5 +21,5 @@ public interface HeartbeatPort {
   void measured(ConnectionToken token, Rtt rtt);
 
   /** Reports a change of state. */
-  void became(ConnectionToken token, ConnectionHeartbeat.State state, long now, String why);
+  void became(ConnectionToken token, ConnectionPinger.State state, long now, String why);
 }

@@ -27,7 +27,7 @@ public final class HeartbeatRegistry {
   private final PingJitter jitter;
   private final HeartbeatPort port;
   private final EnumCounters<HeartbeatCounter> counts = new EnumCounters<>(HeartbeatCounter.class);
-  private final Map<ConnectionToken, ConnectionHeartbeat> heartbeats = new LinkedHashMap<>();
+  private final Map<ConnectionToken, ConnectionPinger> heartbeats = new LinkedHashMap<>();
 
   /** Creates an empty registry. */
   public HeartbeatRegistry(HeartbeatOptions options, RandomGenerator random, HeartbeatPort port) {
@@ -42,7 +42,7 @@ public final class HeartbeatRegistry {
    */
   public boolean prepare(PeerConnection connection, Lease lease, long now) {
     ConnectionToken token = connection.token();
-    ConnectionHeartbeat old = heartbeats.get(token);
+    ConnectionPinger old = heartbeats.get(token);
     if (old != null && old.lease().equals(lease)) {
       return true;
     }
@@ -52,13 +52,13 @@ public final class HeartbeatRegistry {
       counts.add(HeartbeatCounter.GENERATIONS_REFUSED);
       return false;
     }
-    heartbeats.put(token, new ConnectionHeartbeat(connection, lease, jitter, port, counts));
+    heartbeats.put(token, new ConnectionPinger(connection, lease, jitter, port, counts));
     return true;
   }
 
   /** The generation is LIVE. */
   public void promoted(ConnectionToken token, long now) {
-    ConnectionHeartbeat heartbeat = heartbeats.get(token);
+    ConnectionPinger heartbeat = heartbeats.get(token);
     if (heartbeat != null) {
       heartbeat.promoted(now);
     }
@@ -71,7 +71,7 @@ public final class HeartbeatRegistry {
 
   /** The generation's timer fired. */
   public void due(ConnectionToken token, long now) {
-    ConnectionHeartbeat heartbeat = heartbeats.get(token);
+    ConnectionPinger heartbeat = heartbeats.get(token);
     if (heartbeat != null) {
       heartbeat.due(now);
     }
@@ -81,7 +81,7 @@ public final class HeartbeatRegistry {
    * How a ping ended, with the server's clock at its answer. Never touches another lease's state.
    */
   public void answered(PingCommand command, Outcome outcome, long reading, long now) {
-    ConnectionHeartbeat heartbeat = heartbeats.get(command.token());
+    ConnectionPinger heartbeat = heartbeats.get(command.token());
     if (heartbeat != null && heartbeat.lease().equals(command.lease())) {
       heartbeat.answered(command.nonce(), outcome, reading, now);
       if (heartbeat.isEnded()) {
@@ -92,7 +92,7 @@ public final class HeartbeatRegistry {
 
   /** What a peer sent, with the server's clock at its arrival. */
   public void received(ConnectionToken token, WireMessage message, long reading, long now) {
-    ConnectionHeartbeat heartbeat = heartbeats.get(token);
+    ConnectionPinger heartbeat = heartbeats.get(token);
     if (message instanceof Ping) {
       if (heartbeat != null) {
         heartbeat.pinged(now);
@@ -151,9 +151,7 @@ public final class HeartbeatRegistry {
 
   /** How many pings are in flight. */
   public long outstanding() {
-    return heartbeats.values().stream()
-        .filter(ConnectionHeartbeat::isOutstanding)
-        .count();
+    return heartbeats.values().stream().filter(ConnectionPinger::isOutstanding).count();
   }
 
   /** The counters, by name. */
@@ -165,7 +163,7 @@ public final class HeartbeatRegistry {
 
   private void reconcile(Holding held, long now) {
     ConnectionToken token = held.connection().token();
-    ConnectionHeartbeat known = heartbeats.get(token);
+    ConnectionPinger known = heartbeats.get(token);
     boolean adopted = known == null || !known.lease().equals(held.lease());
     if (!prepare(held.connection(), held.lease(), now)) {
       return;
@@ -179,7 +177,7 @@ public final class HeartbeatRegistry {
   }
 
   private void drop(ConnectionToken token, long now, String why) {
-    ConnectionHeartbeat heartbeat = heartbeats.remove(token);
+    ConnectionPinger heartbeat = heartbeats.remove(token);
     if (heartbeat != null) {
       heartbeat.end(now, why);
     }

@@ -161,8 +161,7 @@ public final class HeartbeatVerticle extends VerticleBase {
     }
 
     @Override
-    public void became(
-        ConnectionToken token, ConnectionHeartbeat.State state, long now, String why) {
+    public void became(ConnectionToken token, ConnectionPinger.State state, long now, String why) {
       LOG.trace("{}: {} ({})", token, state, why);
     }
   }

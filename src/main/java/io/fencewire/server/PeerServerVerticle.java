@@ -377,7 +377,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   }
 
   /** The flight recorder. */
-  FlightLog flight() {
+  FlightRecorderAdapter flight() {
     return bus.flight();
   }
 

@@ -80,7 +80,7 @@ final class ServerBus implements ServerPort {
   private final ListenAddress listening;
   private final SocketProvider network;
   private final HandshakeWorkers workers;
-  private final FlightLog flight;
+  private final FlightRecorderAdapter flight;
   private final RefusedCommandLog refusals = new RefusedCommandLog();
   private final ConnectionLog log = new ConnectionLog();
   private final PeerVersionStats versionStats;
@@ -108,10 +108,10 @@ final class ServerBus implements ServerPort {
     this.network = network;
     this.versionStats = new PeerVersionStats(options.profile().version());
     this.workers = new HandshakeWorkers(context);
-    this.flight = new FlightLog(
+    this.flight = new FlightRecorderAdapter(
         context,
         nanoTime,
-        new FlightLog.Self(bus.addresses().node(), self),
+        new FlightRecorderAdapter.Self(bus.addresses().node(), self),
         options.flights(),
         witness);
   }
@@ -127,7 +127,7 @@ final class ServerBus implements ServerPort {
   }
 
   /** The flight recorder. */
-  FlightLog flight() {
+  FlightRecorderAdapter flight() {
     return flight;
   }
 

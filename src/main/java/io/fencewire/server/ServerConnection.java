@@ -8,8 +8,8 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
-import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.handshake.Handshake;
+import io.fencewire.protocol.handshake.ProtocolSession;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.exchange.ConnectionStreams;
@@ -40,7 +40,7 @@ final class ServerConnection {
   private final PeerActivity activity;
   private final ReceiveBuffer received;
   private final PendingQueries questions = new PendingQueries();
-  private final ConnectionLeases leases = new ConnectionLeases();
+  private final ConnectionRoleAssignments leases = new ConnectionRoleAssignments();
   private final ConnectionRequests requests = new ConnectionRequests();
   private final ConnectionStreams streams;
   private final Set<Role> awaited = EnumSet.noneOf(Role.class);
@@ -54,7 +54,7 @@ final class ServerConnection {
   private ServerPort.@Nullable Ending ending;
   private @Nullable ServerConnection contender;
   private @Nullable ServerConnection incumbent;
-  private @Nullable ConnectionProtocolRules protocol;
+  private @Nullable ProtocolSession protocol;
   private long openedAt;
   private long exchangedAt;
   private long lingerNanos;
@@ -235,7 +235,7 @@ final class ServerConnection {
   }
 
   /** Its role instances and their leases. */
-  ConnectionLeases leases() {
+  ConnectionRoleAssignments leases() {
     return leases;
   }
 
@@ -304,7 +304,7 @@ final class ServerConnection {
   }
 
   /** What the protocol of its network says about it; only for a connection that has a token. */
-  ConnectionProtocolRules protocol() {
+  ProtocolSession protocol() {
     return Objects.requireNonNull(protocol, "no protocol yet");
   }
 
@@ -338,7 +338,7 @@ final class ServerConnection {
    * Assigns its token once the peer is authenticated and admitted. Returns the handshake's
    * duration.
    */
-  long named(PeerConnection told, ConnectionProtocolRules spoken, long now) {
+  long named(PeerConnection told, ProtocolSession spoken, long now) {
     facts = told;
     protocol = spoken;
     tokenAt = now;

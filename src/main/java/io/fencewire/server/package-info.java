@@ -5,7 +5,7 @@
  * <p>A few I/O adapters use Vert.x. {@link PeerServerVerticle} wires everything together. The
  * {@link SocketProvider}s, {@link PeerSocket}, {@link RelayedSocket} and {@link RelayCircuit} hold
  * the sockets. {@link ServerBus}, {@link CommandHandler}, {@link DialHandler} and
- * {@link NodeInstanceTracker} use the event bus. {@link ListedPeers} reads a file, and {@link FlightLog}
+ * {@link NodeInstanceTracker} use the event bus. {@link ListedPeers} reads a file, and {@link FlightRecorderAdapter}
  * writes files. Two adapters need no Vert.x: {@link ConnectionLog} logs, and {@link JfrEvents}
  * emits JFR events.
  *

@@ -4,7 +4,7 @@ import static io.fencewire.heartbeat.Connections.connection;
 import static io.fencewire.heartbeat.Connections.plainConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.ConnectionHeartbeat.State;
+import io.fencewire.heartbeat.ConnectionPinger.State;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;

@@ -89,7 +89,7 @@ class HeartbeatsSweepTest {
       }
       pingsSeen = port.pings.size();
       port.states.forEach((token, state) -> {
-        boolean beats = state != ConnectionHeartbeat.State.ENDED;
+        boolean beats = state != ConnectionPinger.State.ENDED;
         assertThat(port.armed.containsKey(token))
             .as("seed %d: %s is %s and has a timer", seed, token, state)
             .isEqualTo(beats);

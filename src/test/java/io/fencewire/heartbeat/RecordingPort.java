@@ -2,7 +2,7 @@ package io.fencewire.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.ConnectionHeartbeat.State;
+import io.fencewire.heartbeat.ConnectionPinger.State;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Rtt;
 import java.util.ArrayList;

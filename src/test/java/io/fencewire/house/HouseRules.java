@@ -48,7 +48,7 @@ final class HouseRules {
       "io.fencewire.server.NodeInstanceTracker",
       "io.fencewire.server.ListedPeers",
       "io.fencewire.server.JfrEvents",
-      "io.fencewire.server.FlightLog",
+      "io.fencewire.server.FlightRecorderAdapter",
       "io.fencewire.common.AtomicFiles",
       "io.fencewire.storage.journal.StorageDirectory",
       "io.fencewire.storage.journal.DiskJournal",
@@ -182,7 +182,7 @@ final class HouseRules {
           "api",
           "AnycastClient Asking Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration"
-              + " JsonCommandParser JsonCommands JsonGateway JsonHandlers JsonReaders JsonTables"
+              + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
@@ -198,7 +198,7 @@ final class HouseRules {
       room(
           "service.history",
           "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
-              + " ReaderCommands ReaderState ReaderStore ReaderSync StateFileCodec StoreClient"
+              + " ReaderCommands ReaderState ReaderStore ReaderSync StateFileCodec LocalStoreClient"
               + " SyncClient SyncException SyncServer TableRegistry TableStore"),
       room(
           "service.reach",

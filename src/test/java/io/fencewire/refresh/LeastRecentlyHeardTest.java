@@ -2,7 +2,7 @@ package io.fencewire.refresh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.ConnectionHeartbeat;
+import io.fencewire.heartbeat.ConnectionPinger;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.heartbeat.HeartbeatPort;
 import io.fencewire.heartbeat.HeartbeatRegistry;
@@ -195,9 +195,8 @@ class LeastRecentlyHeardTest {
     public void measured(ConnectionToken which, Rtt rtt) {}
 
     @Override
-    public void became(
-        ConnectionToken which, ConnectionHeartbeat.State state, long now, String why) {
-      if (state == ConnectionHeartbeat.State.ASKED) {
+    public void became(ConnectionToken which, ConnectionPinger.State state, long now, String why) {
+      if (state == ConnectionPinger.State.ASKED) {
         heardAt = now;
       }
     }

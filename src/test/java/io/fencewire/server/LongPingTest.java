@@ -9,10 +9,10 @@ import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.protocol.aleo.AleoProtocol;
-import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.handshake.ProtocolFamily;
+import io.fencewire.protocol.handshake.ProtocolSession;
 import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
@@ -72,7 +72,7 @@ class LongPingTest {
     var terms =
         new HandshakeSettings(CheapIdentity.draw(new Random(1)), ALEO, 4130, NodeType.CLIENT);
     AleoProtocol network = new AleoProtocol(terms, queues.outboundBytes());
-    ConnectionProtocolRules peer = network.with(new PeerTraits(NodeType.CLIENT, 33, 0));
+    ProtocolSession peer = network.with(new PeerTraits(NodeType.CLIENT, 33, 0));
     byte[] bare = Frame.encode(peer.ping(0, 0));
     network.tellBlocks(MANY, 0);
     byte[] full = Frame.encode(peer.ping(0, 0));

@@ -5,7 +5,7 @@ import io.fencewire.server.flight.EntryFormatter;
 import io.fencewire.server.flight.FlightEntry;
 import io.fencewire.server.flight.FlightFile;
 import io.fencewire.server.flight.FlightInvariant;
-import io.fencewire.server.flight.FlightRecord;
+import io.fencewire.server.flight.FlightSnapshot;
 import io.fencewire.server.flight.InvariantViolation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -73,10 +73,10 @@ public final class ReplayCommand implements Callable<Integer> {
 
   /** One server's record: the selected timelines, and all invariant violations. */
   private record ServerReport(
-      FlightRecord record,
+      FlightSnapshot record,
       List<ConnectionTimeline> timelines,
       List<InvariantViolation> violations) {
-    private static ServerReport of(FlightRecord record, String who) {
+    private static ServerReport of(FlightSnapshot record, String who) {
       List<ConnectionTimeline> timelines = ConnectionTimeline.of(record).stream()
           .filter(timeline -> timeline.isAbout(who))
           .toList();
@@ -115,8 +115,8 @@ public final class ReplayCommand implements Callable<Integer> {
         System.lineSeparator(), lines.stream().map(TerminalFormat::line).toList());
   }
 
-  private static String heading(FlightRecord record) {
-    FlightRecord.Header header = record.header();
+  private static String heading(FlightSnapshot record) {
+    FlightSnapshot.Header header = record.header();
     return "Node " + header.node() + ", server " + header.server() + ", at "
         + Instant.ofEpochMilli(header.wallMillis()) + " (" + header.why() + "): "
         + record.entries().size() + " entries, "
@@ -124,7 +124,7 @@ public final class ReplayCommand implements Callable<Integer> {
   }
 
   /** What a clock on the wall showed then, so that it can be found in a log. */
-  private static Instant wallTime(FlightRecord.Header header, long at) {
+  private static Instant wallTime(FlightSnapshot.Header header, long at) {
     return Instant.ofEpochMilli(
         header.wallMillis() - TimeUnit.NANOSECONDS.toMillis(header.at() - at));
   }

@@ -27,7 +27,9 @@ public record BusSecurityCheck(@Nullable String byDefault, boolean members, bool
 
   /** The check for this Hazelcast file. Null means that another cluster manager is used. */
   static BusSecurityCheck of(
-      HazelcastFile.@Nullable Reach file, Map<String, String> properties, boolean insecure) {
+      HazelcastConfigInspector.@Nullable Reach file,
+      Map<String, String> properties,
+      boolean insecure) {
     if (file == null) {
       return new BusSecurityCheck(null, true, insecure);
     }

@@ -30,7 +30,8 @@ final class ClusterCheck {
       throw new LaunchException(
           "-cluster-host", host, "an address of this machine, such as 127.0.0.1 or its own name");
     }
-    HazelcastFile.Reach file = hasHazelcast() ? checkFile(properties.get(PROPERTY)) : null;
+    HazelcastConfigInspector.Reach file =
+        hasHazelcast() ? checkFile(properties.get(PROPERTY)) : null;
     return BusSecurityCheck.of(file, properties, insecure);
   }
 
@@ -39,12 +40,12 @@ final class ClusterCheck {
     return ClusterCheck.class.getResource("/com/hazelcast/config/XmlConfigBuilder.class") != null;
   }
 
-  private static HazelcastFile.Reach checkFile(@Nullable String named) {
+  private static HazelcastConfigInspector.Reach checkFile(@Nullable String named) {
     try (InputStream file = open(named)) {
-      return HazelcastFile.parse(file);
+      return HazelcastConfigInspector.parse(file);
     } catch (IOException e) {
       throw wrong(named, "it can't be read (" + e + ")");
-    } catch (HazelcastFile.BrokenException e) {
+    } catch (HazelcastConfigInspector.BrokenException e) {
       throw wrong(named, "it is not a Hazelcast configuration (" + e.getMessage() + ")");
     }
   }

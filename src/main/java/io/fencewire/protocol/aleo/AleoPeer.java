@@ -1,7 +1,7 @@
 package io.fencewire.protocol.aleo;
 
 import io.fencewire.peer.Outcome;
-import io.fencewire.protocol.handshake.ConnectionProtocolRules;
+import io.fencewire.protocol.handshake.ProtocolSession;
 import io.fencewire.protocol.wire.AddressResponse;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.AleoBlockResponse;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * early, or a message that its version does not know. Such messages are refused here, before they
  * are written.
  */
-final class AleoPeer implements ConnectionProtocolRules {
+final class AleoPeer implements ProtocolSession {
   /** From this message version on, peers take transactions of more than 128,000 bytes. */
   private static final long LONG_TRANSACTIONS_SINCE = 32;
 

@@ -4,9 +4,9 @@ import io.fencewire.peer.Attempts;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.PeerTraits;
-import io.fencewire.protocol.handshake.ConnectionProtocolRules;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.handshake.NetworkProtocol;
+import io.fencewire.protocol.handshake.ProtocolSession;
 import io.fencewire.protocol.wire.AleoBlockLocators;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class AleoProtocol implements NetworkProtocol {
   }
 
   @Override
-  public ConnectionProtocolRules with(PeerTraits traits) {
+  public ProtocolSession with(PeerTraits traits) {
     return new AleoPeer(this, traits.version());
   }
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record FencewireProtocol(Ping ping) implements NetworkProtocol {
   @Override
-  public ConnectionProtocolRules with(PeerTraits traits) {
-    return new ConnectionProtocolRules() {
+  public ProtocolSession with(PeerTraits traits) {
+    return new ProtocolSession() {
       @Override
       public WireMessage ping(long nonce, long now) {
         return traits.hasExtensions() ? new NoncePing(nonce) : ping;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The behaviour that differs between protocol families. Each server has its own instance. */
 public interface NetworkProtocol {
   /** What holds on a connection whose peer has said this of itself. */
-  ConnectionProtocolRules with(PeerTraits traits);
+  ProtocolSession with(PeerTraits traits);
 
   /** Whether another dial of this IP address would look like an attack to the node there. */
   default boolean isDialledTooOften(ListenAddress address, long now) {

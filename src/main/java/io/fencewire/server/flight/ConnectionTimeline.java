@@ -24,7 +24,7 @@ public record ConnectionTimeline(
     @Nullable ConnectionToken token, @Nullable PeerId peer, List<FlightEntry> entries) {
 
   /** All timelines of a record, in the order in which they start. */
-  public static Collection<ConnectionTimeline> of(FlightRecord record) {
+  public static Collection<ConnectionTimeline> of(FlightSnapshot record) {
     Map<ConnectionToken, Long> owners = new HashMap<>();
     for (FlightEntry entry : record.entries()) {
       if (entry.token() != null && entry.connection() != 0) {

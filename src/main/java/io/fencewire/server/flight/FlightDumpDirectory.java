@@ -30,9 +30,9 @@ public final class FlightDumpDirectory {
   private FlightDumpDirectory() {}
 
   /** Writes a record, and returns its file. */
-  public static Path write(Path directory, FlightRecord record) throws IOException {
+  public static Path write(Path directory, FlightSnapshot record) throws IOException {
     Files.createDirectories(directory);
-    FlightRecord.Header header = record.header();
+    FlightSnapshot.Header header = record.header();
     String name = "flight-" + MOMENT.format(Instant.ofEpochMilli(header.wallMillis())) + "-"
         + header.server().substring(0, SERVER_DIGITS) + ".jsonl";
     deleteOldest(directory);

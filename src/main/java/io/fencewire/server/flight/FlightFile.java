@@ -1,7 +1,7 @@
 package io.fencewire.server.flight;
 
 import io.fencewire.common.TextFileDecoder;
-import io.fencewire.server.flight.FlightRecord.Header;
+import io.fencewire.server.flight.FlightSnapshot.Header;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param torn whether the last line is truncated and unreadable, as after a crash of the writer; it
  *     is skipped
  */
-public record FlightFile(List<FlightRecord> records, boolean torn) {
+public record FlightFile(List<FlightSnapshot> records, boolean torn) {
   /** What a file may have; one that a server writes has a few MiB. */
   static final long BYTES_MAX = 256L * 1024 * 1024;
 
@@ -80,7 +80,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
 
   /** What was read so far. */
   private static final class Reading {
-    private final List<FlightRecord> records = new ArrayList<>();
+    private final List<FlightSnapshot> records = new ArrayList<>();
     private List<FlightEntry> entries = new ArrayList<>();
     private @Nullable Header header;
 
@@ -99,7 +99,7 @@ public record FlightFile(List<FlightRecord> records, boolean torn) {
 
     private void endRecord() {
       if (header != null) {
-        records.add(new FlightRecord(header, List.copyOf(entries)));
+        records.add(new FlightSnapshot(header, List.copyOf(entries)));
         entries = new ArrayList<>();
       }
     }

@@ -11,7 +11,7 @@ import io.fencewire.server.flight.FlightEvent.Ended;
 import io.fencewire.server.flight.FlightEvent.Leased;
 import io.fencewire.server.flight.FlightEvent.Prepared;
 import io.fencewire.server.flight.FlightEvent.Timed;
-import io.fencewire.server.flight.FlightRecord.Header;
+import io.fencewire.server.flight.FlightSnapshot.Header;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class FlightFormatter {
   private FlightFormatter() {}
 
   /** The lines of a record, without line terminators. */
-  public static List<String> of(FlightRecord record) {
+  public static List<String> of(FlightSnapshot record) {
     List<String> lines = new ArrayList<>(record.entries().size() + 1);
     lines.add(header(record.header()).encode());
     record.entries().forEach(entry -> lines.add(json(entry).encode()));

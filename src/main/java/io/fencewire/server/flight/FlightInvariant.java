@@ -42,7 +42,7 @@ public enum FlightInvariant {
   WRONGFUL_CLOSE;
 
   /** All violations in a record, in its order. */
-  public static List<InvariantViolation> check(FlightRecord record) {
+  public static List<InvariantViolation> check(FlightSnapshot record) {
     TraceState history =
         new TraceState(record.header().dropped().getOrDefault(FlightCategory.LIFE, 0L) > 0);
     List<InvariantViolation> violations = new ArrayList<>();

@@ -22,7 +22,7 @@ import io.fencewire.server.flight.FlightEvent.Order;
 import io.fencewire.server.flight.FlightEvent.Prepared;
 import io.fencewire.server.flight.FlightEvent.Timed;
 import io.fencewire.server.flight.FlightEvent.Timing;
-import io.fencewire.server.flight.FlightRecord.Header;
+import io.fencewire.server.flight.FlightSnapshot.Header;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;

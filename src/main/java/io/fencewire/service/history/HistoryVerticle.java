@@ -74,7 +74,7 @@ public final class HistoryVerticle extends VerticleBase {
   private NodeBus bus;
 
   @SuppressWarnings("NullAway.Init")
-  private StoreClient store;
+  private LocalStoreClient store;
 
   @SuppressWarnings("NullAway.Init")
   private SyncClient client;
@@ -125,7 +125,7 @@ public final class HistoryVerticle extends VerticleBase {
     long origin = nanos();
     LongSupplier millis = () -> (nanos() - origin) / 1_000_000;
     bus = new NodeBus(vertx, node);
-    store = new StoreClient(bus);
+    store = new LocalStoreClient(bus);
     adapter = new DiscoveryAdapter(context, bus, peers, millis, random);
     client = new SyncClient(
         peers,
@@ -256,7 +256,7 @@ public final class HistoryVerticle extends VerticleBase {
       return bus.ask(
           new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
           new ServeRequest(new ReplicaAddress(self, bus.jvm()), command.request()),
-          StoreClient.TIMEOUT_MILLIS,
+          LocalStoreClient.TIMEOUT_MILLIS,
           SyncReply.class);
     }
     return signs

@@ -50,11 +50,11 @@ final class LegacyClient {
 
   private final Vertx vertx;
   private final PeerNetwork peers;
-  private final StoreClient store;
+  private final LocalStoreClient store;
   private final LongSupplier millis;
   private final Map<String, Integer> batchSizes = new BoundedMap<>(1_024, true);
 
-  LegacyClient(Vertx vertx, PeerNetwork peers, StoreClient store, LongSupplier millis) {
+  LegacyClient(Vertx vertx, PeerNetwork peers, LocalStoreClient store, LongSupplier millis) {
     this.vertx = vertx;
     this.peers = peers;
     this.store = store;

@@ -42,7 +42,7 @@ final class LegacyServer {
   private static final long RETRY_MILLIS = 250;
 
   private final Vertx vertx;
-  private final StoreClient store;
+  private final LocalStoreClient store;
   private final LongSupplier millis;
   private final Function<String, Future<List<Batch>>> snapshots;
   private final Map<String, String> logTopics = new BoundedMap<>(262_144, true);
@@ -52,7 +52,7 @@ final class LegacyServer {
 
   LegacyServer(
       Vertx vertx,
-      StoreClient store,
+      LocalStoreClient store,
       LongSupplier millis,
       Function<String, Future<List<Batch>>> snapshots) {
     this.vertx = vertx;

@@ -27,14 +27,14 @@ final class SyncServer {
   static final String TOPIC = TopicMessage.OF_KEEPERS + "sync";
 
   private final NodeBus bus;
-  private final StoreClient store;
+  private final LocalStoreClient store;
   private final LongSupplier millis;
   private final RandomGenerator random;
   private final ReplyFragmentBuffer fragments = new ReplyFragmentBuffer();
   private long open;
   private long refused;
 
-  SyncServer(NodeBus bus, StoreClient store, LongSupplier millis, RandomGenerator random) {
+  SyncServer(NodeBus bus, LocalStoreClient store, LongSupplier millis, RandomGenerator random) {
     this.bus = bus;
     this.store = store;
     this.millis = millis;
@@ -84,7 +84,7 @@ final class SyncServer {
         .map(jvm -> bus.ask(
                 new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
                 asked,
-                StoreClient.TIMEOUT_MILLIS,
+                LocalStoreClient.TIMEOUT_MILLIS,
                 Handled.class)
             .map(Handled::body)
             .recover(problem -> NodeBus.isAbsence(problem)

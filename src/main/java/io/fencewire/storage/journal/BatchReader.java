@@ -36,7 +36,7 @@ final class BatchReader {
 
   private final SegmentStore store;
   private final BatchIndex index;
-  private final RetentionPolicy retention;
+  private final SegmentExpiryTracker retention;
 
   BatchReader(SegmentStore store) {
     this.store = store;

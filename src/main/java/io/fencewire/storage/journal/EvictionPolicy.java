@@ -24,10 +24,10 @@ final class EvictionPolicy {
   record Plan(List<SegmentInfo> victims, long ageMax, boolean isBlocked) {}
 
   private final BatchIndex index;
-  private final RetentionPolicy retention;
+  private final SegmentExpiryTracker retention;
   private final JournalOptions options;
 
-  EvictionPolicy(BatchIndex index, RetentionPolicy retention, JournalOptions options) {
+  EvictionPolicy(BatchIndex index, SegmentExpiryTracker retention, JournalOptions options) {
     this.index = index;
     this.retention = retention;
     this.options = options;

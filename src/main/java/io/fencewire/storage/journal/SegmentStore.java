@@ -45,7 +45,7 @@ final class SegmentStore {
   final StorageDirectory disk;
   final JournalOptions options;
   final JournalContext context;
-  final RetentionPolicy retention;
+  final SegmentExpiryTracker retention;
   final FailureLog failures;
   final StateFile state;
   final BatchIndex index;
@@ -65,7 +65,7 @@ final class SegmentStore {
     this.disk = disk;
     this.options = options;
     this.context = context;
-    retention = new RetentionPolicy(options, context.wallMillis(), context.nanoTime());
+    retention = new SegmentExpiryTracker(options, context.wallMillis(), context.nanoTime());
     failures = new FailureLog(disk.toString(), context.nanoTime());
     metadata = new BoundedMap<>(
         (int) Math.min(

@@ -115,7 +115,7 @@ class BusSecurityCheckTest {
   @Test
   void theFileAsShippedKeepsTheMembersAndTheBusOnLoopback() throws Exception {
     try (InputStream file = Files.newInputStream(Path.of("cluster.xml"))) {
-      HazelcastFile.Reach reach = HazelcastFile.parse(file);
+      HazelcastConfigInspector.Reach reach = HazelcastConfigInspector.parse(file);
       assertThat(BusSecurityCheck.of(reach, Map.of(), false)).isEqualTo(GUARD);
     }
   }
@@ -165,8 +165,9 @@ class BusSecurityCheckTest {
         .setTrustOptions(store);
   }
 
-  private static HazelcastFile.Reach parse(String xml) throws Exception {
-    return HazelcastFile.parse(new ByteArrayInputStream(xml.getBytes(StandardCharsets.UTF_8)));
+  private static HazelcastConfigInspector.Reach parse(String xml) throws Exception {
+    return HazelcastConfigInspector.parse(
+        new ByteArrayInputStream(xml.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static Logger logger() {

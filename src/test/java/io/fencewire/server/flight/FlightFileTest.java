@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A record as lines, in a file and back, and what is no record. */
 class FlightFileTest {
-  private static final FlightRecord RECORD = Recorded.twoLives().record(3);
+  private static final FlightSnapshot RECORD = Recorded.twoLives().record(3);
   private static final List<String> LINES = FlightFormatter.of(RECORD);
 
   @TempDir
@@ -120,10 +120,10 @@ class FlightFileTest {
   @Test
   void aFolderHoldsTheNewestFiles() throws IOException {
     for (int i = 0; i < FlightDumpDirectory.FILES_MAX + 3; i++) {
-      FlightRecord.Header old = RECORD.header();
-      var header = new FlightRecord.Header(
+      FlightSnapshot.Header old = RECORD.header();
+      var header = new FlightSnapshot.Header(
           old.node(), old.server(), old.at(), old.wallMillis() + i, old.why(), old.dropped());
-      FlightDumpDirectory.write(folder.resolve("in"), new FlightRecord(header, RECORD.entries()));
+      FlightDumpDirectory.write(folder.resolve("in"), new FlightSnapshot(header, RECORD.entries()));
     }
 
     try (Stream<Path> files = Files.list(folder.resolve("in"))) {
@@ -132,7 +132,7 @@ class FlightFileTest {
       assertThat(names).hasSize(FlightDumpDirectory.FILES_MAX);
       assertThat(names.get(0)).isEqualTo("flight-20231114T221320.003Z-9f3a01c2.jsonl");
       assertThat(FlightFile.read(folder.resolve("in").resolve(names.get(0))).records())
-          .extracting(FlightRecord::entries)
+          .extracting(FlightSnapshot::entries)
           .containsExactly(RECORD.entries());
     }
   }

@@ -21,7 +21,7 @@ import io.fencewire.server.flight.FlightEvent.Order;
 import io.fencewire.server.flight.FlightEvent.Prepared;
 import io.fencewire.server.flight.FlightEvent.Timed;
 import io.fencewire.server.flight.FlightEvent.Timing;
-import io.fencewire.server.flight.FlightRecord.Header;
+import io.fencewire.server.flight.FlightSnapshot.Header;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -121,16 +121,16 @@ final class Recorded {
     return at;
   }
 
-  FlightRecord record() {
+  FlightSnapshot record() {
     return record(0);
   }
 
-  FlightRecord record(long lifeDropped) {
+  FlightSnapshot record(long lifeDropped) {
     Map<FlightCategory, Long> dropped = new EnumMap<>(FlightCategory.class);
     for (FlightCategory lane : FlightCategory.values()) {
       dropped.put(lane, lane == FlightCategory.LIFE ? lifeDropped : 0);
     }
-    return new FlightRecord(
+    return new FlightSnapshot(
         new Header("alpha", SERVER.toString(), at, 1_700_000_000_000L, "asked for", dropped),
         List.copyOf(entries));
   }

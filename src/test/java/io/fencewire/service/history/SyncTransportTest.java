@@ -113,7 +113,7 @@ class SyncTransportTest {
     /** Speaks the legacy protocol alone. */
     TestNode asReleased(List<Batch> table) {
       LegacyServer legacy = new LegacyServer(
-          vertx, new StoreClient(bus), () -> 0, topic -> Future.succeededFuture(table));
+          vertx, new LocalStoreClient(bus), () -> 0, topic -> Future.succeededFuture(table));
       legacy.offerLogs(TOPIC);
       legacy.offerTable(TOPIC, true);
       return takingStreams(legacy::accept);
@@ -251,7 +251,7 @@ class SyncTransportTest {
         })));
     SyncClient client = new SyncClient(
         asker.network,
-        new LegacyClient(vertx, asker.network, new StoreClient(asker.bus), now::get),
+        new LegacyClient(vertx, asker.network, new LocalStoreClient(asker.bus), now::get),
         now::get,
         () -> {});
     SendRequest request =

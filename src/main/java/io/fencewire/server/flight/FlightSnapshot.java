@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param entries oldest first, without the evicted ones
  */
-public record FlightRecord(Header header, List<FlightEntry> entries) {
+public record FlightSnapshot(Header header, List<FlightEntry> entries) {
   /**
    * What it is about.
    *

@@ -19,8 +19,8 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /** Reads Hazelcast's file with Hazelcast's own parser. */
-final class HazelcastFile {
-  private HazelcastFile() {}
+final class HazelcastConfigInspector {
+  private HazelcastConfigInspector() {}
 
   /**
    * Who can reach a member.

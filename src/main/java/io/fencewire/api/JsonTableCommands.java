@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Last-value tables for JSON clients. Messages are JSON objects, and one field is the key. A table
  * stays open after its first query.
  */
-final class JsonTables {
+final class JsonTableCommands {
   private static final int TABLES_MAX = 64;
 
   /** After this timeout the reply has the values so far, marked as incomplete. */
@@ -33,7 +33,7 @@ final class JsonTables {
   /** Identifies a table. A topic may have several. */
   private record Name(String topic, @Nullable String table, String key, String removed) {}
 
-  JsonTables(PeerNetwork network) {
+  JsonTableCommands(PeerNetwork network) {
     this.network = network;
   }
 

@@ -13,14 +13,14 @@ import io.fencewire.peer.Role;
 import io.vertx.core.Future;
 
 /** Asks the store of this JVM, which is in the gossip verticle. */
-final class StoreClient {
+final class LocalStoreClient {
   /** Below a peer's timeout, so that it learns the cause. */
   static final long TIMEOUT_MILLIS = 55_000;
 
   private final NodeBus bus;
   private long given;
 
-  StoreClient(NodeBus bus) {
+  LocalStoreClient(NodeBus bus) {
     this.bus = bus;
   }
 

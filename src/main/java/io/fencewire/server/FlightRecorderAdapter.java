@@ -11,8 +11,8 @@ import io.fencewire.server.flight.FlightDumpDirectory;
 import io.fencewire.server.flight.FlightEvent;
 import io.fencewire.server.flight.FlightFormatter;
 import io.fencewire.server.flight.FlightOptions;
-import io.fencewire.server.flight.FlightRecord;
 import io.fencewire.server.flight.FlightRecorder;
+import io.fencewire.server.flight.FlightSnapshot;
 import io.vertx.core.Context;
 import io.vertx.core.eventbus.Message;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * dumps it to a directory when a close violates an invariant. It dumps at most once a minute; what
  * happens in between is in the next file.
  */
-final class FlightLog {
-  private static final Logger LOG = LoggerFactory.getLogger(FlightLog.class);
+final class FlightRecorderAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(FlightRecorderAdapter.class);
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Context context;
@@ -47,7 +47,7 @@ final class FlightLog {
   private long files;
   private long unwritten;
 
-  FlightLog(
+  FlightRecorderAdapter(
       Context context,
       LongSupplier nanoTime,
       Self self,
@@ -86,7 +86,7 @@ final class FlightLog {
   /** Answers with all there is. */
   void answer(Message<BusRecord> message) {
     long now = nanoTime.getAsLong();
-    FlightRecord record = record("requested");
+    FlightSnapshot record = record("requested");
     context
         .executeBlocking(() -> new FlightAnswer(FlightFormatter.of(record), now), false)
         .onSuccess(lines -> NodeBus.answer(message, lines))
@@ -139,7 +139,7 @@ final class FlightLog {
     context.runOnContext(later -> write(folder, record(what)));
   }
 
-  private void write(Path into, FlightRecord record) {
+  private void write(Path into, FlightSnapshot record) {
     context
         .executeBlocking(() -> FlightDumpDirectory.write(into, record), false)
         .onSuccess(file -> {
@@ -156,9 +156,9 @@ final class FlightLog {
   }
 
   /** What it holds now. */
-  FlightRecord record(String why) {
-    return new FlightRecord(
-        new FlightRecord.Header(
+  FlightSnapshot record(String why) {
+    return new FlightSnapshot(
+        new FlightSnapshot.Header(
             self.node,
             self.server.toString(),
             nanoTime.getAsLong(),

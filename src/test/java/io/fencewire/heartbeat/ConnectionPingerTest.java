@@ -4,7 +4,7 @@ import static io.fencewire.heartbeat.Connections.OTHER_SERVER;
 import static io.fencewire.heartbeat.Connections.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.heartbeat.ConnectionHeartbeat.State;
+import io.fencewire.heartbeat.ConnectionPinger.State;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.NodeType;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The schedule: when pings are asked for, and what ends it. */
-class ConnectionHeartbeatTest {
+class ConnectionPingerTest {
   private static final Duration INTERVAL = Duration.ofSeconds(20);
   private static final long INTERVAL_NANOS = INTERVAL.toNanos();
   // close to the end of the range, so that a comparison without subtraction goes wrong

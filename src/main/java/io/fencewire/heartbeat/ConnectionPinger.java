@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * ping, never a Pong: a lost Pong can't end the schedule, and an extra one can't start a second. A
  * heartbeat never closes its connection; only the server applies the idle timeout.
  */
-public final class ConnectionHeartbeat {
+public final class ConnectionPinger {
   /** The state of a heartbeat. */
   public enum State {
     /** Set up; nothing is sent until the connection is LIVE. */
@@ -59,7 +59,7 @@ public final class ConnectionHeartbeat {
   private int unknownInRow;
   private @Nullable Rtt rtt;
 
-  ConnectionHeartbeat(
+  ConnectionPinger(
       PeerConnection connection,
       Lease lease,
       PingJitter jitter,

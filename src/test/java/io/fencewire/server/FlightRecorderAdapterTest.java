@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a server writes by itself when a connection ends as none may. */
 @ExtendWith(VertxExtension.class)
-class FlightLogTest {
+class FlightRecorderAdapterTest {
   private static final Ended WRONG =
       new Ended(true, CloseReason.TOO_MANY_FAILURES, CloseOrigin.SERVER, "a send was refused");
 
@@ -53,7 +53,7 @@ class FlightLogTest {
 
   @Test
   void whatLedToAWrongfulCloseIsWritten() throws Exception {
-    FlightLog desk = desk(folder.resolve("flights"));
+    FlightRecorderAdapter desk = desk(folder.resolve("flights"));
     note(desk, new FlightEvent.Connected());
     note(desk, WRONG);
     awaitCount(desk, "flight_files", 1);
@@ -72,7 +72,7 @@ class FlightLogTest {
 
   @Test
   void anEndThatIsInOrderWritesNothing() throws Exception {
-    FlightLog desk = desk(folder.resolve("flights"));
+    FlightRecorderAdapter desk = desk(folder.resolve("flights"));
     note(desk, new Ended(true, CloseReason.SHUTDOWN, CloseOrigin.COMMAND, ""));
     note(desk, new Ended(true, CloseReason.SOCKET_FAILED, CloseOrigin.SOCKET, ""));
 
@@ -82,7 +82,7 @@ class FlightLogTest {
 
   @Test
   void thereIsOneFileAMinute() throws Exception {
-    FlightLog desk = desk(folder.resolve("flights"));
+    FlightRecorderAdapter desk = desk(folder.resolve("flights"));
     note(desk, WRONG);
     awaitCount(desk, "flight_files", 1);
     now.addAndGet(Duration.ofSeconds(59).toNanos());
@@ -98,37 +98,37 @@ class FlightLogTest {
 
   @Test
   void withoutAFolderOrWithAWrongOneItIsCounted() throws Exception {
-    FlightLog nowhere = desk(null);
+    FlightRecorderAdapter nowhere = desk(null);
     note(nowhere, WRONG);
     assertThat(count(nowhere, "flight_unwritten")).isEqualTo(1);
 
-    FlightLog wrong = desk(Files.writeString(folder.resolve("file"), "no folder"));
+    FlightRecorderAdapter wrong = desk(Files.writeString(folder.resolve("file"), "no folder"));
     note(wrong, WRONG);
     awaitCount(wrong, "flight_unwritten", 1);
     assertThat(count(wrong, "flight_files")).isZero();
   }
 
-  private FlightLog desk(@Nullable Path into) {
-    return new FlightLog(
+  private FlightRecorderAdapter desk(@Nullable Path into) {
+    return new FlightRecorderAdapter(
         context,
         now::get,
-        new FlightLog.Self("alpha", new ServerId(1, 2)),
+        new FlightRecorderAdapter.Self("alpha", new ServerId(1, 2)),
         new FlightOptions(16, into),
         (connection, note) -> {});
   }
 
-  private void note(FlightLog desk, FlightEvent note) throws Exception {
+  private void note(FlightRecorderAdapter desk, FlightEvent note) throws Exception {
     turn(() -> {
       desk.note(connection, note);
       return true;
     });
   }
 
-  private long count(FlightLog desk, String counter) throws Exception {
+  private long count(FlightRecorderAdapter desk, String counter) throws Exception {
     return turn(() -> desk.counters().get(counter));
   }
 
-  private void awaitCount(FlightLog desk, String counter, long least) throws Exception {
+  private void awaitCount(FlightRecorderAdapter desk, String counter, long least) throws Exception {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (count(desk, counter) < least) {
       assertThat(System.nanoTime() - end).as(counter).isNegative();

@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The commands {@code handle} and {@code drain} of the JSON gateway. */
-final class JsonHandlers {
+final class JsonHandlerCommands {
   private static final int AT_ONCE_MAX = 1_000_000;
 
   /** Beyond so many drained topics, the oldest is forgotten. Its consumer is long gone. */
@@ -33,7 +33,7 @@ final class JsonHandlers {
   private final Map<String, Subscription> handlers = new HashMap<>();
   private final Map<String, Subscription> drained = new LinkedHashMap<>();
 
-  JsonHandlers(Vertx vertx, NodeBus bus, PeerNetwork network) {
+  JsonHandlerCommands(Vertx vertx, NodeBus bus, PeerNetwork network) {
     this.vertx = vertx;
     this.bus = bus;
     this.network = network;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The per-connection rules and state of a network's protocol. */
-public interface ConnectionProtocolRules {
+public interface ProtocolSession {
   /** What becomes of a request that an application alone can answer. */
   enum Request {
     /** An application is asked. */

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * ahead look the same. So the wall clock may hide messages, which the next start can undo, but only
  * time without jumps deletes them. docs/FORMATS.md has the rules.
  */
-final class RetentionPolicy {
+final class SegmentExpiryTracker {
   /** A larger step of the wall clock is a jump. */
   private static final long JUMP_MILLIS = 600_000;
 
@@ -30,7 +30,7 @@ final class RetentionPolicy {
   // For each retention class, the time of this start, as far as the stored timestamps confirm it.
   private final Map<RetentionClass, Long> confirmedMillis = new HashMap<>();
 
-  RetentionPolicy(JournalOptions options, LongSupplier wallMillis, LongSupplier nanoTime) {
+  SegmentExpiryTracker(JournalOptions options, LongSupplier wallMillis, LongSupplier nanoTime) {
     this.options = options;
     this.wallMillis = wallMillis;
     this.nanoTime = nanoTime;

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The role instances that are assigned to one connection, each with its own lease. */
-final class ConnectionLeases {
+final class ConnectionRoleAssignments {
   private final Map<Role, Lease> leases = new EnumMap<>(Role.class);
   private final Map<Role, RoleInstance> holders = new EnumMap<>(Role.class);
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON commands for the dead letters and the position of a named reader, and its options. */
-final class JsonReaders {
+final class JsonReaderCommands {
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
 
@@ -31,7 +31,7 @@ final class JsonReaders {
 
   private final PeerNetwork network;
 
-  JsonReaders(PeerNetwork network) {
+  JsonReaderCommands(PeerNetwork network) {
     this.network = network;
   }
 

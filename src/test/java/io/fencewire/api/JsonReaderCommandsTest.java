@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Dead letters and seeks in the JSON gateway. */
-class JsonReadersTest {
+class JsonReaderCommandsTest {
   private final Vertx vertx = Vertx.vertx();
   private final PeerNetwork network =
       await(Fencewire.start(vertx, new FencewireOptions().setName("shop"))).network();
