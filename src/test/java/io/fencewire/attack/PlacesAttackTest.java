@@ -158,7 +158,8 @@ class PlacesAttackTest {
         expect(back.isHeard(), "the trusted peer was sent away");
         double seconds = (System.nanoTime() - start) / 1e9;
         row.note("the trusted peer was dialled after %.1f s", seconds);
-        expect(seconds <= 5, "the trusted peer was away for %.1f s more", seconds);
+        // The redial backoff may have reached 16 s. A believed claim would cost 30 s.
+        expect(seconds <= 18, "the trusted peer was away for %.1f s more", seconds);
       }
       row.tried(1);
     });
