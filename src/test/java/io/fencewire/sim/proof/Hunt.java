@@ -11,14 +11,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.ClassNameFilter;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.EngineFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
-import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * Looks for a violation in whatever classes this process was started with, which for a mutant are
@@ -65,23 +68,35 @@ final class Hunt {
     return "survived " + legs;
   }
 
+  /** Ends with the first failure, because a mutant may make a later test hang. */
   private static Optional<Hunted> test(Leg leg) {
-    var listener = new SummaryGeneratingListener();
+    CompletableFuture<Optional<Hunted>> first = new CompletableFuture<>();
+    TestExecutionListener listener = new TestExecutionListener() {
+      @Override
+      public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+          String cause = String.valueOf(result.getThrowable().orElse(null));
+          first.complete(
+              Optional.of(new Hunted(leg.schedule(), test.getDisplayName(), 1, 0, cause)));
+        }
+      }
+    };
     var request = LauncherDiscoveryRequestBuilder.request()
         .selectors(DiscoverySelectors.selectPackage("io.fencewire"))
         .filters(
             EngineFilter.includeEngines("junit-jupiter"), // ArchUnit's reads all classes first
             ClassNameFilter.includeClassNamePatterns(".*\\." + leg.schedule()))
         .build();
-    LauncherFactory.create().execute(request, listener);
-    return listener.getSummary().getFailures().stream()
-        .findFirst()
-        .map(failure -> new Hunted(
-            leg.schedule(),
-            failure.getTestIdentifier().getDisplayName(),
-            1,
-            0,
-            String.valueOf(failure.getException())));
+    Thread runner = new Thread(() -> {
+      try {
+        LauncherFactory.create().execute(request, listener);
+      } finally {
+        first.complete(Optional.empty());
+      }
+    });
+    runner.setDaemon(true);
+    runner.start();
+    return first.join();
   }
 
   private Optional<Hunted> drive(Leg leg) throws IOException {

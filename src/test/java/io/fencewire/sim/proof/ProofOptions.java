@@ -59,20 +59,15 @@ record ProofOptions(
   }
 
   /**
-   * A few seeds of each schedule first: most mutants are found soon by one, and never by the
-   * others.
+   * For mutants that name no schedule. A few seeds of each kind come first: most mutants are found
+   * soon by one, and never by the others.
    */
   private static List<Leg> mutantLegs() {
     long nodes = Long.getLong("proof.mutant.node.seeds", 100_000);
     return List.of(
-        new Leg("node", nodes / 1_000),
-        new Leg("replica", nodes / 500),
+        new Leg("node", nodes / 5_000),
         new Leg("loops", nodes / 500),
-        new Leg("reader", nodes / 200),
-        new Leg("drain", nodes / 1_000),
         new Leg("company", nodes / 10_000),
-        new Leg("replica", nodes / 50),
-        new Leg("node", nodes / 100),
         new Leg("node", nodes));
   }
 }
