@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -252,6 +253,7 @@ class DiskJournalTest {
   }
 
   @Test
+  @Timeout(30)
   void whileTheDiskIsFullMessagesGoOnAndLaterTheyAreWritten() throws Exception {
     DiskJournal journal = open(OPTIONS);
     add(journal, next("prices", 1, 100), RetentionClass.WANTED);
