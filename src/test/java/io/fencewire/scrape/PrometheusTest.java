@@ -79,7 +79,7 @@ class PrometheusTest {
     return board().getJsonArray("panels").stream()
         .flatMap(panel -> ((JsonObject) panel).getJsonArray("targets").stream())
         .map(target -> ((JsonObject) target).getString("expr"))
-        .map(query -> query.replace("$node", ".*").replace("$__rate_interval", "30s"))
+        .map(query -> query.replace("$node", ".*").replace("$__rate_interval", "5m"))
         .toList();
   }
 
@@ -116,7 +116,7 @@ class PrometheusTest {
   @Test
   void everyAlertHasSomethingToCompare() {
     for (JsonObject rule : prometheus.rules()) {
-      String compared = rule.getString("query").replaceAll(" (==|>|<) [0-9.]+", "");
+      String compared = rule.getString("query").replaceAll(" (==|>=?|<) [0-9.]+", "");
       assertThat(compared).isNotEqualTo(rule.getString("query"));
       assertThat(prometheus.query(compared)).as(compared).isNotEmpty();
     }

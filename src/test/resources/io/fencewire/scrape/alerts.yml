@@ -130,3 +130,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations: {summary: the p99 round-trip time of alpha exceeds one second}
+
+  - name: three peers of alpha have a newer version, and two of beta
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_server_peers_version{node="alpha", server="1", version="newer"}', values: 2x30}
+      - {series: 'fencewire_server_peers_version{node="alpha", server="2", version="newer"}', values: 1x30}
+      - {series: 'fencewire_server_peers_version{node="beta", server="3", version="newer"}', values: 2x30}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FencewireOutdated
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: 3 peers of alpha announce a newer message version}
