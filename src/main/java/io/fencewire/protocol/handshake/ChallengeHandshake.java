@@ -157,6 +157,11 @@ final class ChallengeHandshake implements Handshake {
   }
 
   @Override
+  public boolean isEdge() {
+    return response != null && settings.profile().protocol().isEdge(response.genesis());
+  }
+
+  @Override
   public boolean accepts(long version) {
     return settings.accepts(version);
   }

@@ -86,6 +86,11 @@ public interface Handshake {
     return false;
   }
 
+  /** Whether the peer is an edge node, which wants only the topics that it names. */
+  default boolean isEdge() {
+    return false;
+  }
+
   /** Whether the peer may ping with this message version. */
   boolean accepts(long version);
 

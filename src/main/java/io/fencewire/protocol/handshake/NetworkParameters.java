@@ -84,6 +84,17 @@ public record NetworkParameters(
         network, protocol, said, restrictionsId, firstBlock, opening, version);
   }
 
+  /** The same network, as an edge node announces it. */
+  public NetworkParameters asEdge() {
+    return new NetworkParameters(
+        network, protocol, protocol.edge(genesis), restrictionsId, firstBlock, opening, version);
+  }
+
+  /** Whether we announce ourselves as an edge node. */
+  public boolean isEdge() {
+    return protocol.isEdge(genesis);
+  }
+
   /** The private network with this name. */
   public static NetworkParameters ofPrivate(String network) {
     ByteWriter genesis = new ByteWriter(ChallengeResponse.GENESIS_SIZE)

@@ -17,9 +17,11 @@ public enum ProtocolFamily {
   ALEO(AleoNetwork.VERSION, WireLimits.ALEO);
 
   // The genesis field of a private network has a digest of its name, the extension version (u16),
-  // and a 1 if no peer should be evicted for the sender. The rest is unused.
+  // a 1 if no peer should be evicted for the sender, and a 1 if it is an edge node. The rest is
+  // unused.
   private static final int NETWORK_SIZE = 32;
   private static final int MODEST = NETWORK_SIZE + 2;
+  private static final int EDGE = MODEST + 1;
 
   private final long version;
   private final WireLimits limits;
@@ -71,11 +73,25 @@ public enum ProtocolFamily {
 
   /** The same genesis field with that flag set. Aleo networks have no such flag. */
   Bytes modest(Bytes genesis) {
+    return withFlag(genesis, MODEST);
+  }
+
+  /** Whether a genesis field says that its sender is an edge node. */
+  boolean isEdge(Bytes genesis) {
+    return this == PRIVATE && genesis.at(EDGE) == 1;
+  }
+
+  /** The same genesis field with that flag set. */
+  Bytes edge(Bytes genesis) {
+    return withFlag(genesis, EDGE);
+  }
+
+  private Bytes withFlag(Bytes genesis, int offset) {
     if (this == ALEO) {
       return genesis;
     }
     byte[] said = genesis.toArray();
-    said[MODEST] = 1;
+    said[offset] = 1;
     return Bytes.wrap(said);
   }
 

@@ -49,7 +49,11 @@ public enum MessageType {
   STREAM_OPEN(266, StreamOpen.class, StreamOpen::decode),
   STREAM_DATA(267, StreamData.class, StreamData::decode),
   STREAM_CREDIT(268, StreamCredit.class, StreamCredit::decode),
-  STREAM_RESET(269, StreamReset.class, StreamReset::decode);
+  STREAM_RESET(269, StreamReset.class, StreamReset::decode),
+  /** A part of a long frame. */
+  FRAGMENT(270, FrameFragment.class, FrameFragment::decode),
+  /** The topics that an edge node wants. */
+  TOPICS(271, TopicFilter.class, TopicFilter::decode);
 
   /** Reads the body of a message. */
   private interface Decoder {
@@ -99,6 +103,11 @@ public enum MessageType {
   /** Whether only peers with extensions may be sent this. */
   public boolean isExtension() {
     return id >= EXTENSIONS_FROM;
+  }
+
+  /** Whether a connection with this extension version has it. */
+  public boolean isIn(int extensions) {
+    return !isExtension() || extensions >= (id >= FRAGMENT.id ? 4 : 1);
   }
 
   /** The type with this id, or null if there is none. */

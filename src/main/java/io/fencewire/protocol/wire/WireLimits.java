@@ -30,6 +30,8 @@ public enum WireLimits implements FrameLimits {
         case STREAM_DATA -> ID + 4 + 1 + 4 + StreamData.BODY_MAX;
         case STREAM_CREDIT -> ID + 4 + 8 + 4;
         case STREAM_RESET -> ID + 4 + 1 + 4;
+        case FRAGMENT -> ID + FrameFragment.BODY_MAX;
+        case TOPICS -> ID + TopicFilter.BYTES_MAX;
       };
     }
   },

@@ -32,7 +32,9 @@ public sealed interface WireMessage
         StreamOpen,
         StreamData,
         StreamCredit,
-        StreamReset {
+        StreamReset,
+        FrameFragment,
+        TopicFilter {
 
   /** Which message this is. */
   default MessageType type() {

@@ -57,6 +57,8 @@ public final class RandomMessages {
       case STREAM_DATA -> new StreamData(u32(), random.nextBoolean(), upTo(200));
       case STREAM_CREDIT -> new StreamCredit(u32(), u32(), u32());
       case STREAM_RESET -> new StreamReset(u32(), failure(), u32());
+      case FRAGMENT -> new FrameFragment(bytes(1 + random.nextInt(200)));
+      case TOPICS -> new TopicFilter(list(0, 4, this::topic), list(0, 2, this::topic));
     };
   }
 

@@ -1,0 +1,104 @@
+package io.fencewire.protocol.wire;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The topics that an edge node wants. It replaces the sender's previous filter. The nodes' internal
+ * topics are always wanted. The empty prefix matches every topic.
+ */
+public record TopicFilter(List<String> topics, List<String> prefixes) implements WireMessage {
+  /** The limit of the encoded size. */
+  public static final int BYTES_MAX = 60 * 1024;
+
+  /** Each prefix is compared with each topic. */
+  public static final int PREFIXES_MAX = 64;
+
+  /** Only the internal topics. */
+  public static final TopicFilter NONE = new TopicFilter(List.of(), List.of());
+
+  /** Every topic. */
+  public static final TopicFilter ALL = new TopicFilter(List.of(), List.of(""));
+
+  /** Sorts both lists, and checks the limits. */
+  public TopicFilter {
+    topics = topics.stream().sorted().distinct().toList();
+    prefixes = prefixes.stream().sorted().distinct().toList();
+    FieldRangeCheck.check(prefixes.size(), 0, PREFIXES_MAX, "the number of prefixes");
+    FieldRangeCheck.check(size(topics, prefixes), 0, BYTES_MAX, "the size of a topic filter");
+    topics.forEach(TopicMessage::check);
+    prefixes.stream().filter(prefix -> !prefix.isEmpty()).forEach(TopicMessage::check);
+  }
+
+  /** Whether a filter can hold these. */
+  public static boolean fits(Collection<String> topics, Collection<String> prefixes) {
+    return prefixes.size() <= PREFIXES_MAX && size(topics, prefixes) <= BYTES_MAX;
+  }
+
+  private static long size(Collection<String> topics, Collection<String> prefixes) {
+    return 2 * Short.BYTES
+        + Stream.concat(topics.stream(), prefixes.stream())
+            .mapToLong(name -> 1 + name.getBytes(StandardCharsets.UTF_8).length)
+            .sum();
+  }
+
+  /** Whether this topic is wanted. */
+  public boolean matches(String topic) {
+    if (topic.startsWith(TopicMessage.OF_NODES) || Collections.binarySearch(topics, topic) >= 0) {
+      return true;
+    }
+    for (String prefix : prefixes) {
+      if (topic.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether it matches every topic that the other filter matches. */
+  public boolean covers(TopicFilter other) {
+    return other.topics.stream().allMatch(this::matches)
+        && other.prefixes.stream()
+            .allMatch(prefix -> prefixes.stream().anyMatch(prefix::startsWith));
+  }
+
+  @Override
+  public void encode(ByteWriter out) {
+    for (List<String> names : List.of(topics, prefixes)) {
+      out.u16(names.size());
+      for (String name : names) {
+        byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
+        out.u8(utf8.length).bytes(utf8);
+      }
+    }
+  }
+
+  /** Reads what {@link #encode} wrote. */
+  public static TopicFilter decode(ByteReader in) throws WireException {
+    try {
+      return new TopicFilter(names(in), names(in));
+    } catch (IllegalArgumentException wrong) {
+      throw new WireException(String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  private static List<String> names(ByteReader in) throws WireException {
+    List<String> names = new ArrayList<>();
+    for (int left = in.room(in.u16("number of topics"), 1, "topics"); left > 0; left--) {
+      byte[] utf8 = in.array(in.u8("length of a topic"), "topic");
+      try {
+        names.add(
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString());
+      } catch (CharacterCodingException malformed) {
+        throw new WireException("a topic is not well-formed UTF-8");
+      }
+    }
+    return names;
+  }
+}
