@@ -92,8 +92,14 @@ public final class ServerClient {
 
   /** Pings one connection. */
   public Future<Answer> ping(ConnectionToken token, Lease lease, long nonce) {
+    return ping(token, lease, nonce, 0);
+  }
+
+  /** The same, unless there was traffic in both directions within {@code idleNanos}. */
+  public Future<Answer> ping(ConnectionToken token, Lease lease, long nonce, long idleNanos) {
     return command(
-        token.serverId(), deadline -> new ServerCommand.SendPing(token, lease, deadline, nonce));
+        token.serverId(),
+        deadline -> new ServerCommand.SendPing(token, lease, deadline, nonce, idleNanos));
   }
 
   /**

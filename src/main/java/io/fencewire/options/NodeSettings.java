@@ -126,9 +126,24 @@ public final class NodeSettings {
     return (T) known;
   }
 
-  /** All values, so that reading them again gives the same settings. */
+  /** Whether the configuration or the environment sets this key. */
+  boolean isGiven(OptionKey<?> key) {
+    return given.containsKey(key.name());
+  }
+
+  /** All values. */
   public JsonObject toJson() {
     return toJson(key -> written(key));
+  }
+
+  /** All values but the timeouts that follow the link, so that reading them gives these settings. */
+  public JsonObject toConfiguration() {
+    JsonObject json = toJson();
+    OptionKeys.SERVER_TIMES.stream()
+        .filter(key -> !isGiven(key))
+        .forEach(
+            key -> json.getJsonObject("server").remove(key.name().substring("server.".length())));
+    return json;
   }
 
   /** All values, each with where it came from. */

@@ -40,8 +40,7 @@ record CommandHandler(
       byte[] frame = Frame.encode(send.message());
       answer(message, server.send(permit, send.message(), frame, now), now);
     } else if (command instanceof ServerCommand.SendPing ping) {
-      Permit permit = new Permit(ping.token(), ping.lease(), ping.deadline());
-      answer(message, server.ping(permit, ping.nonce(), now), now);
+      NodeBus.answer(message, ping(ping, now));
     } else if (command instanceof ServerCommand.CloseConnection close) {
       Permit permit = new Permit(close.token(), Lease.NONE, close.deadline());
       answer(message, server.close(permit, close.reason(), now), now);
@@ -62,6 +61,14 @@ record CommandHandler(
     } else {
       handleWholeNode(message, command, now);
     }
+  }
+
+  private Answer ping(ServerCommand.SendPing ping, long now) {
+    Permit permit = new Permit(ping.token(), ping.lease(), ping.deadline());
+    long idleNanos = server.idleNanos(permit, now);
+    return idleNanos < ping.idleNanos()
+        ? new Answer(Outcome.BUSY, now, idleNanos)
+        : new Answer(server.ping(permit, ping.nonce(), now), now);
   }
 
   /** All that gossip writes in one of its turns; each message is encoded once. */

@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
@@ -147,6 +148,7 @@ final class ConnectionPromoter {
     if (role == Role.GOSSIP) {
       connection.credit().taken(connection.credit().received()); // the old instance returns none
       connection.queue().countAnew();
+      connection.reported(LinkStatus.UNKNOWN);
     }
     port.note(
         connection, new FlightEvent.Leased(role, lease, chosen == null ? "" : chosen.toString()));

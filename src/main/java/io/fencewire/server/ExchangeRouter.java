@@ -99,12 +99,17 @@ final class ExchangeRouter {
     }
   }
 
-  /** Writes the requests that fit the limits here and at the peer; the others stay queued. */
+  /** Writes the requests that fit the limits here and at the peer. Small ones pass the others. */
   private void writeRequests(ServerConnection connection, long now) {
-    byte[] next = connection.requests().next(now);
+    writeRequests(connection, Integer.MAX_VALUE, now);
+    writeRequests(connection, SendQueue.SMALL_BYTES, now);
+  }
+
+  private void writeRequests(ServerConnection connection, int bytesMax, long now) {
+    byte[] next = connection.requests().next(bytesMax, now);
     while (next != null && sender.data(connection, next) == Outcome.WRITTEN) {
       counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_SENT);
-      next = connection.requests().next(now);
+      next = connection.requests().next(bytesMax, now);
     }
     if (next != null) {
       connection.requests().unsent();
@@ -200,7 +205,8 @@ final class ExchangeRouter {
     OptionalLong lastId = DrainNotice.parse(reply);
     if (lastId.isPresent()) {
       if (connection.requests().peerDrains(lastId.getAsLong())) {
-        isWritten(connection, DrainNotice.ACK); // without it the worker closes a little later
+        // Without it the worker closes a little later.
+        sender.behindRequests(connection, Frame.encode(DrainNotice.ACK));
       }
       return true;
     }
@@ -224,7 +230,7 @@ final class ExchangeRouter {
   void handled(ConnectionToken token, Reply reply) {
     ServerConnection connection = table.at(token);
     if (connection != null && connection.is(ConnectionState.LIVE)) {
-      connection.requests().reply(reply);
+      connection.requests().reply(reply, reply.body().size() <= SendQueue.SMALL_BYTES);
       writeReplies(connection);
     }
   }
@@ -262,7 +268,7 @@ final class ExchangeRouter {
 
   /** Fails the requests that have timed out. */
   void wake(ServerConnection connection, long now) {
-    connection.requests().wake(now);
+    connection.requests().wake(now, connection.queue()::withdraw);
     writeRequests(connection, now);
     arm(connection);
   }

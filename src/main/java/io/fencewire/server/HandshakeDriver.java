@@ -66,10 +66,21 @@ final class HandshakeDriver {
     connection.deadlines().clear(TimeoutKind.DIAL);
     connection.become(ConnectionState.HANDSHAKING, "socket open");
     connection.opened(now);
-    connection.deadlines().set(TimeoutKind.HANDSHAKE, now + times.handshake().toNanos());
+    connection.deadlines().set(TimeoutKind.HANDSHAKE, now + timeoutNanos(connection, now));
     connection.begin(
         (dialled && admission.hasEnoughPeers() ? modest : settings).begin(dialled, random));
     write(connection, connection.handshake().opening());
+  }
+
+  /**
+   * The dial and each completed step show the RTT. Bytes that merely trickle in extend nothing. A
+   * circuit spans two links of unknown RTT, and only an authenticated peer can open one.
+   */
+  private long timeoutNanos(ServerConnection connection, long now) {
+    long allowance = connection.remote().isThrough()
+        ? ServerOptions.Times.EXTENDED_MAX_NANOS
+        : Math.max(4 * connection.dialNanos(), 2 * (now - connection.openedAt()));
+    return times.nanos(ServerOptions.Time.HANDSHAKE, allowance);
   }
 
   /** Processes the next handshake message, and returns whether there was one. */
@@ -116,7 +127,10 @@ final class HandshakeDriver {
       if (connection.direction() == Direction.OUTBOUND && connection.isProven()) {
         // Its verdict may wait for the probe of an older connection.
         long last =
-            now + times.handshake().toNanos() + DuplicateConnectionResolver.newProbeNanos(times);
+            now + timeoutNanos(connection, now) + DuplicateConnectionResolver.newProbeNanos(times);
+        connection.deadlines().set(TimeoutKind.HANDSHAKE, last);
+      } else {
+        long last = connection.openedAt() + timeoutNanos(connection, now);
         connection.deadlines().set(TimeoutKind.HANDSHAKE, last);
       }
     } catch (HandshakeException e) {

@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
 import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.Pong;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.EnumSet;
@@ -43,6 +44,9 @@ record MessageReceiver(
     connection.activity().heard(now);
     connection.received().feed(bytes);
     drain(connection, now);
+    if (connection.received().hasPartialFrame() && connection.activity().mayReportReceiving(now)) {
+      sender.report(connection, true); // else gossip would ask another peer for that frame
+    }
   }
 
   /** Handles everything that has arrived and may be taken, then reads on or pauses. */
@@ -129,8 +133,10 @@ record MessageReceiver(
   private void live(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now)
       throws WireException {
     WireMessage message = arrived.message();
-    if (message.type().isExtension() && !connection.facts().traits().hasExtensions()) {
-      violation(connection, message.type() + " without extensions", now);
+    int extensions = connection.facts().traits().extensions();
+    if (!message.type().isIn(extensions)) {
+      String lack = extensions == 0 ? "without extensions" : "in extension version " + extensions;
+      violation(connection, message.type() + " " + lack, now);
       return;
     }
     count(connection, arrived, now);
@@ -148,7 +154,8 @@ record MessageReceiver(
       case REQUEST, REPLY, STREAM_OPEN, STREAM_DATA, STREAM_CREDIT, STREAM_RESET ->
         exchanges.received(connection, message, arrived.size(), now);
       case PUZZLE_REQUEST, BLOCK_REQUEST -> request(connection, message, now);
-      case BLOCK_RESPONSE, PUZZLE_RESPONSE, CHALLENGE_REQUEST, CHALLENGE_RESPONSE ->
+      case TOPICS -> filter(connection, arrived);
+      case BLOCK_RESPONSE, PUZZLE_RESPONSE, CHALLENGE_REQUEST, CHALLENGE_RESPONSE, FRAGMENT ->
         violation(connection, message.type() + " was not requested", now);
     }
   }
@@ -192,7 +199,8 @@ record MessageReceiver(
       if (sender.answered(connection, pong, now)) {
         return;
       }
-      connection.activity().ponged(pong.nonce(), now);
+      connection.activity().ponged(pong.nonce(), now).ifPresent(connection.window()::measured);
+      sender.report(connection, false);
     }
     connection.questions().answered(arrived.message());
     forward(Role.HEARTBEAT, connection, arrived, connection.questions().expectedPong());
@@ -243,6 +251,12 @@ record MessageReceiver(
     } else {
       violation(connection, "a PeerResponse that was not requested", now);
     }
+  }
+
+  /** The server keeps an edge node's filter, so that a snapshot repairs a lost one. */
+  private void filter(ServerConnection connection, ReceiveBuffer.Arrived arrived) {
+    connection.peerTopics((TopicFilter) arrived.message());
+    gossip(connection, arrived);
   }
 
   private void gossip(ServerConnection connection, ReceiveBuffer.Arrived arrived) {

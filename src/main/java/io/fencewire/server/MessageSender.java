@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
@@ -8,7 +9,10 @@ import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.StreamData;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.SendQueue.Lane;
 import io.fencewire.server.flight.FlightEvent.Commanded;
 import io.fencewire.server.flight.FlightEvent.Order;
 import java.util.ArrayList;
@@ -34,10 +38,15 @@ final class MessageSender {
       MessageType.HAVE,
       MessageType.WANT,
       MessageType.STOP,
-      MessageType.GONE);
+      MessageType.GONE,
+      MessageType.TOPICS);
 
-  /** The stream bytes per write. This bounds how long a ping waits behind them. */
-  private static final int STREAM_BYTES = 64 * 1024;
+  /** These overtake batches. Have and Gone don't: the peer would ask for what is on its way. */
+  private static final Set<MessageType> URGENT =
+      EnumSet.of(MessageType.WANT, MessageType.STOP, MessageType.TOPICS);
+
+  /** The bulk bytes of one write on a fast link. An urgent frame may wait behind them. */
+  private static final int WRITE_BYTES = 64 * 1024;
 
   private final ConnectionTable table;
   private final ServerPort port;
@@ -101,10 +110,14 @@ final class MessageSender {
     if (refusal != null) {
       return refusal;
     }
-    Outcome outcome = queued(connection, connection.queue().offer(frame));
+    Lane lane = URGENT.contains(message.type()) ? Lane.URGENT : Lane.GOSSIP;
+    Outcome outcome = queued(connection, connection.queue().offer(lane, frame));
     if (outcome == Outcome.WRITTEN) {
       connection.questions().written(message.type());
       connection.protocol().written(message, now);
+      if (message instanceof TopicFilter filter) {
+        connection.ownTopics(filter);
+      }
     }
     return outcome;
   }
@@ -115,13 +128,21 @@ final class MessageSender {
   private static boolean isUnderstood(ServerConnection connection, WireMessage message) {
     MessageType type = message.type();
     return SENDABLE.contains(type)
-        && (!type.isExtension() || connection.facts().traits().hasExtensions())
+        && type.isIn(connection.facts().traits().extensions())
         && (type != MessageType.PEER_RESPONSE || connection.questions().owesPeers());
   }
 
-  /** Queues a request or a reply in the data lane. */
+  /** Queues a request or a reply. A small one overtakes bulk data. */
   Outcome data(ServerConnection connection, byte[] frame) {
-    return queued(connection, connection.queue().offer(frame));
+    Lane lane = frame.length <= SendQueue.SMALL_BYTES ? Lane.URGENT : Lane.EXCHANGE;
+    return queued(connection, connection.queue().offer(lane, frame));
+  }
+
+  /** Queues a frame behind all requests. */
+  Outcome behindRequests(ServerConnection connection, byte[] frame) {
+    return connection.queue().hasExchanges()
+        ? queued(connection, connection.queue().offer(Lane.EXCHANGE, frame))
+        : data(connection, frame);
   }
 
   /** Marks the connection for the flush at the end of this event-loop task. */
@@ -171,52 +192,113 @@ final class MessageSender {
   void written(ServerConnection connection) {
     if (!connection.is(ConnectionState.CLOSED)) {
       connection.queue().written();
-      long left = connection.queue().batchesToTell();
-      if (left > 0) {
-        port.written(connection, left);
-      }
-      connection.deadlines().clear(TimeoutKind.STALL);
+      report(connection, false);
       touched.add(connection);
+    }
+  }
+
+  /** Tells gossip what was measured of the connection, if that is news. */
+  void report(ServerConnection connection, boolean isReceiving) {
+    if (!connection.is(ConnectionState.LIVE)) {
+      return;
+    }
+    CongestionWindow window = connection.window();
+    long written = connection.queue().batchesWritten();
+    LinkStatus status = new LinkStatus(
+        written,
+        window.delivered(written),
+        window.rttNanos(),
+        hasPongs(connection) ? window.bytesPerSecond() : LinkStatus.UNKNOWN.bytesPerSecond(),
+        isReceiving);
+    if (status.isNewsAfter(connection.reported())) {
+      connection.reported(status);
+      port.measured(connection, status);
     }
   }
 
   private void start(ServerConnection connection, long now) {
     SendQueue queue = connection.queue();
-    UnreadBytesTracker unread = connection.unread();
-    boolean closing = connection.is(ConnectionState.CLOSING);
-    boolean more = connection.streams().isWaiting();
-    boolean room = closing || !hasPongs(connection) || unread.hasRoom(queue.sent(), now);
-    if (!connection.is(ConnectionState.CLOSED) && queue.isReady(room, more, closing)) {
-      connection.activity().writeStarted(now);
-      connection.deadlines().set(TimeoutKind.STALL, now + stallNanos);
-      List<byte[]> streams = room
-          ? connection.streams().take(STREAM_BYTES).stream().map(Frame::encode).toList()
-          : List.of();
-      List<byte[]> frames = queue.take(room, streams);
-      NoncePing mark = hasPongs(connection) ? unread.mark(queue.sent(), now) : null;
-      if (mark != null) {
-        frames.add(Frame.encode(mark));
-      }
-      connection.socket().write(frames);
-    } else if (!room && !connection.deadlines().isSet(TimeoutKind.UNREAD)) {
-      connection.deadlines().set(TimeoutKind.UNREAD, now + UnreadBytesTracker.PONG_TIMEOUT_NANOS);
+    List<byte[]> frames = new ArrayList<>();
+    boolean moves = false;
+    if (connection.is(ConnectionState.CLOSING)) {
+      queue.takeAll(frames);
+    } else if (!connection.is(ConnectionState.CLOSED) && !queue.isWriting()) {
+      moves = !isBlocked(connection);
+      take(connection, frames, now);
+    } else {
+      return;
     }
+    if (!frames.isEmpty()) {
+      if (moves) {
+        connection.activity().progressed(now);
+      }
+      queue.writing(frames);
+      connection.socket().write(frames);
+    }
+    if (!isWaiting(connection)) {
+      connection.deadlines().clear(TimeoutKind.STALL);
+    } else if (!connection.deadlines().isSet(TimeoutKind.STALL)) {
+      connection.deadlines().set(TimeoutKind.STALL, now + stallNanos);
+    }
+    if (isBlocked(connection)) {
+      connection.deadlines().set(TimeoutKind.MARKER, connection.window().repeatAt());
+    }
+  }
+
+  /** The frames of one write: the urgent ones, a chunk of bulk data, and perhaps a marker. */
+  private static void take(ServerConnection connection, List<byte[]> frames, long now) {
+    SendQueue queue = connection.queue();
+    CongestionWindow window = connection.window();
+    queue.takeUrgent(frames);
+    connection.streams().takeControl().forEach(message -> frames.add(Frame.encode(message)));
+    if (!hasPongs(connection)) {
+      queue.takeBulk(frames, WRITE_BYTES, false, max -> null);
+      return;
+    }
+    NoncePing marker = null;
+    if (window.hasRoom()) {
+      int bytes = queue.takeBulk(
+          frames,
+          Math.min(WRITE_BYTES, window.chunk()),
+          MessageType.FRAGMENT.isIn(connection.facts().traits().extensions())
+              && window.chunk() < WRITE_BYTES,
+          max -> {
+            StreamData data = connection.streams().takeData(max);
+            return data == null ? null : Frame.encode(data);
+          });
+      marker = bytes == 0 ? null : window.sent(bytes, queue.batchesTaken(), now);
+    } else if (isBlocked(connection)) {
+      marker = window.repeat(queue.batchesTaken(), now);
+    }
+    if (marker != null) {
+      frames.add(Frame.encode(marker));
+    }
+  }
+
+  /** Whether the connection waits for the kernel, or for the peer to read. */
+  static boolean isWaiting(ServerConnection connection) {
+    return connection.queue().isWriting() || isBlocked(connection);
+  }
+
+  /** Whether bulk data waits for room in the congestion window. */
+  private static boolean isBlocked(ServerConnection connection) {
+    return hasPongs(connection)
+        && !connection.window().hasRoom()
+        && (connection.queue().hasBulk() || connection.streams().hasData());
   }
 
   private static boolean hasPongs(ServerConnection connection) {
     return connection.is(ConnectionState.LIVE) && connection.facts().traits().hasExtensions();
   }
 
-  /** Handles a pong. That of a marker ping may open the window for more data. */
+  /** Handles a pong. That of a marker may open the window for more data. */
   boolean answered(ServerConnection connection, NoncePong pong, long now) {
-    boolean meant = connection.unread().answered(pong.nonce(), now);
-    if (meant) {
-      NoncePing next = connection.unread().mark(connection.queue().sent(), now);
-      if (next != null) {
-        control(connection, next);
-      }
+    boolean isMarker = connection.window().answered(pong.nonce(), now);
+    if (isMarker) {
+      connection.activity().progressed(now);
+      report(connection, false);
       touched.add(connection);
     }
-    return meant;
+    return isMarker;
   }
 }

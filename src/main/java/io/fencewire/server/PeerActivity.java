@@ -1,5 +1,8 @@
 package io.fencewire.server;
 
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Measures how long a peer has been silent, a write stalled and a probe unanswered. It counts only
  * time in which we could have noticed: the clocks stop during pauses of this process, and those of
@@ -9,12 +12,15 @@ final class PeerActivity {
   /** A look longer ago than this was not a turn ago, and counts no more. */
   private static final long LOOK_NANOS = 250_000_000L;
 
+  private static final long RECEIVING_NANOS = 200_000_000L;
+
   private final LocalPauseDetector pauses;
   private boolean reading = true;
   private long heardAt;
   private long pausedAt;
   private long writeSince;
   private long probedAt;
+  private @Nullable Long receivingAt;
   private final long[] blamedAt = new long[TimeoutKind.values().length];
   private int blamedFor;
   private long pingNonce;
@@ -58,13 +64,13 @@ final class PeerActivity {
     return reading ? pauses.awake(now) - heardAt : pausedAt - heardAt;
   }
 
-  /** A write was handed to the socket. */
-  void writeStarted(long now) {
+  /** The kernel or the peer has taken more, or nothing was waiting for them. */
+  void progressed(long now) {
     writeSince = pauses.awake(now);
     pardon(TimeoutKind.STALL);
   }
 
-  /** How long the write in flight has made no progress. */
+  /** How long sending has made no progress. */
   long stalledNanos(long now) {
     return pauses.awake(now) - writeSince;
   }
@@ -75,12 +81,27 @@ final class PeerActivity {
     pingedAt = now;
   }
 
-  /** The peer has answered a ping. */
-  void ponged(long nonce, long now) {
-    if (nonce == pingNonce && pingedAt != 0) {
-      fastest = Math.min(fastest, now - pingedAt);
-      pingedAt = 0;
+  /** The peer has answered a ping. Returns the RTT, if it was the last one. */
+  OptionalLong ponged(long nonce, long now) {
+    if (nonce != pingNonce || pingedAt == 0) {
+      return OptionalLong.empty();
     }
+    long nanos = now - pingedAt;
+    fastest = Math.min(fastest, nanos);
+    pingedAt = 0;
+    return OptionalLong.of(nanos);
+  }
+
+  /** Whether gossip may be told again that a frame is arriving. */
+  boolean mayReportReceiving(long now) {
+    boolean isDue = receivingAt == null || now - receivingAt >= RECEIVING_NANOS;
+    receivingAt = isDue ? Long.valueOf(now) : receivingAt;
+    return isDue;
+  }
+
+  /** How long ago there last was traffic in both directions. */
+  long idleNanos(long now) {
+    return Math.max(silentNanos(now), stalledNanos(now));
   }
 
   /** How long its fastest pong took; the highest number there is if none has come. */

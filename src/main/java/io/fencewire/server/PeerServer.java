@@ -102,7 +102,7 @@ final class PeerServer {
         pauses,
         jvm);
     this.dials = new DialRules(table, siblings, admission, protocol);
-    this.sender = new MessageSender(table, port, counters, times.stall().toNanos());
+    this.sender = new MessageSender(table, port, counters, times.stallNanos());
     this.exchanges = new ExchangeRouter(table, sender, port, counters);
     this.closer = new ConnectionCloser(
         table,
@@ -177,6 +177,7 @@ final class PeerServer {
         receiver.drain(connection, now);
       }
       for (ServerConnection connection : promoted) {
+        sender.report(connection, false);
         receiver.drain(connection, now); // what came before it was LIVE
       }
       freed = closer.takeFreed();
@@ -235,6 +236,7 @@ final class PeerServer {
     protocol.dialled(address, now);
     ServerConnection connection = open(port.dial(address), Direction.OUTBOUND, address);
     connection.expect(expected);
+    connection.dialled(now);
     connection.deadlines().set(TimeoutKind.DIAL, now + timeout);
     return connection;
   }
@@ -286,6 +288,11 @@ final class PeerServer {
     });
   }
 
+  /** A part of a long write has left for the kernel. */
+  void progressed(ServerConnection connection, long now) {
+    connection.activity().progressed(now);
+  }
+
   /** The socket has ended, or could not be opened. */
   void socketClosed(ServerConnection connection, CloseReason reason, String why, long now) {
     var ending = new ServerPort.Ending(reason, CloseOrigin.SOCKET, why);
@@ -315,6 +322,14 @@ final class PeerServer {
   /** Writes the ping that suits the peer, if the permit still holds. */
   Outcome ping(MessageSender.Permit permit, long nonce, long now) {
     return turn(now, () -> sender.ping(permit, nonce, now));
+  }
+
+  /** The time since there was traffic in both directions; the maximum if the permit is void. */
+  long idleNanos(MessageSender.Permit permit, long now) {
+    ServerConnection connection = table.at(permit.token());
+    return connection == null || table.admit(permit, now) != Outcome.WRITTEN
+        ? Long.MAX_VALUE
+        : Math.max(0, connection.activity().idleNanos(now));
   }
 
   /** Closes one generation, if the permit still holds. */

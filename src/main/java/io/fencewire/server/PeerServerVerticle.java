@@ -280,6 +280,11 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   }
 
   @Override
+  public void progressed(ServerConnection connection) {
+    server().progressed(connection, now());
+  }
+
+  @Override
   public void closed(ServerConnection connection, CloseReason reason, String why) {
     server().socketClosed(connection, reason, why, now());
   }

@@ -34,6 +34,9 @@ final class PeerSocket implements SocketPort {
   /** How much input is read after a write error. */
   private static final long DRAIN_BYTES = 8 * 1024 * 1024;
 
+  /** A block or a transaction is written in slices, which show that a slow link moves. */
+  private static final int SLICE_BYTES = 128 * 1024;
+
   private final SocketEvents events;
   private final TimerSet<PeerSocket> timers;
   private final Context context;
@@ -123,7 +126,12 @@ final class PeerSocket implements SocketPort {
   public void write(List<byte[]> frames) {
     NetSocket open = Objects.requireNonNull(socket, "nothing is written before the socket is open");
     ByteBuf joined = Unpooled.wrappedBuffer(frames.size(), frames.toArray(byte[][]::new));
-    open.write(VertxInternals.buffer(joined)).onComplete(done -> {
+    while (joined.readableBytes() > 2 * SLICE_BYTES) {
+      open.write(VertxInternals.buffer(joined.readRetainedSlice(SLICE_BYTES)))
+          // If it fails, so does the last slice.
+          .onSuccess(left -> context.runOnContext(later -> events.progressed(owner())));
+    }
+    open.write(VertxInternals.buffer(joined.slice())).onComplete(done -> {
       if (done.succeeded()) {
         context.runOnContext(later -> events.written(owner()));
       } else {

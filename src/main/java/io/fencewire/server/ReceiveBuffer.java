@@ -1,6 +1,8 @@
 package io.fencewire.server;
 
 import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.FrameFragment;
+import io.fencewire.protocol.wire.FrameLimits;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
@@ -13,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceiveBuffer {
   private final FrameDecoder decoder;
+  private final FrameDecoder fragments;
   private final ServerOptions.Queues limits;
   private final ArrayDeque<Arrived> held = new ArrayDeque<>();
   private int heldBytes;
   private long fed;
+  private boolean acceptsFragments;
 
-  ReceiveBuffer(FrameDecoder decoder, ServerOptions.Queues limits) {
-    this.decoder = decoder;
+  ReceiveBuffer(FrameLimits frameLimits, ServerOptions.Queues limits) {
+    this.decoder = new FrameDecoder(frameLimits);
+    this.fragments = new FrameDecoder(frameLimits);
     this.limits = limits;
   }
 
@@ -45,9 +50,44 @@ final class ReceiveBuffer {
   /** The next message from the socket, or null if it is not all there. */
   @Nullable
   Arrived decode() throws WireException {
-    int before = decoder.buffered();
-    WireMessage message = decoder.next();
-    return message == null ? null : new Arrived(message, before - decoder.buffered());
+    Arrived next = decode(decoder);
+    while (acceptsFragments && next != null && next.message instanceof FrameFragment fragment) {
+      Arrived whole = assemble(fragment);
+      if (whole != null) {
+        return whole;
+      }
+      next = decode(decoder);
+    }
+    return next;
+  }
+
+  private static @Nullable Arrived decode(FrameDecoder from) throws WireException {
+    int before = from.buffered();
+    WireMessage message = from.next();
+    return message == null ? null : new Arrived(message, before - from.buffered());
+  }
+
+  private @Nullable Arrived assemble(FrameFragment fragment) throws WireException {
+    fragments.feed(fragment.body().toArray());
+    Arrived whole = decode(fragments);
+    if (whole == null && fragment.body().size() < FrameFragment.BODY_MIN) {
+      throw new WireException("a fragment of " + fragment.body().size()
+          + " bytes does not end its frame; expected at least " + FrameFragment.BODY_MIN);
+    }
+    if (whole != null && (fragments.buffered() > 0 || whole.message instanceof FrameFragment)) {
+      throw new WireException("fragments must hold exactly one frame, which is no fragment");
+    }
+    return whole;
+  }
+
+  /** The peer's extension version has fragments. */
+  void acceptFragments() {
+    acceptsFragments = true;
+  }
+
+  /** Whether a part of a frame has arrived. */
+  boolean hasPartialFrame() {
+    return decoder.buffered() > 0 || fragments.buffered() > 0;
   }
 
   /** Keeps a message until this end is LIVE. */

@@ -1,49 +1,136 @@
 package io.fencewire.server;
 
 import io.fencewire.peer.Outcome;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.FrameFragment;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The frames that one connection has accepted and the kernel has not. It is bounded in bytes; when
- * it is full, the new frame is refused and its sender is told. Control frames have a small priority
- * lane, so a peer that is slow with gossip still gets its pongs. At most one write is in flight.
+ * it is full, the new frame is refused and its sender is told. Control and urgent frames overtake
+ * bulk data. The bulk lanes and the streams share the rest evenly. At most one write is in flight.
  */
 final class SendQueue {
-  /** Gossip is told how much has left whenever it is this much more: far less than it waits for. */
-  private static final int TOLD_BYTES = 32 * 1024;
+  /** A request or reply up to this size is urgent. */
+  static final int SMALL_BYTES = 2 * 1024;
+
+  /** Urgent frames may exceed the bound by this fraction of it, so bulk data can't lock them out. */
+  static final int URGENT_SHARE = 16;
+
+  /** Frames keep their order within a lane. */
+  enum Lane {
+    /** Small requests and replies, and gossip's requests. The congestion window does not apply. */
+    URGENT,
+    /** Long requests and replies. */
+    EXCHANGE,
+    /** Batches, what must not overtake them, and all that peers without extensions are sent. */
+    GOSSIP
+  }
 
   private final ServerOptions.Queues limits;
   private final ByteBudget total;
-  private final ArrayDeque<byte[]> control = new ArrayDeque<>();
-  private final ArrayDeque<byte[]> data = new ArrayDeque<>();
-  private int controlBytes;
-  private int dataBytes;
-  private int controlInFlight;
-  private int dataInFlight;
+  private final FrameLane control = new FrameLane();
+  private final FrameLane urgent = new FrameLane();
+  private final FrameLane exchange = new FrameLane();
+  private final FrameLane gossip = new FrameLane();
+  private byte @Nullable [] last;
   private boolean inFlight;
   private long sent;
   private long batches;
   private long batchesWritten;
-  private long batchesTold;
+
+  // The bytes by which the first of two competitors is ahead of the second.
+  private long gossipLead;
+  private long framesLead;
 
   SendQueue(ServerOptions.Queues limits, ByteBudget total) {
     this.limits = limits;
     this.total = total;
   }
 
-  /**
-   * Accepts a frame of the data lane, or says FULL. One that is longer than the bound goes alone.
-   */
-  Outcome offer(byte[] frame) {
-    boolean fits = dataBytes == 0 || dataBytes + frame.length <= limits.outboundBytes();
+  /** The frames of one lane. Their bytes count until they have left for the kernel. */
+  private static final class FrameLane {
+    private final ArrayDeque<byte[]> frames = new ArrayDeque<>();
+    private int bytes;
+    private int bytesInFlight;
+
+    /** How much of the first frame was sent in fragments. */
+    private int offset;
+
+    private void add(byte[] frame) {
+      frames.add(frame);
+      bytes += frame.length;
+    }
+
+    private boolean isEmpty() {
+      return frames.isEmpty();
+    }
+
+    /** The first frame, or its next fragment if it is much longer than {@code max}. */
+    private byte[] next(int max) {
+      byte[] frame = frames.element();
+      int rest = frame.length - offset;
+      boolean isWhole = offset == 0 && rest - FrameFragment.BODY_MIN <= max;
+      int size = isWhole ? rest : Math.min(rest, Math.min(max, FrameFragment.BODY_MAX));
+      byte[] piece = isWhole
+          ? frame
+          : Frame.encode(new FrameFragment(Bytes.wrap(frame).slice(offset, offset + size)));
+      bytesInFlight += size;
+      offset = size == rest ? 0 : offset + size;
+      if (offset == 0) {
+        frames.remove();
+      }
+      return piece;
+    }
+
+    private void takeAll(List<byte[]> into) {
+      while (!isEmpty()) {
+        into.add(next(Integer.MAX_VALUE));
+      }
+    }
+
+    private boolean withdraw(byte[] frame) {
+      boolean isThere =
+          (offset == 0 || frames.peek() != frame) && frames.removeIf(waiting -> waiting == frame);
+      bytes -= isThere ? frame.length : 0;
+      return isThere;
+    }
+
+    /** Returns the bytes that have left. */
+    private int written() {
+      int left = bytesInFlight;
+      bytes -= left;
+      bytesInFlight = 0;
+      return left;
+    }
+
+    private void clear() {
+      frames.clear();
+      bytes = 0;
+      bytesInFlight = 0;
+      offset = 0;
+    }
+  }
+
+  /** Accepts a frame, or says FULL. One that is longer than the bound goes alone. */
+  Outcome offer(Lane lane, byte[] frame) {
+    int limit = limits.outboundBytes();
+    boolean fits = dataBytes() == 0
+        || dataBytes() + frame.length <= limit
+        || (lane == Lane.URGENT && urgent.bytes + frame.length <= limit / URGENT_SHARE);
     if (!fits || !total.take(frame.length)) {
       return Outcome.FULL;
     }
-    data.add(frame);
-    dataBytes += frame.length;
+    (lane == Lane.URGENT ? urgent : lane == Lane.EXCHANGE ? exchange : gossip).add(frame);
     return Outcome.WRITTEN;
+  }
+
+  private int dataBytes() {
+    return urgent.bytes + exchange.bytes + gossip.bytes;
   }
 
   /** The last frame was one of which gossip wants to know when it has left. */
@@ -55,7 +142,6 @@ final class SendQueue {
   void countAnew() {
     batches = 0;
     batchesWritten = 0;
-    batchesTold = 0;
   }
 
   /** Bytes of batches that were accepted, in all. */
@@ -63,110 +149,132 @@ final class SendQueue {
     return batches;
   }
 
-  /** Bytes of batches that have left for the kernel; whatever still waits may be batches. */
+  /** Bytes of batches that were handed to the socket; whatever waits in their lane may be one. */
+  long batchesTaken() {
+    return Math.max(batchesWritten, batches - gossip.bytes + gossip.bytesInFlight);
+  }
+
+  /** Those that have left for the kernel. */
   long batchesWritten() {
     return batchesWritten;
   }
 
-  /** The same, if gossip has not been told of enough of them; else 0. */
-  long batchesToTell() {
-    if (batchesWritten - batchesTold < TOLD_BYTES) {
-      return 0;
-    }
-    batchesTold = batchesWritten;
-    return batchesTold;
-  }
-
   /** Accepts a frame of the control lane, or says FULL. */
   Outcome offerControl(byte[] frame) {
-    if (controlBytes + frame.length > limits.controlBytes()) {
+    if (control.bytes + frame.length > limits.controlBytes()) {
       return Outcome.FULL;
     }
     control.add(frame);
-    controlBytes += frame.length;
     return Outcome.WRITTEN;
   }
 
-  /**
-   * Accepts a ping, which may name thousands of blocks: one that the control lane could never hold
-   * goes the way of data. Where there is no room for it there the peer hears from us all the same.
-   */
+  /** Accepts a ping. One that names thousands of blocks is too long for the control lane. */
   Outcome offerPing(byte[] frame) {
-    return frame.length > limits.controlBytes() ? offer(frame) : offerControl(frame);
+    return frame.length > limits.controlBytes() ? offer(Lane.GOSSIP, frame) : offerControl(frame);
   }
 
   /** Accepts the last frame of all: it goes behind everything, whatever the bounds say. */
   void offerLast(byte[] frame) {
-    data.add(frame);
-    dataBytes += frame.length;
-    total.force(frame.length);
+    last = frame;
   }
 
-  /**
-   * Whether a write may be started: there is something to write, and none is in flight.
-   *
-   * @param room whether the peer reads what it is sent; else it gets control frames alone
-   * @param more whether streams have something
-   * @param last whether it is the last one, which does not wait for the one in flight
-   */
-  boolean isReady(boolean room, boolean more, boolean last) {
-    return (last || !inFlight) && (!control.isEmpty() || (room && (more || !data.isEmpty())));
-  }
-
-  /** Takes a frame back that has not left; false if it has. */
+  /** Takes a request back that has not begun to leave; false if it has. */
   boolean withdraw(byte[] frame) {
-    boolean there = data.removeIf(waiting -> waiting == frame);
-    if (there) {
-      dataBytes -= frame.length;
-      total.give(frame.length);
-    }
-    return there;
+    boolean isThere = urgent.withdraw(frame) || exchange.withdraw(frame);
+    total.give(isThere ? frame.length : 0);
+    return isThere;
+  }
+
+  /** Whether a long request or reply waits. */
+  boolean hasExchanges() {
+    return !exchange.isEmpty();
+  }
+
+  boolean hasBulk() {
+    return !exchange.isEmpty() || !gossip.isEmpty();
+  }
+
+  /** Whether a write is in flight. */
+  boolean isWriting() {
+    return inFlight;
+  }
+
+  /** Takes the control and the urgent frames. */
+  void takeUrgent(List<byte[]> into) {
+    control.takeAll(into);
+    urgent.takeAll(into);
   }
 
   /**
-   * Everything that waits, control first, to be handed over as one write.
+   * Takes about {@code chunk} bytes of bulk data, and returns their number.
    *
-   * @param room whether data may go, too
-   * @param streams what streams have in turn: it goes last
+   * @param mayFragment whether the peer takes fragments
+   * @param streams gives the next frame of a stream, with at most so many bytes; or null
    */
-  List<byte[]> take(boolean room, List<byte[]> streams) {
-    List<byte[]> frames = new ArrayList<>(control.size() + data.size() + streams.size());
-    frames.addAll(control);
-    control.clear();
-    sent += controlBytes - controlInFlight;
-    controlInFlight = controlBytes;
-    if (room) {
-      frames.addAll(data);
-      frames.addAll(streams);
-      streams.forEach(frame -> sent += frame.length);
-      data.clear();
-      sent += dataBytes - dataInFlight;
-      dataInFlight = dataBytes;
+  int takeBulk(
+      List<byte[]> into, int chunk, boolean mayFragment, IntFunction<byte @Nullable []> streams) {
+    int taken = 0;
+    while (taken < chunk) {
+      boolean hasFrames = hasBulk();
+      byte[] piece = hasFrames && framesLead <= 0 ? null : streams.apply(chunk);
+      if (piece != null) {
+        framesLead = hasFrames ? framesLead - piece.length : 0;
+      } else if (hasFrames) {
+        piece = nextBulk(mayFragment ? chunk : Integer.MAX_VALUE);
+        framesLead = Math.min(framesLead, 0) + piece.length;
+      } else {
+        break;
+      }
+      into.add(piece);
+      taken += piece.length;
+    }
+    return taken;
+  }
+
+  /** A frame in fragments is finished first. */
+  private byte[] nextBulk(int max) {
+    boolean isGossip = gossip.offset > 0
+        || exchange.isEmpty()
+        || (exchange.offset == 0 && !gossip.isEmpty() && gossipLead <= 0);
+    boolean competes = !(isGossip ? exchange : gossip).isEmpty();
+    byte[] piece = (isGossip ? gossip : exchange).next(max);
+    gossipLead += !competes ? 0 : isGossip ? piece.length : -piece.length;
+    return piece;
+  }
+
+  /** Takes everything, for the last write. */
+  void takeAll(List<byte[]> into) {
+    takeUrgent(into);
+    while (hasBulk()) {
+      into.add(nextBulk(Integer.MAX_VALUE));
+    }
+    if (last != null) {
+      into.add(last);
+      last = null;
+    }
+  }
+
+  /** These frames are handed to the socket. */
+  void writing(List<byte[]> frames) {
+    for (byte[] frame : frames) {
+      sent += frame.length;
     }
     inFlight = true;
-    return frames;
   }
 
   /** The write in flight has left for the kernel. */
   void written() {
-    controlBytes -= controlInFlight;
-    dataBytes -= dataInFlight;
-    batchesWritten = Math.max(batchesWritten, batches - dataBytes);
-    total.give(dataInFlight);
-    controlInFlight = 0;
-    dataInFlight = 0;
+    control.written();
+    total.give(urgent.written() + exchange.written() + gossip.written());
+    batchesWritten = Math.max(batchesWritten, batches - gossip.bytes);
     inFlight = false;
   }
 
   /** Drops everything. */
   void discard() {
-    control.clear();
-    data.clear();
-    total.give(dataBytes);
-    controlBytes = 0;
-    dataBytes = 0;
-    controlInFlight = 0;
-    dataInFlight = 0;
+    total.give(dataBytes());
+    List.of(control, urgent, exchange, gossip).forEach(FrameLane::clear);
+    last = null;
   }
 
   /** How many bytes were handed over, in all. */
@@ -176,6 +284,6 @@ final class SendQueue {
 
   /** Bytes accepted and not yet with the kernel. */
   int bytes() {
-    return controlBytes + dataBytes;
+    return control.bytes + dataBytes();
   }
 }

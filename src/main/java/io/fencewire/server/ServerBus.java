@@ -5,6 +5,7 @@ import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
@@ -164,7 +165,8 @@ final class ServerBus implements ServerPort {
         Objects.requireNonNull(connection.leases().holder(role), "no role instance to prepare");
     bus.ask(
             holder,
-            new RoleMessage.Prepare(connection.facts(), lease, reading()),
+            new RoleMessage.Prepare(
+                connection.facts(), lease, reading(), connection.peerTopics() != null),
             options.times().prepare().toMillis(),
             RoleAnswer.Prepared.class)
         .onComplete(answer -> {
@@ -216,7 +218,9 @@ final class ServerBus implements ServerPort {
             connection.credit().received(),
             connection.queue().batches(),
             connection.queue().batchesWritten()),
-        connection.protocol().landmarks());
+        connection.protocol().landmarks(),
+        connection.peerTopics(),
+        connection.ownTopics());
   }
 
   private Snapshot snapshot(List<Holding> holdings) {
@@ -363,10 +367,11 @@ final class ServerBus implements ServerPort {
   }
 
   @Override
-  public void written(ServerConnection connection, long bytes) {
+  public void measured(ServerConnection connection, LinkStatus status) {
     Parcel parcel = parcel(connection);
     if (parcel != null) {
-      parcel.written.put(connection.token(), bytes);
+      parcel.written.put(connection.token(), status.written());
+      parcel.links.put(connection.token(), status);
     }
   }
 
@@ -400,13 +405,14 @@ final class ServerBus implements ServerPort {
     all.forEach((hearer, parcel) -> bus.tell(
         hearer,
         new RoleMessage.Arrivals(
-            self, parcel.messages, parcel.written, parcel.refused, reading())));
+            self, parcel.messages, parcel.written, parcel.refused, reading(), parcel.links)));
   }
 
   /** What one instance of gossip gets for one turn. */
   private static final class Parcel {
     private final List<RoleMessage.Received> messages = new ArrayList<>();
     private final Map<ConnectionToken, Long> written = new HashMap<>();
+    private final Map<ConnectionToken, LinkStatus> links = new LinkedHashMap<>();
     private final List<RoleMessage.Refused> refused = new ArrayList<>();
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
@@ -10,7 +11,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.handshake.Handshake;
 import io.fencewire.protocol.handshake.ProtocolSession;
-import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.exchange.ConnectionStreams;
 import io.fencewire.server.flight.FlightEvent;
@@ -30,13 +32,14 @@ final class ServerConnection {
   private final SocketPort socket;
   private final ServerPort observer;
   private final Direction direction;
+  private final boolean isEdge;
   private final ListenAddress remote;
   private final PeerEvictionPolicy.Origin origin;
   private final ConnectionDeadlines deadlines;
   private final SendQueue queue;
   private final ReceiveCredit credit;
   private final ReceiveRateLimiter rate;
-  private final UnreadBytesTracker unread = new UnreadBytesTracker();
+  private final CongestionWindow window = new CongestionWindow();
   private final PeerActivity activity;
   private final ReceiveBuffer received;
   private final PendingQueries questions = new PendingQueries();
@@ -55,6 +58,10 @@ final class ServerConnection {
   private @Nullable ServerConnection contender;
   private @Nullable ServerConnection incumbent;
   private @Nullable ProtocolSession protocol;
+  private LinkStatus reported = LinkStatus.UNKNOWN;
+  private @Nullable Long dialledAt;
+  private @Nullable TopicFilter peerTopics;
+  private @Nullable TopicFilter ownTopics;
   private long openedAt;
   private long exchangedAt;
   private long lingerNanos;
@@ -75,6 +82,7 @@ final class ServerConnection {
     this.socket = socket;
     this.observer = observer;
     this.direction = direction;
+    this.isEdge = options.profile().isEdge();
     this.remote = remote;
     this.origin = PeerEvictionPolicy.Origin.of(remote);
     this.streams = new ConnectionStreams(direction == Direction.OUTBOUND);
@@ -83,8 +91,7 @@ final class ServerConnection {
     this.credit = new ReceiveCredit(options.queues());
     this.rate = new ReceiveRateLimiter(published);
     this.activity = new PeerActivity(pauses);
-    this.received = new ReceiveBuffer(
-        new FrameDecoder(options.profile().protocol().limits()), options.queues());
+    this.received = new ReceiveBuffer(options.profile().protocol().limits(), options.queues());
   }
 
   ConnectionState state() {
@@ -170,9 +177,38 @@ final class ServerConnection {
     return queue;
   }
 
-  /** What the peer was sent and has not read. */
-  UnreadBytesTracker unread() {
-    return unread;
+  /** The bound on what the peer was sent and has not read. */
+  CongestionWindow window() {
+    return window;
+  }
+
+  /** The topics that the peer wants; null unless it is an edge node. */
+  @Nullable
+  TopicFilter peerTopics() {
+    return peerTopics;
+  }
+
+  void peerTopics(TopicFilter filter) {
+    peerTopics = filter;
+  }
+
+  /** The topics that the peer takes us to want; null for all. */
+  @Nullable
+  TopicFilter ownTopics() {
+    return ownTopics;
+  }
+
+  void ownTopics(TopicFilter filter) {
+    ownTopics = filter;
+  }
+
+  /** What gossip was last told of it. */
+  LinkStatus reported() {
+    return reported;
+  }
+
+  void reported(LinkStatus status) {
+    reported = status;
   }
 
   ReceiveCredit credit() {
@@ -334,6 +370,15 @@ final class ServerConnection {
     openedAt = now;
   }
 
+  void dialled(long now) {
+    dialledAt = now;
+  }
+
+  /** How long its dial took, which is a round trip; 0 if it is inbound. */
+  long dialNanos() {
+    return dialledAt == null ? 0 : openedAt - dialledAt;
+  }
+
   /**
    * Assigns its token once the peer is authenticated and admitted. Returns the handshake's
    * duration.
@@ -342,6 +387,12 @@ final class ServerConnection {
     facts = told;
     protocol = spoken;
     tokenAt = now;
+    window.measured(provenAt - openedAt);
+    if (MessageType.FRAGMENT.isIn(told.traits().extensions())) {
+      received.acceptFragments();
+      peerTopics = handshake().isEdge() ? TopicFilter.NONE : null;
+      ownTopics = isEdge ? TopicFilter.NONE : null;
+    }
     return now - openedAt;
   }
 

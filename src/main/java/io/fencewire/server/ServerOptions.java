@@ -9,7 +9,11 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.flight.FlightOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +62,7 @@ public record ServerOptions(
         NodeType.CLIENT,
         30,
         new Entry(new AdmissionLimits(128, 10, Duration.ofSeconds(10)), AccessRules.ANYONE, null),
-        Times.of(Time::usual),
+        Times.of(Time::usual, time -> false),
         new Queues(256 * 1024, 64 * 1024 * 1024, 4 * 1024, 64, 256 * 1024),
         Transport.PLAIN,
         new Run(1, FlightOptions.DEFAULT, Purpose.PEERS));
@@ -99,7 +103,9 @@ public record ServerOptions(
 
   /** These options with another duration for one thing. */
   public ServerOptions withTime(Time time, Duration duration) {
-    return withTimes(Times.of(each -> each == time ? duration : each.in.apply(times)));
+    return withTimes(Times.of(
+        each -> each == time ? duration : each.in.apply(times),
+        each -> each == time || times.configured.contains(each)));
   }
 
   /** These options with other times. */
@@ -274,7 +280,8 @@ public record ServerOptions(
     HANDSHAKE(
         Times::handshake,
         Duration.ofSeconds(3),
-        "handshake timeout, from an open socket to an authenticated peer"),
+        "handshake timeout, from an open socket to an authenticated peer; unless set, it grows with"
+            + " the RTT, up to 15s"),
     PREPARE(
         Times::prepare,
         Duration.ofSeconds(2),
@@ -282,7 +289,8 @@ public record ServerOptions(
     PROBE(
         Times::probe,
         Duration.ofSeconds(2),
-        "probe timeout of an existing connection when its peer dials again"),
+        "probe timeout of an existing connection when its peer dials again; unless set, it grows with"
+            + " the RTT, up to 15s"),
     SILENCE(
         Times::silence,
         Duration.ofSeconds(60),
@@ -290,7 +298,8 @@ public record ServerOptions(
     STALL(
         Times::stall,
         Duration.ofSeconds(10),
-        "a connection whose write stalls for this long is closed"),
+        "a connection that can send nothing for this long is closed; unless set, server.silence"
+            + " applies if that is longer"),
     FLUSH(
         Times::flush,
         Duration.ofMillis(500),
@@ -323,7 +332,11 @@ public record ServerOptions(
     }
   }
 
-  /** A duration for each {@link Time}. */
+  /**
+   * A duration for each {@link Time}.
+   *
+   * @param configured those that the user has set. They are exact; the others follow the link
+   */
   public record Times(
       Duration dial,
       Duration handshake,
@@ -332,9 +345,28 @@ public record ServerOptions(
       Duration silence,
       Duration stall,
       Duration flush,
-      Duration snapshot) {
+      Duration snapshot,
+      Set<Time> configured) {
+    /** The upper bound of a default timeout with its allowance for the link. */
+    static final long EXTENDED_MAX_NANOS = 15_000_000_000L;
+
+    /** A timeout, with an allowance for a slow link unless it is configured. */
+    long nanos(Time time, long allowanceNanos) {
+      long nanos = time.in.apply(this).toNanos();
+      return configured.contains(time)
+          ? nanos
+          : Math.max(nanos, Math.min(EXTENDED_MAX_NANOS, nanos + allowanceNanos));
+    }
+
+    /** The stall timeout. Unless it is configured, sending may pause for as long as receiving. */
+    long stallNanos() {
+      return configured.contains(Time.STALL)
+          ? stall.toNanos()
+          : Math.max(stall.toNanos(), silence.toNanos());
+    }
+
     /** The durations that this function gives. */
-    public static Times of(Function<Time, Duration> each) {
+    public static Times of(Function<Time, Duration> each, Predicate<Time> isConfigured) {
       return new Times(
           each.apply(Time.DIAL),
           each.apply(Time.HANDSHAKE),
@@ -343,7 +375,8 @@ public record ServerOptions(
           each.apply(Time.SILENCE),
           each.apply(Time.STALL),
           each.apply(Time.FLUSH),
-          each.apply(Time.SNAPSHOT));
+          each.apply(Time.SNAPSHOT),
+          Stream.of(Time.values()).filter(isConfigured).collect(Collectors.toUnmodifiableSet()));
     }
   }
 

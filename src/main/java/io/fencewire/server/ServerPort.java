@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
@@ -69,8 +70,8 @@ interface ServerPort {
    */
   void received(Role role, ServerConnection connection, WireMessage message);
 
-  /** Tells gossip how many bytes of batches have left for a peer, in all. */
-  default void written(ServerConnection connection, long bytes) {}
+  /** Tells gossip how far its batches have come, and how fast the connection is. */
+  default void measured(ServerConnection connection, LinkStatus status) {}
 
   /**
    * Hands a request that an application alone can answer to one, if there is one; {@link

@@ -17,6 +17,9 @@ interface SocketEvents {
   /** The write in flight has left for the kernel. */
   void written(ServerConnection connection);
 
+  /** A part of a long write has. */
+  default void progressed(ServerConnection connection) {}
+
   /** The socket has ended, or could not be opened. */
   void closed(ServerConnection connection, CloseReason reason, String why);
 

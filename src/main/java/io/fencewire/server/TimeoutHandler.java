@@ -2,6 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.server.ServerOptions.Time;
 
 /**
  * Handles a connection's timer. Our own timeouts (dial, handshake, prepare, flush) use the
@@ -49,7 +50,7 @@ record TimeoutHandler(
         connection.rate().pauseIsOver();
         receiver.drain(connection, now);
       }
-      case UNREAD -> sender.touch(connection);
+      case MARKER -> sender.touch(connection);
       case REQUEST -> exchanges.wake(connection, now);
       case IDLE -> idle(connection, now);
       case FLUSH -> closer.finish(connection);
@@ -74,15 +75,19 @@ record TimeoutHandler(
   }
 
   private void probed(ServerConnection connection, long now) {
-    long left = times.probe().toNanos() - connection.activity().probedNanos(now);
+    // The pong may wait behind data, so each arrival restarts the timeout.
+    PeerActivity activity = connection.activity();
+    long probed = activity.probedNanos(now);
+    long untilHeard = Math.max(0, probed - activity.silentNanos(now));
+    long left = times.nanos(Time.PROBE, untilHeard + 4 * connection.window().rttNanos()) - probed;
     if (isOver(connection, TimeoutKind.PROBE, left, now)) {
       duplicates.unanswered(connection, now);
     }
   }
 
   private void stalled(ServerConnection connection, long now) {
-    long left = times.stall().toNanos() - connection.activity().stalledNanos(now);
-    if (isOver(connection, TimeoutKind.STALL, left, now)) {
+    long left = times.stallNanos() - connection.activity().stalledNanos(now);
+    if (MessageSender.isWaiting(connection) && isOver(connection, TimeoutKind.STALL, left, now)) {
       closer.close(connection, CloseReason.STALLED, "", now);
     }
   }

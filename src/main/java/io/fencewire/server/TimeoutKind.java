@@ -12,7 +12,7 @@ enum TimeoutKind {
   PREPARE,
   /** The peer dialled again, and this connection should have answered the probe by now. */
   PROBE,
-  /** The write in flight should have left by now. */
+  /** The kernel or the peer should have taken more of what waits by now. */
   STALL,
   /** Something should have been received by now. */
   SILENCE,
@@ -20,8 +20,8 @@ enum TimeoutKind {
   READING,
   /** The read pause after an exceeded rate limit ends. */
   RATE,
-  /** The peer should have read more of what it was sent. */
-  UNREAD,
+  /** The congestion window is still full: its marker is repeated. */
+  MARKER,
   /** A request to the peer should have been answered by now. */
   REQUEST,
   /** An on-demand connection may be idle. */

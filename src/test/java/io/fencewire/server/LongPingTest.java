@@ -18,6 +18,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.SampleChain;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,8 @@ class LongPingTest {
     a.server().tellBlocks(MANY, a.now());
     network.advance(Duration.ofSeconds(10));
     a.socketOf(probed).stuck = true;
-    assertThat(probed.queue().offer(new byte[256 * 1024])).isEqualTo(Outcome.WRITTEN);
+    assertThat(probed.queue().offer(SendQueue.Lane.GOSSIP, new byte[256 * 1024]))
+        .isEqualTo(Outcome.WRITTEN);
     server(3, 2).dial(a);
     assertThat(probed.contender()).as("it is probed").isNotNull();
     int ping = Frame.encode(ALEO.ping(NodeType.CLIENT)).length;
@@ -79,9 +81,11 @@ class LongPingTest {
     assertThat(full).hasSizeGreaterThan(20 * queues.controlBytes());
     assertThat(queue.offerPing(full)).isEqualTo(Outcome.WRITTEN);
     assertThat(queue.offerPing(bare)).isEqualTo(Outcome.WRITTEN);
-    assertThat(queue.take(true, List.of())).containsExactly(bare, full);
+    List<byte[]> taken = new ArrayList<>();
+    queue.takeAll(taken);
+    assertThat(taken).containsExactly(bare, full);
     queue.offerPing(full);
-    assertThat(queue.offer(new byte[queues.outboundBytes() - full.length]))
+    assertThat(queue.offer(SendQueue.Lane.GOSSIP, new byte[queues.outboundBytes() - full.length]))
         .as("the first one is in flight")
         .isEqualTo(Outcome.FULL);
   }

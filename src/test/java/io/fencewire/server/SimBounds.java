@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What one server may hold for one connection, and for how long it may be only half there. */
 final class SimBounds {
-  /** The last word of a connection goes in whatever the bounds say. */
-  private static final int LAST_WORD_BYTES = 64;
-
   // The message that fills the credit may be the longest there is.
   private static final int GOSSIP_MAX = 4 + WireLimits.PRIVATE.max(MessageType.BATCH);
 
@@ -44,8 +41,9 @@ final class SimBounds {
   void check(PeerServer server) {
     for (ServerConnection connection : server.table().list()) {
       int bytes = connection.queue().bytes();
+      int urgentBytes = queues.outboundBytes() / SendQueue.URGENT_SHARE;
       long open = connection.credit().open();
-      if (bytes > queues.outboundBytes() + queues.controlBytes() + LAST_WORD_BYTES
+      if (bytes > queues.outboundBytes() + urgentBytes + queues.controlBytes()
           || open > queues.inboundBytes() + GOSSIP_MAX) {
         fail("S7", connection, "holds " + bytes + " bytes and " + open + " bytes for gossip");
       }

@@ -18,6 +18,9 @@ import io.fencewire.sim.SimEnd;
 import io.fencewire.sim.SimMessage;
 import io.fencewire.sim.SimNet;
 import io.fencewire.sim.World;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -62,6 +65,7 @@ final class SimRules implements Actor.Observer {
   private final Wishes wishes = new Wishes();
   private final Map<Long, ConnectionToken> pings = new HashMap<>();
   private final Map<ConnectionToken, Long> pingedAt = new HashMap<>();
+  private final Map<ServerConnection, ByteArrayOutputStream> fragments = new HashMap<>();
   private final Set<ConnectionToken> promoted = new HashSet<>();
   private final Set<ConnectionToken> ended = new HashSet<>();
   private @Nullable BusRecord command;
@@ -105,6 +109,11 @@ final class SimRules implements Actor.Observer {
   @Override
   public void hasHeard(SimMessage message) {
     command = null;
+    if (message.body() instanceof ServerCommand.SendPing ping
+        && message.answer() instanceof Answer answer
+        && answer.outcome() == Outcome.BUSY) {
+      pingedAt.put(ping.token(), world.now()); // other traffic has proven the link
+    }
     long age = world.now() - message.sentAt();
     if (age > ServerClient.DEADLINE_NANOS
         && message.body() instanceof BusRecord record
@@ -124,6 +133,7 @@ final class SimRules implements Actor.Observer {
     }
     switch (type) {
       case NONCE_PING -> pinged(connection, pings.get(AnsweredPings.nonce(frame)));
+      case FRAGMENT -> writtenFragment(connection, frame);
       case PING,
           PONG,
           NONCE_PONG,
@@ -141,6 +151,19 @@ final class SimRules implements Actor.Observer {
                   + ", and no command with its token asked for that");
         }
       }
+    }
+  }
+
+  /** A frame in fragments is checked when it is whole. */
+  private void writtenFragment(ServerConnection connection, byte[] frame) {
+    ByteArrayOutputStream parts =
+        fragments.computeIfAbsent(connection, none -> new ByteArrayOutputStream());
+    parts.write(frame, 6, frame.length - 6);
+    byte[] joined = parts.toByteArray();
+    if (joined.length
+        >= 4 + ByteBuffer.wrap(joined).order(ByteOrder.LITTLE_ENDIAN).getInt()) {
+      fragments.remove(connection);
+      written(connection, joined);
     }
   }
 
@@ -278,8 +301,13 @@ final class SimRules implements Actor.Observer {
     switch (connection.ending().reason()) {
       case SILENT -> checkBlame(connection, end.heard(), times.silence());
       case STALLED -> {
-        if (end.isWriting() || end.progress().ageNanos() > READ_NANOS) {
-          checkBlame(connection, end.progress(), end.isWriting() ? times.stall() : NEVER);
+        if (!connection.window().hasRoom()) {
+          if (pingsOn(connection).ageNanos(world.now()) < times.stallNanos()) {
+            world.fail("S1", actor + " closed " + connection + " as STALLED, and its peer read");
+          }
+        } else if (end.isWriting() || end.progress().ageNanos() > READ_NANOS) {
+          Duration stall = Duration.ofNanos(times.stallNanos());
+          checkBlame(connection, end.progress(), end.isWriting() ? stall : NEVER);
         }
       }
       case SUPERSEDED -> {

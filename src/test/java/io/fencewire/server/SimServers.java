@@ -8,6 +8,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
+import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.ServerOptions.Purpose;
 import io.fencewire.server.flight.FlightEvent;
@@ -56,6 +57,12 @@ public final class SimServers implements ReachVerticle.Guests {
     this.net = net;
     this.host = host;
     this.deployer = deployer;
+  }
+
+  /** The options of a simulated server. */
+  public static ServerOptions options(ListenAddress address, boolean isEdge) {
+    ServerOptions options = ServerOptions.at(address).withTransport(Transport.PLAIN);
+    return isEdge ? options.withProfile(options.profile().asEdge(), options.nodeType()) : options;
   }
 
   /** Starts a server. */

@@ -6,6 +6,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamCredit;
+import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
@@ -27,7 +28,7 @@ final class Wishes {
       }
     } else if (record instanceof ServerCommand.Say say) {
       say.messages()
-          .forEach(message -> all.add(wish(say.token(), Arrays.hashCode(Frame.encode(message)))));
+          .forEach(message -> all.add(wish(say.token(), hash(message, Frame.encode(message)))));
     } else if (record instanceof ServerCommand.Ask ask) {
       all.add(wish(ask.peer(), Long.hashCode(ask.call())));
     } else if (record instanceof ServerCommand.Open open) {
@@ -48,7 +49,12 @@ final class Wishes {
       return all.contains(wish(connection.facts().peer(), open.topic().hashCode()));
     }
     boolean accepts = message instanceof StreamCredit credit && credit.taken() == 0;
-    return accepts || all.contains(wish(connection.token(), Arrays.hashCode(frame)));
+    return accepts || all.contains(wish(connection.token(), hash(message, frame)));
+  }
+
+  /** The server may split a stream's data. S10 checks its content. */
+  private static int hash(WireMessage message, byte[] frame) {
+    return message instanceof StreamData data ? Long.hashCode(data.id()) : Arrays.hashCode(frame);
   }
 
   private static WireMessage message(byte[] frame) {

@@ -129,7 +129,7 @@ public final class LaunchCheck {
       if (admin.enabled()) {
         AdminDependencyCheck.check();
       }
-      given = settings.toJson();
+      given = settings.toConfiguration();
       insecure = settings.clusterInsecure();
     } else {
       insecure = NodeSettings.clusterInsecure(around.environment());

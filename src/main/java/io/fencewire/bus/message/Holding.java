@@ -4,6 +4,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param height the newest block that its peer's last Ping named; null if none has named any
  * @param traffic what gossip has had of it so far
  * @param landmarks the blocks that tell its peer's chain from others; empty if it has named none
+ * @param peerTopics what its peer wants; null unless that is an edge node
+ * @param ownTopics what its peer takes us to want; null for all
  */
 public record Holding(
     PeerConnection connection,
@@ -23,7 +26,9 @@ public record Holding(
     boolean busy,
     @Nullable Long height,
     Traffic traffic,
-    List<Locator> landmarks) {
+    List<Locator> landmarks,
+    @Nullable TopicFilter peerTopics,
+    @Nullable TopicFilter ownTopics) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
@@ -36,7 +41,19 @@ public record Holding(
     public static final Traffic NONE = new Traffic(0, 0, 0);
   }
 
-  /** A connection whose peer has named no blocks. */
+  /** A connection between two nodes that carry every topic. */
+  public Holding(
+      PeerConnection connection,
+      ConnectionState state,
+      Lease lease,
+      boolean busy,
+      @Nullable Long height,
+      Traffic traffic,
+      List<Locator> landmarks) {
+    this(connection, state, lease, busy, height, traffic, landmarks, null, null);
+  }
+
+  /** The same, if its peer has named no blocks. */
   public Holding(PeerConnection connection, ConnectionState state, Lease lease, boolean busy) {
     this(connection, state, lease, busy, null, Traffic.NONE, List.of());
   }

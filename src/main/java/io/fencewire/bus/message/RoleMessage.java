@@ -23,8 +23,18 @@ public sealed interface RoleMessage extends BusRecord {
   /** The sender: one start of one server. */
   ServerId serverId();
 
-  /** Set up your state for this connection; answered with {@link RoleAnswer.Prepared}. */
-  record Prepare(PeerConnection connection, Lease lease, long reading) implements RoleMessage {
+  /**
+   * Set up your state for this connection; answered with {@link RoleAnswer.Prepared}.
+   *
+   * @param isEdge whether the peer is an edge node
+   */
+  record Prepare(PeerConnection connection, Lease lease, long reading, boolean isEdge)
+      implements RoleMessage {
+    /** For a peer that carries every topic. */
+    public Prepare(PeerConnection connection, Lease lease, long reading) {
+      this(connection, lease, reading, false);
+    }
+
     @Override
     public ServerId serverId() {
       return connection.token().serverId();
@@ -71,13 +81,15 @@ public sealed interface RoleMessage extends BusRecord {
    * @param all what came in, in its order
    * @param written how many bytes of batches have left for these peers, in all
    * @param refused batches that could not be queued
+   * @param links what was measured of these connections
    */
   record Arrivals(
       ServerId serverId,
       List<Received> all,
       Map<ConnectionToken, Long> written,
       List<Refused> refused,
-      long reading)
+      long reading,
+      Map<ConnectionToken, LinkStatus> links)
       implements RoleMessage {}
 
   /**

@@ -17,8 +17,17 @@ public sealed interface ServerAnswer extends BusRecord {
   /** The server's clock when it answered. */
   long reading();
 
-  /** How a command about one connection ended. */
-  record Answer(Outcome outcome, long reading) implements ServerAnswer {}
+  /**
+   * How a command about one connection ended.
+   *
+   * @param idleNanos of a skipped ping: the time since there was traffic in both directions
+   */
+  record Answer(Outcome outcome, long reading, long idleNanos) implements ServerAnswer {
+    /** The answer to any command but a skipped ping. */
+    public Answer(Outcome outcome, long reading) {
+      this(outcome, reading, 0);
+    }
+  }
 
   /**
    * How a dial ended: the LIVE connection, or why there is none.

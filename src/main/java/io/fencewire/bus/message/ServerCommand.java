@@ -47,9 +47,16 @@ public sealed interface ServerCommand extends BusRecord {
   /**
    * Writes the ping that suits this peer: with the nonce where it has the extension, else a plain
    * one; answered with an {@link ServerAnswer.Answer}.
+   *
+   * @param idleNanos the ping is skipped, as BUSY, after traffic in both directions within this time
    */
-  record SendPing(ConnectionToken token, Lease lease, long deadline, long nonce)
-      implements ServerCommand {}
+  record SendPing(ConnectionToken token, Lease lease, long deadline, long nonce, long idleNanos)
+      implements ServerCommand {
+    /** A ping that is never skipped. */
+    public SendPing(ConnectionToken token, Lease lease, long deadline, long nonce) {
+      this(token, lease, deadline, nonce, 0);
+    }
+  }
 
   /** Closes one generation; answered with an {@link ServerAnswer.Answer}. */
   record CloseConnection(ConnectionToken token, long deadline, CloseReason reason)

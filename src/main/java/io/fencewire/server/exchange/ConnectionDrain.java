@@ -21,6 +21,7 @@ public final class ConnectionDrain {
 
   private final Set<String> answeredTopics = new HashSet<>();
   private long lastId;
+  private boolean hasRequest;
   private boolean isCaller;
   private boolean isNotified;
   private boolean isAcknowledged;
@@ -29,7 +30,9 @@ public final class ConnectionDrain {
 
   /** A request has arrived, whether or not it is begun. */
   public void received(Request request, long now) {
-    lastId = request.id();
+    // A small request may overtake a long one.
+    lastId = !hasRequest || DrainNotice.isAfter(request.id(), lastId) ? request.id() : lastId;
+    hasRequest = true;
     if (!TopicMessage.isInternal(request.topic())) {
       isCaller = true;
       isQuiet = false;

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,13 +97,24 @@ public final class ConnectionRequests {
     return asked.size() + line.size() < ASKED_MAX && line.add(new Waiting(ask, asker));
   }
 
-  /** The next request leaves; answers its frame, or null if none waits or the peer has no room. */
-  public byte @Nullable [] next(long now) {
-    Waiting next = line.peek();
-    if (next == null || asked.size() >= HANDLED_MAX || askedBytes + next.size() > HANDLED_BYTES) {
+  /**
+   * Takes the next request whose body has at most so many bytes. Returns its frame, or null if there
+   * is none or the peer has no room.
+   */
+  public byte @Nullable [] next(int bytesMax, long now) {
+    if (asked.size() >= HANDLED_MAX) {
       return null;
     }
-    line.remove();
+    Iterator<Waiting> all = line.iterator();
+    Waiting next = null;
+    while (next == null && all.hasNext()) {
+      Waiting one = all.next();
+      next = one.size() <= bytesMax ? one : null;
+    }
+    if (next == null || askedBytes + next.size() > HANDLED_BYTES) {
+      return null;
+    }
+    all.remove();
     last = (last + 1) & 0xffffffffL;
     Ask ask = next.ask;
     long timeout = Math.max(1, (ask.deadline() - now) / 1_000_000);
@@ -179,14 +191,19 @@ public final class ConnectionRequests {
         .reduce((one, other) -> one - other < 0 ? one : other);
   }
 
-  /** Ends those that have waited long enough. */
-  public void wake(long now) {
+  /**
+   * Ends those that have waited long enough.
+   *
+   * @param withdraw takes a frame back if it has not left yet, so that it uses no bandwidth
+   */
+  public void wake(long now, Consumer<byte[]> withdraw) {
     List<Asked> unanswered =
         asked.values().stream().filter(one -> one.what.isLate(now)).toList();
     List<Waiting> unsent = line.stream().filter(one -> one.isLate(now)).toList();
     asked.values().removeIf(one -> one.what.isLate(now));
     line.removeIf(one -> one.isLate(now));
     for (Asked one : unanswered) {
+      withdraw.accept(one.frame);
       askedBytes -= one.what.size();
       one.what.asker.accept(
           Answer.failed(Failure.TIMEOUT, "the request timed out waiting for the peer's reply"));
@@ -217,9 +234,17 @@ public final class ConnectionRequests {
     return handled.get(id);
   }
 
-  /** An application has answered; the answer keeps the place of its request until it is written. */
-  public void reply(Reply reply) {
-    replies.add(reply);
+  /**
+   * An application has answered; the answer keeps the place of its request until it is written.
+   *
+   * @param isUrgent whether it overtakes the answers that wait
+   */
+  public void reply(Reply reply, boolean isUrgent) {
+    if (isUrgent) {
+      replies.addFirst(reply);
+    } else {
+      replies.add(reply);
+    }
     Request request = handled.get(reply.id());
     if (request != null && reply.failure() == null) {
       drain.answered(request);

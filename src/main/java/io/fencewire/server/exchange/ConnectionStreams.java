@@ -1,6 +1,7 @@
 package io.fencewire.server.exchange;
 
 import io.fencewire.peer.Failure;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StreamCredit;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.StreamOpen;
@@ -297,28 +298,36 @@ public final class ConnectionStreams {
 
   // What leaves.
 
-  /** Whether anything waits for the peer. */
-  public boolean isWaiting() {
-    return !(words.isEmpty() && ready.isEmpty());
+  /** Whether stream data waits for the peer. */
+  public boolean hasData() {
+    return !ready.isEmpty();
   }
 
-  /** What is to be written next: all words, then so many bytes of the streams in turn. */
-  public List<WireMessage> take(int bytes) {
-    List<WireMessage> taken = new ArrayList<>(words);
+  /** Takes the opens, credits and resets. They overtake data. */
+  public List<WireMessage> takeControl() {
+    List<WireMessage> taken = List.copyOf(words);
     words.clear();
-    int left = bytes;
-    while (left > 0 && !ready.isEmpty()) {
-      Stream stream = ready.remove();
-      StreamData next = stream.waiting.remove();
-      taken.add(next);
-      left -= next.body().size();
-      stream.left += next.body().size() + (next.last() ? 1 : 0);
-      waitingBytes -= next.body().size();
-      if (!stream.waiting.isEmpty()) {
-        ready.add(stream);
-      }
-    }
     return taken;
+  }
+
+  /** Takes up to so many bytes of the stream whose turn it is; null if none has data. */
+  public @Nullable StreamData takeData(int max) {
+    Stream stream = ready.poll();
+    if (stream == null) {
+      return null;
+    }
+    StreamData next = stream.waiting.remove();
+    Bytes body = next.body();
+    if (body.size() > max + max / 2) {
+      stream.waiting.addFirst(new StreamData(next.id(), next.last(), body.slice(max, body.size())));
+      next = new StreamData(next.id(), false, body.slice(0, max));
+    }
+    stream.left += next.body().size() + (next.last() ? 1 : 0);
+    waitingBytes -= next.body().size();
+    if (!stream.waiting.isEmpty()) {
+      ready.add(stream);
+    }
+    return next;
   }
 
   // The end.

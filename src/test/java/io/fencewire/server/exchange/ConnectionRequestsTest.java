@@ -23,7 +23,7 @@ class ConnectionRequestsTest {
 
   private byte[] ask(long until) {
     assertThat(ask(until, 0)).isTrue();
-    return requests.next(0);
+    return requests.next(Integer.MAX_VALUE, 0);
   }
 
   private boolean ask(long until, int bytes) {
@@ -67,7 +67,7 @@ class ConnectionRequestsTest {
     Request known = new Request(1, 5, 1_000, "chess", Bytes.EMPTY);
     drain.received(known, 0);
     requests.begin(known);
-    requests.reply(new Reply(1, null, Bytes.EMPTY));
+    requests.reply(new Reply(1, null, Bytes.EMPTY), false);
     drain.notified(0);
     Request other = new Request(2, 6, 1_000, "go", Bytes.EMPTY);
     drain.received(other, 10);
@@ -87,7 +87,7 @@ class ConnectionRequestsTest {
     requests.answered(reply);
     requests.answered(reply);
     ask(1_000);
-    requests.wake(1_000);
+    requests.wake(1_000, frame -> {});
     requests.answered(new Reply(2, null, Bytes.EMPTY));
 
     assertThat(answers).extracting(Answer::failure).containsExactly(null, Failure.TIMEOUT);
@@ -102,8 +102,8 @@ class ConnectionRequestsTest {
 
     requests.answered(new Reply(1, null, Bytes.EMPTY));
 
-    assertThat(requests.next(0)).isNotNull();
-    assertThat(requests.next(0)).isNull();
+    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNotNull();
+    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNull();
   }
 
   @Test
@@ -112,14 +112,14 @@ class ConnectionRequestsTest {
       ask(1_000, 128 * 1024);
     }
     for (int sent = 0; sent < 8; sent++) {
-      assertThat(requests.next(0)).isNotNull();
+      assertThat(requests.next(Integer.MAX_VALUE, 0)).isNotNull();
     }
-    assertThat(requests.next(0)).isNull();
+    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNull();
 
     requests.answered(new Reply(1, null, Bytes.EMPTY));
 
-    assertThat(requests.next(0)).isNotNull();
-    assertThat(requests.next(0)).isNull();
+    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNotNull();
+    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNull();
   }
 
   @Test
@@ -130,7 +130,7 @@ class ConnectionRequestsTest {
     ask(1_000);
     ask(2_000);
 
-    requests.wake(1_000);
+    requests.wake(1_000, frame -> {});
     assertThat(answers).extracting(Answer::failure).containsExactly(Failure.BUSY);
     assertThat(requests.deadline()).hasValue(2_000);
     requests.end("SILENT", frame -> false);
@@ -141,7 +141,7 @@ class ConnectionRequestsTest {
   void aThousandAndTwentyFourAreOpenWithAPeerAtMost() {
     for (int asked = 0; asked < ConnectionRequests.ASKED_MAX; asked++) {
       assertThat(ask(1_000, 0)).isTrue();
-      requests.next(0);
+      requests.next(Integer.MAX_VALUE, 0);
     }
     assertThat(ask(1_000, 0)).isFalse();
   }
@@ -152,7 +152,7 @@ class ConnectionRequestsTest {
     ask(1_000);
     ask(2_000);
     assertThat(requests.deadline()).hasValue(1_000);
-    requests.wake(1_500);
+    requests.wake(1_500, frame -> {});
     assertThat(requests.deadline()).hasValue(2_000);
   }
 
@@ -175,7 +175,7 @@ class ConnectionRequestsTest {
   }
 
   private void reply(long id) {
-    requests.reply(new Reply(id, null, Bytes.EMPTY));
+    requests.reply(new Reply(id, null, Bytes.EMPTY), false);
     requests.replied();
   }
 

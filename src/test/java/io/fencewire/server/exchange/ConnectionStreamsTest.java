@@ -11,7 +11,9 @@ import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.StreamReset;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -31,10 +33,10 @@ class ConnectionStreamsTest {
         streams.write(new StreamData(id, false, BODY));
       }
     }
-    streams.take(0);
+    written(0);
 
     for (int turn = 0; turn < 4; turn++) {
-      assertThat(Stream.concat(streams.take(5 * PIECE).stream(), streams.take(5 * PIECE).stream()))
+      assertThat(Stream.concat(written(5 * PIECE).stream(), written(5 * PIECE).stream()))
           .extracting(message -> ((StreamData) message).id())
           .containsExactlyElementsOf(ours);
     }
@@ -47,7 +49,7 @@ class ConnectionStreamsTest {
     streams.write(new StreamData(id, false, BODY));
     streams.write(new StreamCredit(id, 0, 5));
 
-    assertThat(streams.take(PIECE))
+    assertThat(written(PIECE))
         .containsExactly(
             new StreamOpen(id, "files"),
             new StreamCredit(id, 0, 5),
@@ -61,10 +63,10 @@ class ConnectionStreamsTest {
     assertThat(take(new StreamCredit(id, 0, 8 * PIECE))).isFalse();
 
     streams.write(new StreamData(id, false, BODY));
-    streams.take(PIECE);
+    written(PIECE);
     assertThat(take(new StreamCredit(id, PIECE, 8 * PIECE))).isTrue();
     streams.write(new StreamData(id, true, Bytes.EMPTY));
-    streams.take(PIECE);
+    written(PIECE);
     assertThat(take(new StreamCredit(id, PIECE + 1, 8 * PIECE))).as("the end").isTrue();
     assertThat(take(new StreamCredit(id, PIECE + 1, 8 * PIECE))).isFalse();
   }
@@ -79,6 +81,17 @@ class ConnectionStreamsTest {
     assertThat(take(new StreamData(4, false, BODY))).isFalse();
     assertThat(take(new StreamReset(4, Failure.REFUSED, 0))).isFalse();
     assertThat(take(new StreamReset(2, Failure.REFUSED, 0))).isTrue();
+  }
+
+  /** The control messages, and then about so many bytes of data. */
+  private List<WireMessage> written(int bytes) {
+    List<WireMessage> all = new ArrayList<>(streams.takeControl());
+    for (int left = bytes; left > 0 && streams.hasData(); ) {
+      StreamData next = Objects.requireNonNull(streams.takeData(StreamData.BODY_MAX));
+      all.add(next);
+      left -= Math.max(1, next.body().size());
+    }
+    return all;
   }
 
   private boolean take(WireMessage message) throws WireException {
@@ -105,7 +118,7 @@ class ConnectionStreamsTest {
     streams.received(new StreamCredit(id, 0, 2 * PIECE));
     streams.write(new StreamData(id, false, BODY));
     streams.write(new StreamData(id, false, BODY));
-    streams.take(PIECE);
+    written(PIECE);
 
     assertThat(streams.received(new StreamCredit(id, PIECE, 2 * PIECE))).isZero();
     assertThatThrownBy(() -> streams.received(new StreamCredit(id, PIECE + 1, 2 * PIECE)))
@@ -155,7 +168,7 @@ class ConnectionStreamsTest {
       assertThat(streams.opened(new StreamOpen(id, "files"))).isTrue();
     }
     assertThat(streams.opened(new StreamOpen(18, "files"))).isFalse();
-    assertThat(streams.take(0)).containsExactly(new StreamReset(18, Failure.BUSY, 0));
+    assertThat(written(0)).containsExactly(new StreamReset(18, Failure.BUSY, 0));
   }
 
   @Test
@@ -176,7 +189,7 @@ class ConnectionStreamsTest {
     streams.write(new StreamCredit(id, 0, PIECE));
     streams.write(new StreamData(id, true, BODY));
     streams.received(new StreamData(id, true, BODY));
-    streams.take(PIECE);
+    written(PIECE);
     streams.received(new StreamCredit(id, PIECE, PIECE));
     streams.write(new StreamCredit(id, PIECE + 1, PIECE));
     assertThat(streams.open()).as("the peer has not taken the end").isEqualTo(1);
@@ -195,7 +208,7 @@ class ConnectionStreamsTest {
     streams.write(new StreamData(id, false, BODY));
 
     assertThat(streams.end()).containsExactly(7L);
-    assertThat(streams.isWaiting()).isFalse();
+    assertThat(streams.hasData()).isFalse();
     assertThat(streams.waitingBytes()).isZero();
   }
 
@@ -205,11 +218,11 @@ class ConnectionStreamsTest {
     StreamData end = new StreamData(2, true, Bytes.EMPTY);
     streams.opened(new StreamOpen(2, "files"));
     streams.write(end);
-    assertThat(streams.take(PIECE)).isEmpty();
+    assertThat(written(PIECE)).isEmpty();
 
     streams.accept(2, 7, PIECE);
 
-    assertThat(streams.take(PIECE)).containsExactly(new StreamCredit(2, 0, PIECE), end);
+    assertThat(written(PIECE)).containsExactly(new StreamCredit(2, 0, PIECE), end);
   }
 
   /** Else a peer that stands still for a second would find a thousand of them, and a violation. */
