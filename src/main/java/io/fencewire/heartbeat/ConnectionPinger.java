@@ -39,6 +39,9 @@ public final class ConnectionPinger {
    */
   static final int UNKNOWN_MAX = 3;
 
+  /** After this many skipped pings in a row one is sent, to keep the RTT current. */
+  static final int SKIPS_MAX = 3;
+
   private final PeerConnection connection;
   private final Lease lease;
   private final PingJitter jitter;
@@ -56,6 +59,9 @@ public final class ConnectionPinger {
   /** A plain Pong doesn't say which ping it answers, and an earlier one may still be answered. */
   private boolean ambiguous;
 
+  private long delayNanos;
+  private int skips;
+  private int skipsBefore;
   private int unknownInRow;
   private @Nullable Rtt rtt;
 
@@ -117,9 +123,26 @@ public final class ConnectionPinger {
     nonce = jitter.nonce();
     become(State.ASKED, now, "due");
     pingedAt = now;
-    armIn(jitter.nextDelayNanos(), now);
+    // Less than the last delay, or our own last ping would count as traffic.
+    long idleNanos = hasNonces() && rtt != null && skips < SKIPS_MAX ? delayNanos / 10 * 9 : 0;
+    skipsBefore = skips;
+    skips = 0;
+    delayNanos = jitter.nextDelayNanos();
+    armIn(delayNanos, now);
     counts.add(HeartbeatCounter.PINGS);
-    port.ping(new PingCommand(token(), lease, nonce));
+    port.ping(new PingCommand(token(), lease, nonce, idleNanos));
+  }
+
+  /** Other traffic has proven the link. The next ping is due an interval after that traffic. */
+  void skipped(long pingNonce, long idleNanos, long now) {
+    if (state == State.ASKED && pingNonce == nonce) {
+      unknownInRow = 0;
+      skips = skipsBefore + 1;
+      counts.add(HeartbeatCounter.PINGS_SKIPPED);
+      become(State.RESTING, now, "skipped");
+      dueNanos = pingedAt + Math.max(delayNanos / 10, delayNanos - idleNanos);
+      port.arm(token(), dueNanos);
+    }
   }
 
   /**

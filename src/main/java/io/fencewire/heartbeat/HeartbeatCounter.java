@@ -6,6 +6,8 @@ enum HeartbeatCounter {
   PINGS,
   /** Pings that a server did not write, or did not reply to. */
   PINGS_UNSENT,
+  /** Pings that a server skipped, because other traffic had proven the link. */
+  PINGS_SKIPPED,
   /** Pongs that matched the ping in flight. */
   PONGS,
   /** Pongs that matched none: wrong, repeated, unsolicited, late, or of an unknown generation. */

@@ -90,6 +90,14 @@ public final class HeartbeatRegistry {
     }
   }
 
+  /** The server has skipped a ping: there was traffic in both directions so long ago. */
+  public void skipped(PingCommand command, long idleNanos, long now) {
+    ConnectionPinger heartbeat = heartbeats.get(command.token());
+    if (heartbeat != null && heartbeat.lease().equals(command.lease())) {
+      heartbeat.skipped(command.nonce(), idleNanos, now);
+    }
+  }
+
   /** What a peer sent, with the server's clock at its arrival. */
   public void received(ConnectionToken token, WireMessage message, long reading, long now) {
     ConnectionPinger heartbeat = heartbeats.get(token);

@@ -19,6 +19,7 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RoleQuestion.AskRtts;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Histogram;
+import io.fencewire.peer.Outcome;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Rtt;
 import io.vertx.core.Future;
@@ -147,11 +148,19 @@ public final class HeartbeatVerticle extends VerticleBase {
 
     @Override
     public void ping(PingCommand command) {
-      client.ping(command.token(), command.lease(), command.nonce()).onSuccess(answer -> {
-        // a refusal made on this side is known at once, and the port promises a later turn
-        context.runOnContext(later ->
-            heartbeats.answered(command, answer.outcome(), answer.reading(), nanoTime.getAsLong()));
-      });
+      client
+          .ping(command.token(), command.lease(), command.nonce(), command.idleNanos())
+          .onSuccess(answer -> {
+            // a refusal made on this side is known at once, and the port promises a later turn
+            context.runOnContext(later -> {
+              long now = nanoTime.getAsLong();
+              if (answer.outcome() == Outcome.BUSY) {
+                heartbeats.skipped(command, answer.idleNanos(), now);
+              } else {
+                heartbeats.answered(command, answer.outcome(), answer.reading(), now);
+              }
+            });
+          });
     }
 
     @Override
