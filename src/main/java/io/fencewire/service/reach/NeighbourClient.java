@@ -6,6 +6,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Rtt;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ final class NeighbourClient {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  private static final long ALLOWANCE_MAX_NANOS = 8_000_000_000L;
+
   /** How long the list of connections is cached. */
   private static final long CACHE_NANOS = 100_000_000L;
 
@@ -33,6 +37,7 @@ final class NeighbourClient {
   private final PeerId self;
   private final RuntimeEnvironment environment;
   private Future<List<PeerStatus>> listed = Future.succeededFuture(List.of());
+  private long allowanceNanos;
   private long listedAt = Long.MIN_VALUE;
 
   NeighbourClient(PeerNetwork network, PeerId self, RuntimeEnvironment environment) {
@@ -43,14 +48,35 @@ final class NeighbourClient {
 
   /** Sends a request to a peer. */
   Future<Buffer> ask(PeerId peer, Buffer request) {
-    return network.request(peer, TOPIC, request, TIMEOUT);
+    return network.request(peer, TOPIC, request, TIMEOUT.plusNanos(allowanceNanos()));
+  }
+
+  /**
+   * What searches add to their timeouts: four round trips to the typical neighbour, as last listed.
+   * The median keeps one slow or lying peer from delaying every search.
+   */
+  long allowanceNanos() {
+    return allowanceNanos;
+  }
+
+  private void measure(List<PeerStatus> all) {
+    long[] rtts = all.stream()
+        .filter(NeighbourClient::isNeighbour)
+        .map(PeerStatus::rtt)
+        .filter(Objects::nonNull)
+        .mapToLong(Rtt::smoothedNanos)
+        .sorted()
+        .toArray();
+    if (rtts.length > 0) {
+      allowanceNanos = Math.min(ALLOWANCE_MAX_NANOS, 4 * rtts[(rtts.length - 1) / 2]);
+    }
   }
 
   /** This node's connections, from a short-lived cache. */
   Future<List<PeerStatus>> peers() {
     if (listedAt == Long.MIN_VALUE || environment.nanoTime().getAsLong() - listedAt > CACHE_NANOS) {
       listedAt = environment.nanoTime().getAsLong();
-      listed = network.peers();
+      listed = network.peers().onSuccess(this::measure);
     }
     return listed;
   }

@@ -286,6 +286,11 @@ final class ProviderDiscovery {
     }
 
     @Override
+    public long allowanceNanos() {
+      return neighbours.allowanceNanos();
+    }
+
+    @Override
     public void askNetwork(PeerId neighbour) {
       publishThrough(neighbour)
           .onComplete(sent -> dispatch(one -> {

@@ -54,6 +54,11 @@ final class ProviderSearch {
     /** Has a neighbour publish the query; {@link #published} or {@link #refused} follows. */
     void askNetwork(PeerId neighbour);
 
+    /** What a slow link adds to the timeout of a request. */
+    default long allowanceNanos() {
+      return 0;
+    }
+
     /**
      * Reports the end of the search.
      *
@@ -124,12 +129,14 @@ final class ProviderSearch {
           asked.add(next);
           port.ask(next);
         }
-        long last = needsNetwork ? ANSWER_NANOS : TIMEOUT_NANOS;
+        long last = needsNetwork
+            ? ANSWER_NANOS + port.allowanceNanos() / 4
+            : TIMEOUT_NANOS + port.allowanceNanos();
         until = now + (neighbours.isEmpty() ? last : STEP_NANOS);
       } else if (!publishers.isEmpty() && !awaitsNetwork) {
         awaitsNetwork = true;
         networkAskedAt = now;
-        until = now + TIMEOUT_NANOS;
+        until = now + TIMEOUT_NANOS + port.allowanceNanos();
         port.askNetwork(publishers.remove());
       } else {
         end();

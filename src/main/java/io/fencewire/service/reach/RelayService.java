@@ -30,8 +30,11 @@ final class RelayService {
   /** How many chunks of a stream are buffered here. */
   private static final int CHUNKS_MAX = 8;
 
-  /** The timeout for a circuit's header, and for a half-closed circuit. */
+  /** The timeout for a half-closed circuit. */
   private static final long TIMEOUT_MILLIS = 2_000;
+
+  /** The timeout for a circuit's header, which comes a round trip after the stream was accepted. */
+  private static final long HEADER_MILLIS = 10_000;
 
   private final Vertx vertx;
   private final long rate;
@@ -123,7 +126,7 @@ final class RelayService {
     }
 
     private void begin() {
-      timer.arm(TIMEOUT_MILLIS, this::abort);
+      timer.arm(HEADER_MILLIS, this::abort);
       from.exceptionHandler(problem -> abort());
       from.endHandler(end -> abort());
       from.handler(bytes -> {

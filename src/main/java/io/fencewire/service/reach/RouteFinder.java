@@ -183,6 +183,11 @@ final class RouteFinder {
     }
 
     @Override
+    public long allowanceNanos() {
+      return neighbours.allowanceNanos();
+    }
+
+    @Override
     public void tryRoute(PeerRoute route) {
       later(() -> dials.begin(() -> !end.future().isComplete(), () -> tryRouteNow(route)));
     }

@@ -67,6 +67,11 @@ final class RouteLookup {
     /** Tries this route; {@link RouteLookup#found} or {@link RouteLookup#routeFailed} follows. */
     void tryRoute(PeerRoute route);
 
+    /** What a slow link adds to a wait for the network. */
+    default long allowanceNanos() {
+      return 0;
+    }
+
     /** Reports the result; {@code why} explains a failure. */
     void end(boolean connected, String why);
   }
@@ -86,7 +91,7 @@ final class RouteLookup {
       long now) {
     this.port = port;
     this.isUnreliable = isUnreliable;
-    this.answersUntil = now + ANSWER_NANOS;
+    this.answersUntil = now + ANSWER_NANOS + port.allowanceNanos() / 4;
     asked.addAll(neighbours);
     publishers.stream().limit(PUBLISHERS_MAX).forEach(this.publishers::add);
     neighbours.forEach(port::ask);
@@ -153,12 +158,13 @@ final class RouteLookup {
       } else if (!routes.isEmpty()) {
         PeerRoute route = routes.remove();
         tried.add(route);
-        nextRouteAt = now + HEDGE_NANOS;
+        nextRouteAt = now + HEDGE_NANOS + port.allowanceNanos();
         port.tryRoute(route);
       } else if (!publishers.isEmpty()) {
         PeerId next = publishers.remove();
         awaitsRecord = true;
-        recordUntil = now + (publishers.isEmpty() ? LAST_RECORD_NANOS : RECORD_NANOS);
+        recordUntil =
+            now + (publishers.isEmpty() ? LAST_RECORD_NANOS : RECORD_NANOS) + port.allowanceNanos();
         port.askNetwork(next);
       } else if (tried.isEmpty() && asked.isEmpty()) {
         end(false, "no route was found");
