@@ -77,7 +77,8 @@ final class BatchCache {
    *
    * @param holders the links that have sent it
    */
-  void accept(LogState log, Batch batch, List<GossipLink> holders, CachedBatch.Use use, long now) {
+  CachedBatch accept(
+      LogState log, Batch batch, List<GossipLink> holders, CachedBatch.Use use, long now) {
     CachedBatch entry = hold(log, batch, holders, use, now, now);
     joinTracker.accepted(entry);
     advanced(log);
@@ -87,6 +88,7 @@ final class BatchCache {
         batch,
         usage.retention(log.topic(), now),
         log.introducer() == null || isSubscribed.test(log.topic())));
+    return entry;
   }
 
   /** The validator has refused a correctly signed batch. */

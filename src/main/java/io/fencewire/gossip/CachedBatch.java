@@ -29,6 +29,8 @@ final class CachedBatch {
   private long order;
   private Batch passed;
   private boolean handedOver;
+  private List<GossipLink> scheduled = List.of();
+  private List<GossipLink> withheldFrom = List.of();
 
   /** Who gets an accepted batch. */
   enum Use {
@@ -156,6 +158,21 @@ final class CachedBatch {
   /** The server's send queue was full. */
   void takeBack() {
     handedOver = false;
+  }
+
+  /** The links that must neither push nor announce it yet. See {@link SingleCopyScheduler}. */
+  List<GossipLink> withheldFrom() {
+    return withheldFrom;
+  }
+
+  void withholdFrom(List<GossipLink> links) {
+    withheldFrom = new ArrayList<>(links);
+    scheduled = links;
+  }
+
+  /** Whether that scheduler decides when this link gets it. */
+  boolean wasWithheldFrom(GossipLink link) {
+    return scheduled.contains(link);
   }
 
   /** Whether this link has sent it, and so does not need it. */

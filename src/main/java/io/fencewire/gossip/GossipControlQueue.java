@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GossipControlQueue {
   /**
-   * The delay from a batch to its announcement. Sent batches are announced too: they may be lost.
+   * The delay from a batch to its announcement.
    */
   static final long ANNOUNCE_NANOS = 1_000_000_000L;
 
@@ -76,9 +76,10 @@ final class GossipControlQueue {
   /**
    * Sends the retries and the announcements that are due.
    *
-   * @param isKnown whether the other end knows of these already
+   * @param toAnnounce the part of a range that is news to the other end; or null
    */
-  void turn(Predicate<LogRange> isKnown, Consumer<WireMessage> hand, long now) {
+  void turn(
+      Function<LogRange, @Nullable LogRange> toAnnounce, Consumer<WireMessage> hand, long now) {
     while (!retries.isEmpty()) {
       hand.accept(retries.remove());
     }
@@ -89,8 +90,9 @@ final class GossipControlQueue {
     Iterator<LogState> next = unannounced.iterator();
     while (next.hasNext() && ranges.size() < RANGES_MAX * HAVES_MAX) {
       for (LogRange range : next.next().ranges(RANGES_PER_LOG)) {
-        if (!isKnown.test(range)) {
-          ranges.add(range);
+        LogRange news = toAnnounce.apply(range);
+        if (news != null) {
+          ranges.add(news);
         }
       }
       next.remove();

@@ -4,6 +4,7 @@ import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.RoleMessage.Refused;
 import io.fencewire.common.BoundedMap;
@@ -21,6 +22,7 @@ import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StopPushMessage;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireMessage;
@@ -90,6 +92,9 @@ final class GossipEngine {
   private final SourceSelector sources;
   private final RepairScheduler repair;
   private final PublishPipeline publishing;
+  private final SingleCopyScheduler singleCopies;
+  private final WantedTopics wanted;
+  private final TopicFilterExchange filters;
   private final AleoItemRelay plain;
   private final SubscriptionRegistry subscriptions;
   private final BatchValidator validator;
@@ -115,6 +120,8 @@ final class GossipEngine {
     this.writer = writer;
     this.usage = new TopicUsageTracker(this::comesIntoUse);
     this.turnAt = now;
+    this.wanted = new WantedTopics(options.carry() == GossipOptions.Carry.WANTED);
+    this.filters = new TopicFilterExchange(wanted, links, logs, now);
     this.validator = new BatchValidator(port, counters);
     this.replication = engine.apply(new View());
     this.cache = new BatchCache(
@@ -131,8 +138,9 @@ final class GossipEngine {
     this.validation = new ValidationPipeline(format, validator, logs, cache, items, counters);
     this.sources = new SourceSelector(links);
     this.repair = new RepairScheduler(new Lacking(), links, counters);
-    this.publishing =
-        new PublishPipeline(format, writer, port, logs, cache, items, links, usage, counters);
+    this.singleCopies = new SingleCopyScheduler(links, cache);
+    this.publishing = new PublishPipeline(
+        format, writer, port, logs, cache, items, links, singleCopies, usage, counters);
     this.plain =
         new AleoItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
     this.subscriptions =
@@ -150,6 +158,7 @@ final class GossipEngine {
   /** Sets the storage rules. To be called before any batch is added. */
   void configure(StorageRules rules) {
     usage.configure(rules);
+    wanted.configure(rules);
   }
 
   private void comesIntoUse(String topic) {
@@ -191,12 +200,37 @@ final class GossipEngine {
     turnAt = now;
     replication.setTime(now);
     event.run();
+    fetchNewTopics(now);
+    filters.turn(now);
     validation.turn();
+    singleCopies.turn(now);
     publishing.turn(instances.size(), now);
     sources.turn(now);
     links.forEach(link -> link.turn(now));
     subscriptions.turn(cache.takeAdvanced(), now);
     replication.run();
+  }
+
+  // Edge nodes.
+
+  private void fetchNewTopics(long now) {
+    if (wanted.takeGrown()) {
+      joinTracker.rejoin(now);
+      replication.topicsAdded();
+      for (GossipLink link : links) {
+        link.reconsider(wanted::has).forEach(log -> repair.suspect(link, log, 0, now));
+      }
+    }
+  }
+
+  /** Sets the topics of the stored readers and tables, and drops those that are long unused. */
+  void refreshTopics(Set<String> stored, long now) {
+    wanted.refresh(stored, topic -> subscriptions.has(topic) || replication.hasCursor(topic), now);
+  }
+
+  /** Whether this edge node wants more topics than a filter holds, and so is sent all. */
+  boolean isFilterFull() {
+    return wanted.isEdge() && wanted.ofNode().equals(TopicFilter.ALL);
   }
 
   // Links.
@@ -208,6 +242,14 @@ final class GossipEngine {
         .computeIfAbsent(
             connection.token(), token -> new GossipLink(connection, port, cache, counters))
         .renew(lease);
+  }
+
+  /** The peer of a connection that is being prepared is an edge node. */
+  void preparedEdge(ConnectionToken token) {
+    GossipLink link = peers.get(token);
+    if (link != null && link.filter() == null) {
+      link.setFilter(TopicFilter.NONE);
+    }
   }
 
   /** A connection is LIVE. */
@@ -223,9 +265,10 @@ final class GossipEngine {
       writer.sawSibling();
     }
     links.add(link);
-    publishing.met(now);
+    publishing.met(link, now);
     joinTracker.met(now);
     link.begin(link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
+    filters.send(link);
     if (link.isPlain()) {
       link.wantsUnheard(); // it can't ask
     } else {
@@ -248,6 +291,8 @@ final class GossipEngine {
       replication.disconnected(link.replica(writer.self()));
     }
     repair.left(link, now);
+    singleCopies.left(link, now);
+    filters.left(link);
     sources.left(link, logs.all(), now);
   }
 
@@ -264,6 +309,7 @@ final class GossipEngine {
         prepared(holding.connection(), holding.lease());
         GossipLink link = Objects.requireNonNull(peers.get(holding.connection().token()));
         link.align(holding.traffic(), now);
+        filters.reconcile(link, holding);
         announcedAgain.forEach(log -> link.announceAgain(log, now));
         if (holding.isLive()) {
           promoted(holding.connection().token(), now);
@@ -290,6 +336,14 @@ final class GossipEngine {
     }
   }
 
+  /** The bus may have lost the topic filter that another instance was sent. */
+  void repeatFilter(RoleInstance instance) {
+    GossipLink link = instances.get(instance);
+    if (link != null) {
+      filters.send(link);
+    }
+  }
+
   /** Another gossip instance of this node is gone. */
   void lost(RoleInstance instance, long now) {
     GossipLink link = instances.remove(instance);
@@ -303,6 +357,14 @@ final class GossipEngine {
     GossipLink link = peers.get(token);
     if (link != null) {
       link.arrived(bytes);
+    }
+  }
+
+  /** Takes what the server has measured of this connection. */
+  void measured(ConnectionToken token, LinkStatus status, long now) {
+    GossipLink link = peers.get(token);
+    if (link != null) {
+      link.measured(status, now);
     }
   }
 
@@ -362,6 +424,9 @@ final class GossipEngine {
       came(link, batch, now);
     } else if (message instanceof HaveBatchesMessage have) {
       have.ranges().forEach(range -> announced(link, range, now));
+      link.confirm(have.ranges().stream().filter(range -> isRepeat(range, now)).toList());
+    } else if (message instanceof TopicFilter filter) {
+      filters.received(link, filter);
     } else if (message instanceof WantBatchesMessage want) {
       want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
     } else if (message instanceof StopPushMessage stop) {
@@ -373,8 +438,23 @@ final class GossipEngine {
     }
   }
 
+  /** Whether we hold these announced batches, and have for long. */
+  private boolean isRepeat(LogRange range, long now) {
+    LogState log = logs.get(range.log());
+    return log != null
+        && now - log.activeAt() > GossipControlQueue.FLOWING_NANOS
+        && log.holdsAll(range);
+  }
+
   private void came(GossipLink link, Batch batch, long now) {
     counters.add(GossipCounter.RECEIVED);
+    singleCopies.has(link, batch.log(), batch.number());
+    if (!link.isOurs() && !wanted.has(batch.topic())) { // a released peer sends every topic
+      link.broughtUnwanted(batch);
+      repair.skipped(link, batch.log(), now);
+      sources.second(null, link, batch);
+      return;
+    }
     boolean isCopy = validation.came(link, batch, new Arrived(), now);
     if (isCopy) {
       link.brought(batch.log(), batch.number());
@@ -412,8 +492,9 @@ final class GossipEngine {
   private void announced(GossipLink link, LogRange range, long now) {
     LogState log = logs.get(range.log());
     link.has(range);
+    singleCopies.has(link, range.log(), range.to());
     joinTracker.named(link, range, now);
-    if (log != null && log.isMuted()) {
+    if ((log != null && log.isMuted()) || link.isUnwanted(range.log())) {
       return;
     }
     boolean lacks = !isThere(log, range.log(), range.to());
@@ -433,6 +514,9 @@ final class GossipEngine {
     LogState log = logs.get(range.log());
     link.wants(range, log, follow, now);
     CachedBatch first = log == null ? null : log.heldFrom(range.from());
+    if (first != null && first.wasWithheldFrom(link) && !first.withheldFrom().contains(link)) {
+      singleCopies.asked(link);
+    }
     long seen = log == null || log.seen() == 0 ? Long.MAX_VALUE : log.seen();
     long last = Math.min(range.to(), first == null ? seen : first.number() - 1);
     Long pending = validation.firstValidating(range.log(), range.from());
@@ -498,6 +582,22 @@ final class GossipEngine {
         log.source().set(link, now);
       }
       return follows;
+    }
+
+    @Override
+    public boolean isBeingPushed(LogId id, long now) {
+      LogState log = logs.get(id);
+      GossipLink source =
+          log == null || log.settled() < log.seen() ? null : log.source().link();
+      return source != null && source.isSendingSlowly(now);
+    }
+
+    /** A released peer announces every topic. Only a batch shows whether an edge node wants it. */
+    @Override
+    public int requestMax(LogId id, GossipLink link) {
+      LogState log = logs.get(id);
+      boolean isKnown = log == null ? !wanted.isEdge() : wanted.has(log.topic());
+      return isKnown || link.takesFilters() ? RepairScheduler.ASKED_MAX : 1;
     }
 
     /** The messages of node lookups are independent of each other, so the timeout is short. */
@@ -590,6 +690,26 @@ final class GossipEngine {
     }
 
     @Override
+    public boolean wants(String topic) {
+      return wanted.has(topic);
+    }
+
+    @Override
+    public @Nullable TopicFilter filter() {
+      return wanted.isEdge() ? wanted.ofNode() : null;
+    }
+
+    @Override
+    public @Nullable TopicFilter filterOf(PeerId peer) {
+      for (GossipLink link : peers.values()) {
+        if (peer.equals(link.peer())) {
+          return link.filter();
+        }
+      }
+      return null;
+    }
+
+    @Override
     public void validate(Batch batch, PeerId from, Consumer<Validity> result) {
       validator.validateFetched(batch, from, from.equals(writer.self()), validity -> {
         if (validity != Validity.FORGED) {
@@ -624,6 +744,8 @@ final class GossipEngine {
 
   /** Adds or renews a subscription. */
   void subscribe(Subscribe asked, long now) {
+    wanted.use(asked.topic(), now);
+    fetchNewTopics(now);
     if (asked.all()) {
       replication.subscribe(asked);
     } else {
@@ -671,6 +793,8 @@ final class GossipEngine {
     OptionalLong next = repair.deadline();
     next = earlier(next, publishing.deadline());
     next = earlier(next, sources.deadline());
+    next = earlier(next, singleCopies.deadline());
+    next = earlier(next, filters.deadline());
     next = earlier(next, subscriptions.deadline());
     next = earlier(next, replication.deadline());
     for (GossipLink link : links) {

@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.message.Holding.Traffic;
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.bus.message.ServerCommand.Target;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.common.BoundedMap;
@@ -10,14 +11,20 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +46,8 @@ final class GossipLink {
   /** Requested batches that are queued, and that are looked up in a turn. The rest waits. */
   static final int WANTED_MAX = 1_024;
 
-  /** How far light logs may exceed {@link SendWindow#BYTES_MAX}. */
-  private static final int AHEAD_BYTES = 64 * 1024;
+  /** The upper bound of {@link #answerNanos}: a peer can fake its RTT. */
+  private static final long ANSWER_MAX_NANOS = 8_000_000_000L;
 
   private static final int OVERTAKEN_MAX = 4_096;
 
@@ -58,6 +65,7 @@ final class GossipLink {
   private final SendWindow window = new SendWindow();
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
+  private @Nullable TopicFilter filter;
   private boolean live;
 
   // The first and the current read position in the cache.
@@ -72,6 +80,9 @@ final class GossipLink {
       new TreeMap<>(); // by position: the oldest first
   private int looked;
 
+  // By how many bytes new batches are ahead of requested ones, while both wait.
+  private long newLead;
+
   // For each log, the rest of its latest request that did not fit into `wanted`.
   private final Map<LogState, LogRange> deferred = new BoundedMap<>(LOG_STATES_MAX);
 
@@ -80,6 +91,7 @@ final class GossipLink {
   private long told;
   private long validatingBytes;
   private long heardAt;
+  private long receivingAt;
   private long liveAt;
   private long repairedAt;
 
@@ -142,6 +154,30 @@ final class GossipLink {
     return connection != null && !connection.traits().hasExtensions();
   }
 
+  /** Whether the other end understands topic filters. */
+  boolean takesFilters() {
+    return connection == null || MessageType.TOPICS.isIn(connection.traits().extensions());
+  }
+
+  /** The topics that the peer wants; null unless it is an edge node. */
+  @Nullable
+  TopicFilter filter() {
+    return filter;
+  }
+
+  void setFilter(TopicFilter wanted) {
+    filter = wanted;
+  }
+
+  boolean wants(String topic) {
+    return filter == null || filter.matches(topic);
+  }
+
+  /** Whether it is a peer that forwards the batches of every topic. */
+  boolean forwardsAll() {
+    return !isOurs() && !isPlain() && filter == null;
+  }
+
   /** What the server needs to know to write to it. */
   Target target() {
     return new Target(Objects.requireNonNull(token()), lease);
@@ -162,6 +198,7 @@ final class GossipLink {
   /** Makes the link live; it reads the cache from this position. */
   void begin(long position, long now) {
     heardAt = now;
+    receivingAt = now;
     liveAt = now;
     repairedAt = now;
     window.begin(now);
@@ -188,9 +225,28 @@ final class GossipLink {
     stateOf(range.log()).has(range.from(), range.to());
   }
 
-  private boolean isKnownThere(LogRange range) {
-    PeerLogState known = logStates.get(range.log());
-    return known != null && known.has(range.from()) && known.has(range.to());
+  /** It has sent a batch of a topic that this edge node does not want. */
+  void broughtUnwanted(Batch batch) {
+    stateOf(batch.log()).setUnwanted(batch.topic());
+    brought(batch.log(), batch.number());
+  }
+
+  boolean isUnwanted(LogId log) {
+    PeerLogState known = logStates.get(log);
+    return known != null && known.unwanted() != null;
+  }
+
+  /** Counts its offers of these topics again, and returns their logs. */
+  List<LogId> reconsider(Predicate<String> isWanted) {
+    List<LogId> logs = new ArrayList<>();
+    logStates.forEach((log, known) -> {
+      String topic = known.unwanted();
+      if (topic != null && isWanted.test(topic)) {
+        known.setUnwanted(null);
+        logs.add(log);
+      }
+    });
+    return logs;
   }
 
   /** It has sent this batch. */
@@ -245,7 +301,7 @@ final class GossipLink {
         deferred.put(log, new LogRange(range.log(), next.number(), range.to()));
         return;
       }
-      if (!window.isInFlight(next.position(), now)) {
+      if (!window.isInFlight(next.position(), now) && !next.withheldFrom().contains(this)) {
         wanted.put(next.position(), next);
       }
       next = log.heldFrom(next.number() + 1);
@@ -296,9 +352,19 @@ final class GossipLink {
     return repairedAt;
   }
 
-  /** When it last sent a message. */
-  long heardAt() {
-    return heardAt;
+  /** The timeout of a request to it, while it is silent. */
+  long answerNanos() {
+    return Math.min(ANSWER_MAX_NANOS, RepairScheduler.ANSWER_NANOS + 4 * rttNanos());
+  }
+
+  /** Whether it has sent a message, or a part of one, within that time. */
+  boolean isSending(long now) {
+    return Math.min(now - heardAt, now - receivingAt) < answerNanos();
+  }
+
+  /** Whether a message is arriving that takes long on this link. */
+  boolean isSendingSlowly(long now) {
+    return isSending(now) && receivingAt - heardAt > RepairScheduler.PUSH_TIMEOUT_NANOS;
   }
 
   /** Sets the total bytes received from it. */
@@ -317,6 +383,44 @@ final class GossipLink {
   void arrived(long bytes) {
     // An instance that has timed us out restarts its count.
     window.arrived(isOurs() ? bytes : Math.max(window.arrived(), bytes));
+  }
+
+  /** Takes what the server has measured. */
+  void measured(LinkStatus status, long now) {
+    window.measured(status);
+    receivingAt = status.isReceiving() ? now : receivingAt;
+  }
+
+  long rttNanos() {
+    return window.status().rttNanos();
+  }
+
+  long bytesPerSecond() {
+    return window.status().bytesPerSecond();
+  }
+
+  /** How long the link takes for so many bytes. */
+  long transferNanos(long bytes) {
+    return window.transferNanos(bytes);
+  }
+
+  /** The same behind what it has queued. */
+  long sendNanos(long bytes) {
+    return window.transferNanos(window.queued() + bytes);
+  }
+
+  boolean hasRoom(long now) {
+    return window.isOpen(now) && !window.isFull();
+  }
+
+  /** The total bytes of batches that the peer has read. */
+  long deliveredBytes() {
+    return window.status().delivered();
+  }
+
+  /** Whether the peer has read so many. The server does not report a last small step. */
+  boolean hasDelivered(long total) {
+    return deliveredBytes() + window.status().stepBytes() > total;
   }
 
   /** Adopts the server's byte counts. */
@@ -357,20 +461,80 @@ final class GossipLink {
 
   /** Announces these logs immediately. */
   void announce(Stream<LogState> logs, long now) {
-    logs.forEach(log -> control.announce(log, now));
+    logs.filter(log -> wants(log.topic())).forEach(log -> control.announce(log, now));
   }
 
   /** Announces this log again: control messages may have been lost. */
   void announceAgain(LogState log, long now) {
-    if (!isPlain()) {
+    if (!isPlain() && wants(log.topic())) {
       stateOf(log.id()).resumed();
       control.announceLater(log, now);
+    }
+  }
+
+  /**
+   * Of these announced batches, those that we have never announced to it are confirmed. That ends its
+   * repeats.
+   */
+  void confirm(List<LogRange> held) {
+    List<LogRange> ranges = new ArrayList<>();
+    for (LogRange range : held) {
+      PeerLogState known = stateOf(range.log());
+      LogRange news = known.announcedTo() < range.to() ? known.toAnnounce(range, true) : null;
+      if (news != null) {
+        ranges.add(news);
+      }
+    }
+    if (!ranges.isEmpty()) {
+      hand(new HaveBatchesMessage(ranges));
     }
   }
 
   /** Sends a control message. */
   void hand(WireMessage message) {
     port.send(this, message, control.name(message));
+  }
+
+  // Batches that the SingleCopyScheduler withholds.
+
+  void withhold(CachedBatch entry) {
+    stateOf(entry.log().id()).withhold(entry.number());
+  }
+
+  boolean isWithheld(LogId log, long number) {
+    PeerLogState known = logStates.get(log);
+    return known != null && known.isWithheld(number);
+  }
+
+  /** Sends a withheld batch for the peer to forward. Returns the total bytes up to its end. */
+  long carry(CachedBatch entry, long now) {
+    entry.withheldFrom().remove(this);
+    stateOf(entry.log().id()).release(entry.number());
+    send(entry, now);
+    control.announceLater(entry.log(), now);
+    return window.sent();
+  }
+
+  /**
+   * A batch is withheld no longer. Returns whether the peer is sent a copy.
+   *
+   * @param isForwarded whether the peer is known to get such batches from another node
+   */
+  boolean release(CachedBatch entry, boolean isForwarded, long now) {
+    entry.withheldFrom().remove(this);
+    if (!live) {
+      return false;
+    }
+    PeerLogState known = stateOf(entry.log().id());
+    known.release(entry.number());
+    control.announceLater(entry.log(), now);
+    boolean isSent = !known.has(entry.number())
+        && (known.hasAskedFor(entry.number())
+            || (!isForwarded && mode(entry.log()) != PeerLogState.Mode.ANNOUNCE));
+    if (isSent) {
+      wanted.put(entry.position(), entry);
+    }
+    return isSent;
   }
 
   // Sending batches.
@@ -393,7 +557,7 @@ final class GossipLink {
     return cursor < position;
   }
 
-  /** Sends new batches and then requested ones, until the window is full. */
+  /** Sends new and requested batches, in equal shares of bytes, until the window is full. */
   void turn(long now) {
     looked = 0;
     if (brought - told >= TOLD_MIN && validatingBytes < VALIDATING_MAX) {
@@ -407,7 +571,7 @@ final class GossipLink {
       send(now);
       looked = 0;
     }
-    control.turn(this::isKnownThere, this::hand, now);
+    control.turn(range -> stateOf(range.log()).toAnnounce(range, false), this::hand, now);
   }
 
   private void send(long now) {
@@ -419,13 +583,17 @@ final class GossipLink {
       lookAhead(now);
     }
     boolean more = true;
-    while (more && !window.isFull(0)) {
-      boolean news = readOn(now);
-      Map.Entry<Long, CachedBatch> asked = nextWanted(now);
-      if (asked != null && cache.at(asked.getKey()) != null) {
+    while (more && !window.isFull()) {
+      long before = window.sent();
+      boolean hasNew = cursor < cache.end();
+      Map.Entry<Long, CachedBatch> asked = hasNew && newLead <= 0 ? null : nextWanted(now);
+      if (asked == null) {
+        more = readOn(now) || hasNew;
+        newLead = Math.min(newLead, 0) + window.sent() - before;
+      } else if (cache.at(asked.getKey()) != null) {
         send(asked.getValue(), now);
+        newLead = Math.max(0, newLead) - (window.sent() - before);
       }
-      more = news || asked != null;
     }
     if (cursor < cache.end()) {
       lookAhead(now);
@@ -453,13 +621,13 @@ final class GossipLink {
       overtaken.pollFirst();
     }
     ahead = Math.max(ahead, cursor);
-    while (ahead < cache.end() && !window.isFull(AHEAD_BYTES) && overtaken.size() < OVERTAKEN_MAX) {
+    while (ahead < cache.end() && !window.isOverfull() && overtaken.size() < OVERTAKEN_MAX) {
       CachedBatch entry = cache.from(ahead);
       if (entry == null) {
         return;
       }
       ahead = entry.position() + 1;
-      if (stateOf(entry.log().id()).isLight(now)) {
+      if (wants(entry.log().topic()) && stateOf(entry.log().id()).isLight(now)) {
         overtaken.add(entry.position());
         pass(entry, now);
       }
@@ -480,8 +648,11 @@ final class GossipLink {
       return;
     }
     LogState log = entry.log();
+    if (!wants(log.topic())) {
+      return;
+    }
     PeerLogState known = stateOf(log.id());
-    if (known.has(entry.number())) {
+    if (known.has(entry.number()) || entry.wasWithheldFrom(this)) {
       return;
     }
     if (log.isAhead(entry.number())) {
@@ -490,15 +661,26 @@ final class GossipLink {
     }
     PeerLogState.Mode mode = mode(log);
     boolean ours = log.introducer() == null; // no other node can bring it
-    boolean trial = mode == PeerLogState.Mode.TRIAL && (ours || entry.batch().size() <= TRIAL_MAX);
+    boolean isAuthor = log.id().author().equals(peer());
+    boolean trial =
+        mode == PeerLogState.Mode.TRIAL && !isAuthor && (ours || entry.batch().size() <= TRIAL_MAX);
     if (mode == PeerLogState.Mode.PUSH || trial || known.hasAskedFor(entry.number())) {
       send(entry, now);
-      control.announceLater(log, now);
-    } else if (mode == PeerLogState.Mode.TRIAL) {
+      if (!isLone(entry)) { // a sent batch may be lost; for a lone one the repeats suffice
+        control.announceLater(log, now);
+      }
+    } else if (isAuthor ? known.mayReport(now) : mode == PeerLogState.Mode.TRIAL) {
       control.announce(log, now);
     } else {
       control.announceLater(log, now);
     }
+  }
+
+  private static boolean isLone(CachedBatch entry) {
+    CachedBatch before = entry.log().held(entry.number() - 1);
+    return before == null
+        ? entry.number() == 1
+        : entry.acceptedAt() - before.acceptedAt() > GossipControlQueue.ANNOUNCE_NANOS;
   }
 
   private void send(CachedBatch entry, long now) {

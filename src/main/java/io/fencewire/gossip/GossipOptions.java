@@ -12,9 +12,22 @@ import java.time.Duration;
  * @param form how transactions and solutions are sent to peers without extensions
  * @param network the network's id; it is signed with every batch
  * @param linger how long a closing node waits for a peer to receive its messages
+ * @param carry which topics the node receives
  */
 public record GossipOptions(
-    long journalBytes, Duration validate, ItemFormat form, Bytes network, Duration linger) {
+    long journalBytes,
+    Duration validate,
+    ItemFormat form,
+    Bytes network,
+    Duration linger,
+    Carry carry) {
+  /** Which topics a node receives. */
+  public enum Carry {
+    ALL,
+    /** Only those that it uses. It is an edge node. */
+    WANTED
+  }
+
   /** The default of {@code journalBytes}. */
   public static final int JOURNAL_BYTES = 64 * 1024 * 1024;
 
@@ -24,9 +37,14 @@ public record GossipOptions(
   /** The default of {@code linger}. */
   public static final Duration LINGER = Duration.ofSeconds(10);
 
-  /** With the default linger. */
+  /** With the default linger, for a node that carries every topic. */
   public GossipOptions(long journalBytes, Duration validate, ItemFormat form, Bytes network) {
-    this(journalBytes, validate, form, network, LINGER);
+    this(journalBytes, validate, form, network, LINGER, Carry.ALL);
+  }
+
+  /** These options for an edge node. */
+  public GossipOptions asEdge() {
+    return new GossipOptions(journalBytes, validate, form, network, linger, Carry.WANTED);
   }
 
   /** The defaults, in a private network. */

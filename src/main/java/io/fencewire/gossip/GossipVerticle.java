@@ -34,6 +34,7 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.BatchStore.Inventory;
@@ -76,6 +77,9 @@ import org.slf4j.LoggerFactory;
 public final class GossipVerticle extends VerticleBase implements GossipPort {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
   private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+  /** How often an edge node looks for topics that it no longer wants. */
+  private static final long TOPICS_MILLIS = 10_000;
 
   private final String node;
   private final GossipOptions options;
@@ -122,6 +126,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private long start;
   private LongConsumer startSaver = number -> {};
   private boolean ended;
+  private boolean isFilterFull;
   private OptionalLong armedFor = OptionalLong.empty();
 
   /**
@@ -268,6 +273,10 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         turn(() -> gossip.expire(retention, now), now);
       });
     }
+    if (options.carry() == GossipOptions.Carry.WANTED) {
+      refreshTopics();
+      vertx.setPeriodic(TOPICS_MILLIS, due -> refreshTopics());
+    }
     if (vertx.isClustered()) {
       others = bus.listen(bus.addresses().servers(), message -> {
         long now = nanoTime.getAsLong();
@@ -276,6 +285,19 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
     return (others == null ? Future.succeededFuture() : others.completion())
         .compose(listening -> announcer.begin());
+  }
+
+  private void refreshTopics() {
+    adapter.storedTopics(stored -> {
+      gossip.refreshTopics(stored, nanoTime.getAsLong());
+      if (gossip.isFilterFull() && !isFilterFull) {
+        LOG.warn(
+            "{}: gossip.carry = wanted has no effect: the wanted topics exceed {} bytes, or match all",
+            node,
+            TopicFilter.BYTES_MAX);
+      }
+      isFilterFull = gossip.isFilterFull();
+    });
   }
 
   @Override
@@ -422,9 +444,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
           .forEach(received ->
               gossip.received(received.token(), received.message(), received.total(), now));
       arrivals.written().forEach(gossip::arrived);
+      arrivals.links().forEach((token, status) -> gossip.measured(token, status, now));
       arrivals.refused().forEach(refused -> gossip.refused(refused, now));
     } else if (message instanceof RoleMessage.Prepare prepare) {
       gossip.prepared(prepare.connection(), prepare.lease());
+      if (prepare.isEdge()) {
+        gossip.preparedEdge(prepare.connection().token());
+      }
       return new RoleAnswer.Prepared(prepare.connection().token(), prepare.lease());
     } else if (message instanceof RoleMessage.Promoted promoted) {
       gossip.promoted(promoted.token(), now);

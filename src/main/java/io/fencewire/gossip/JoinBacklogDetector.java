@@ -43,6 +43,14 @@ final class JoinBacklogDetector {
     }
   }
 
+  /** An edge node wants a new topic. Its old messages arrive as they do after a start. */
+  void rejoin(long now) {
+    if (begin != null) {
+      begin = now;
+      end = now + QUIET_NANOS;
+    }
+  }
+
   /** A peer announces batches; those of the first moments were published before the join. */
   void named(GossipLink link, LogRange range, long now) {
     if (begin != null && now - begin < QUIET_NANOS) {

@@ -287,6 +287,11 @@ final class LogState {
     return held.get(number);
   }
 
+  /** Whether the cache has all of these. */
+  boolean holdsAll(LogRange range) {
+    return numbers.nextAbsent(range.from()) > range.to();
+  }
+
   /** The first batch from this number on that is held, or null. */
   @Nullable
   CachedBatch heldFrom(long number) {

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one log at the other end of a link: what it has, has requested and is sent. */
 final class PeerLogState {
+  private static final long REPORT_NANOS = 1_000_000_000L;
+
   private final LogId log;
   private @Nullable Mode mode;
   private boolean stopped; // we have asked it not to send this log
@@ -26,6 +28,16 @@ final class PeerLogState {
   // It has asked for these.
   private long askedFrom = 1;
   private long askedTo;
+
+  // These are withheld from it.
+  private long withheldFrom = 1;
+  private long withheldTo;
+
+  private long announcedTo;
+  private @Nullable Long reportedAt;
+
+  // The log's topic as the other end gave it, if this edge node does not want that.
+  private @Nullable String unwanted;
 
   // The recent send rate.
   private @Nullable Budget sent;
@@ -95,15 +107,28 @@ final class PeerLogState {
 
   /** The last batch that it may have; 0 if there is none. */
   long mayHaveTo() {
-    return mayHaveTo;
+    return unwanted == null ? mayHaveTo : 0;
   }
 
   /** The first batches from this one on that are missing here and that it may have; or null. */
   @Nullable
   LogRange offers(long from, RepairScheduler.Missing missing) {
+    if (unwanted != null) {
+      return null;
+    }
     long first = Math.max(from, mayHaveFrom);
     LogRange before = missing.of(log, first, Math.min(mayHaveTo, goneFrom - 1));
     return before != null ? before : missing.of(log, Math.max(first, goneTo + 1), mayHaveTo);
+  }
+
+  /** The topic for which its offers of this log are ignored; null if they are not. */
+  @Nullable
+  String unwanted() {
+    return unwanted;
+  }
+
+  void setUnwanted(@Nullable String topic) {
+    unwanted = topic;
   }
 
   // What it wants.
@@ -125,6 +150,47 @@ final class PeerLogState {
   }
 
   // What it is asked and sent.
+
+  void withhold(long number) {
+    withheldFrom = withheldFrom > withheldTo ? number : withheldFrom;
+    withheldTo = number;
+  }
+
+  void release(long number) {
+    withheldFrom = Math.max(withheldFrom, number + 1);
+  }
+
+  /** Whether this batch, or an earlier one, is withheld. */
+  boolean isWithheld(long number) {
+    return withheldFrom <= withheldTo && number >= withheldFrom;
+  }
+
+  /**
+   * What to announce of these batches; null for nothing.
+   *
+   * @param isAnswer whether it is announced although the other end has it
+   */
+  @Nullable
+  LogRange toAnnounce(LogRange range, boolean isAnswer) {
+    long to = isWithheld(range.to()) ? withheldFrom - 1 : range.to();
+    if (to < range.from() || (!isAnswer && has(range.from()) && has(to))) {
+      return null;
+    }
+    announcedTo = Math.max(announcedTo, to);
+    return new LogRange(log, range.from(), to);
+  }
+
+  /** The last batch that was announced to it. */
+  long announcedTo() {
+    return announcedTo;
+  }
+
+  /** Whether the log's author may be told at once that a batch came from another node. */
+  boolean mayReport(long now) {
+    boolean isDue = !stopped && (reportedAt == null || now - reportedAt >= REPORT_NANOS);
+    reportedAt = isDue ? Long.valueOf(now) : reportedAt;
+    return isDue;
+  }
 
   /** Records a stop request to it; returns whether it is the first. */
   boolean asksToStop() {

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class PublishPipeline {
   private final BatchCache cache;
   private final ItemDeduplicator items;
   private final Collection<GossipLink> links;
+  private final SingleCopyScheduler singleCopies;
   private final TopicUsageTracker usage;
   private final GossipCounters counters;
   private final Set<String> writing = new LinkedHashSet<>();
@@ -57,6 +59,7 @@ final class PublishPipeline {
       BatchCache cache,
       ItemDeduplicator items,
       Collection<GossipLink> links,
+      SingleCopyScheduler singleCopies,
       TopicUsageTracker usage,
       GossipCounters counters) {
     this.format = format;
@@ -66,6 +69,7 @@ final class PublishPipeline {
     this.cache = cache;
     this.items = items;
     this.links = links;
+    this.singleCopies = singleCopies;
     this.usage = usage;
     this.counters = counters;
   }
@@ -118,23 +122,28 @@ final class PublishPipeline {
     });
   }
 
-  /** A peer has connected, and may want what no other has wanted. */
-  void met(long now) {
+  /** A link has begun. What was published without a peer holds back no later publish. */
+  void met(GossipLink link, long now) {
     givenAt = now;
+    if (links.stream().allMatch(other -> other == link || other.isOurs())) {
+      given = cache.end();
+    }
   }
 
   /** Writes queued publishes into our logs, as capacity and the rate limit allow. */
   void turn(int instances, long now) {
     for (String topic : List.copyOf(writing)) {
       boolean more = true;
-      while (more && hasCapacity(now) && !own.isOver(now)) {
+      while (more && hasCapacity(topic, now) && !own.isOver(now)) {
         List<Batch> batches = writer.next(topic, now);
         for (Batch batch : batches) {
           usage.use(topic, now);
           counters.add(GossipCounter.PUBLISHED, batch.count());
           own.take(batch.cost() * (1 + instances), now); // they write in the same name
           List<GossipLink> senders = items.senders(batch); // before it counts as forwarded
-          cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now);
+          singleCopies.published(
+              cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now), now);
+          singleCopies.turn(now);
           links.forEach(link -> link.turn(now));
         }
         more = !batches.isEmpty();
@@ -158,11 +167,14 @@ final class PublishPipeline {
   }
 
   /** Whether the cache can take more of ours without evicting what no peer has got yet. */
-  private boolean hasCapacity(long now) {
+  private boolean hasCapacity(String topic, long now) {
     long half = cache.halfway();
-    boolean toPeers = links.stream().anyMatch(link -> !link.isOurs()); // instances can't lose it
+    Predicate<GossipLink> receives = link -> !link.isOurs() && link.wants(topic);
+    boolean toPeers = links.stream().anyMatch(receives); // instances can't lose it
     return links.isEmpty()
-        || (links.stream().anyMatch(link -> !(toPeers && link.isOurs()) && !link.isBehind(half))
+        || (links.stream()
+                .anyMatch(link -> (!toPeers || receives.test(link)) && !link.isBehind(half))
+            && !singleCopies.hasUnsentBefore(half)
             && isGiven(half, now));
   }
 
@@ -173,7 +185,7 @@ final class PublishPipeline {
   private boolean isGiven(long position, long now) {
     long before = given;
     CachedBatch next = cache.from(given);
-    while (next != null && next.position() < position && !isUnheard(next)) {
+    while (next != null && next.position() < position && !(isUnheard(next) && isWanted(next))) {
       next = cache.from(next.position() + 1);
     }
     given = next == null ? Math.max(given, position) : next.position();
@@ -184,6 +196,11 @@ final class PublishPipeline {
       givenAt = now;
     }
     return given >= position || links.stream().allMatch(link -> link.isOurs() || link.isPlain());
+  }
+
+  private boolean isWanted(CachedBatch entry) {
+    return links.stream()
+        .anyMatch(link -> !link.isOurs() && link.wants(entry.log().topic()));
   }
 
   private boolean isUnheard(CachedBatch entry) {

@@ -36,7 +36,7 @@ final class RepairScheduler {
   /** How long to wait for a batch that should be pushed. */
   static final long PUSH_TIMEOUT_NANOS = 150_000_000L;
 
-  /** The timeout of a silent link; then the next one is asked. */
+  /** The timeout of a silent link, besides its RTT; then the next one is asked. */
   static final long ANSWER_NANOS = 500_000_000L;
 
   /** Missing batches are lost when no link has sent any for this long. */
@@ -89,6 +89,16 @@ final class RepairScheduler {
 
     /** Makes this link the log's source if it has none; returns whether to tell the link. */
     boolean follow(LogId log, GossipLink link, long now);
+
+    /** Whether the log's source seems to be in the middle of pushing its next batch. */
+    default boolean isBeingPushed(LogId log, long now) {
+      return false;
+    }
+
+    /** How many batches to request from this link at most. */
+    default int requestMax(LogId log, GossipLink link) {
+      return ASKED_MAX;
+    }
 
     /** How long to wait for batches that no link has: one that has them may connect. */
     default long lossTimeout(LogId log) {
@@ -187,7 +197,12 @@ final class RepairScheduler {
   /** The link that was asked does not have it. */
   void gone(GossipLink link, LogRange range, long now) {
     link.lacks(range, missing);
-    Search search = searches.get(range.log());
+    skipped(link, range.log(), now);
+  }
+
+  /** The link's answer is not awaited any more. */
+  void skipped(GossipLink link, LogId log, long now) {
+    Search search = searches.get(log);
     if (search != null && search.asked == link) {
       search.asked = null;
       schedule(search, now);
@@ -222,9 +237,15 @@ final class RepairScheduler {
         return true;
       }
     }
-    return asked != null
-        && now - asked.heardAt() < ANSWER_NANOS
-        && now - search.progressAt < LOST_NANOS;
+    long waited = now - search.progressAt;
+    if (asked == null) {
+      return waited < SLOW_NANOS && missing.isBeingPushed(search.log, now);
+    }
+    boolean isBusy = asked.isSendingSlowly(now)
+        || (asked.repairedAt() - search.askedAt > 0
+            && now - asked.repairedAt() < asked.answerNanos());
+    return now - search.askedAt < asked.answerNanos()
+        || (asked.isSending(now) && waited < (isBusy ? 2 * SLOW_NANOS : LOST_NANOS));
   }
 
   /** Requests the rest of a paused backlog again, once for each pause. */
@@ -233,8 +254,9 @@ final class RepairScheduler {
     if (link == null
         || !search.isBacklog
         || search.isRetried
-        || now - link.repairedAt() < BACKLOG_RETRY_NANOS
-        || now - search.askedAt < BACKLOG_RETRY_NANOS) {
+        || link.isSendingSlowly(now)
+        || Math.min(now - link.repairedAt(), now - search.askedAt)
+            < Math.max(BACKLOG_RETRY_NANOS, link.answerNanos())) {
       return;
     }
     search.isRetried = true;
@@ -248,7 +270,7 @@ final class RepairScheduler {
   private void step(Search search, long now) {
     if (isInFlight(search, now)) {
       retryBacklog(search, now);
-      schedule(search, now + ANSWER_NANOS);
+      schedule(search, now + (search.asked == null ? PUSH_TIMEOUT_NANOS : ANSWER_NANOS));
       return;
     }
     LogId log = search.log;
@@ -317,7 +339,7 @@ final class RepairScheduler {
   }
 
   private void ask(GossipLink link, LogRange all, Search search, long now) {
-    long to = Math.min(all.to(), all.from() + ASKED_MAX - 1);
+    long to = Math.min(all.to(), all.from() + missing.requestMax(all.log(), link) - 1);
     // What follows must not leap over what is still missing; but a link that is too slow for that
     // has to.
     boolean near = link.mayHaveTo(all.log()) - all.from() < ASKED_MAX;

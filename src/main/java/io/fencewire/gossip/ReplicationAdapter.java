@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.NodeStatus;
@@ -10,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReadTable;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.StoredTopics;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
@@ -24,6 +26,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -97,6 +100,20 @@ final class ReplicationAdapter implements ReplicationPort {
             result.accept(new SearchResult(List.of(), false, false));
           } else {
             result.accept(done.result() instanceof SearchResult found ? found : null);
+          }
+        }));
+  }
+
+  /** Fetches the topics of the stored readers and tables. A failure is reported, and has no result. */
+  void storedTopics(Consumer<Set<String>> result) {
+    bus.askHere(history, new AskStoredTopics(), TABLE_TIMEOUT_MILLIS, StoredTopics.class)
+        .onComplete(done -> turns.accept(() -> {
+          if (done.succeeded()) {
+            result.accept(Set.copyOf(done.result().topics()));
+          } else if (NodeBus.isAbsence(done.cause())) {
+            result.accept(Set.of());
+          } else {
+            failures.report("list the topics of stored readers and tables", done.cause());
           }
         }));
   }

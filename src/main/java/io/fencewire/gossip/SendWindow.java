@@ -1,18 +1,16 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.message.LinkStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The flow control window of a link: limits the bytes in flight, which the server has queued and
- * the socket has not taken yet.
+ * the socket has not taken yet. The limit follows the link's rate.
  */
 final class SendWindow {
-  /** Bytes that may be in flight. */
-  static final int BYTES_MAX = 128 * 1024;
-
-  /** A batch sent less than this ago counts as in flight, and is not resent on request. */
+  /** For this long, plus the time that the queue needs, a batch is not resent on request. */
   static final long FLIGHT_NANOS = 500_000_000L;
 
   /** When the window was idle or full for this long, the server's count replaces ours. */
@@ -24,6 +22,7 @@ final class SendWindow {
   private static final long BLOCKED_MAX_NANOS = 1_000_000_000L;
 
   private final Map<Long, Flight> inFlight = new LinkedHashMap<>(); // by cache position
+  private LinkStatus status = LinkStatus.UNKNOWN;
   private long sent;
   private long arrived;
   private long sentAt;
@@ -47,16 +46,45 @@ final class SendWindow {
     inFlight.clear();
     sent = 0;
     arrived = 0;
+    status = LinkStatus.UNKNOWN;
   }
 
-  /** Whether {@link #BYTES_MAX} and this many more bytes are in flight. */
-  boolean isFull(int more) {
-    return sent - arrived >= BYTES_MAX + more;
+  /** What the server has measured last. */
+  LinkStatus status() {
+    return status;
+  }
+
+  void measured(LinkStatus next) {
+    status = next;
+  }
+
+  boolean isFull() {
+    return sent - arrived >= status.queueBytes();
+  }
+
+  /** Whether it is full even for light logs, which may exceed it by half. */
+  boolean isOverfull() {
+    return sent - arrived >= status.queueBytes() * 3L / 2;
+  }
+
+  /** The total bytes sent. */
+  long sent() {
+    return sent;
+  }
+
+  /** The bytes that certainly wait at the server. */
+  long queued() {
+    return Math.max(0, sent - arrived - status.stepBytes());
+  }
+
+  /** How long the link takes for so many bytes. */
+  long transferNanos(long bytes) {
+    return (long) (bytes * 1e9 / Math.max(1, status.bytesPerSecond()));
   }
 
   /** A batch has been given to the server, or is on the bus. */
   void sent(long position, int bytes, long now) {
-    if (!isFull(0)) { // light logs overtake a full window, and must not postpone align()
+    if (!isFull()) { // light logs overtake a full window, and must not postpone align()
       sentAt = now;
     }
     sent += bytes;
@@ -66,7 +94,7 @@ final class SendWindow {
   /** Whether this batch is in flight, so that it need not be resent. */
   boolean isInFlight(long position, long now) {
     Flight flight = inFlight.get(position);
-    return flight != null && now - flight.at <= FLIGHT_NANOS;
+    return flight != null && now - flight.at <= FLIGHT_NANOS + 2 * transferNanos(queued());
   }
 
   /** Updates the total bytes written. */

@@ -46,6 +46,7 @@ final class SiblingLinks {
         && !hello.instance().equals(self)) {
       sibling(hello.instance()).heardAt = now;
       gossip.met(hello.instance(), now);
+      gossip.repeatFilter(hello.instance());
     } else if (record instanceof ServerCommand.Bye bye) {
       lose(bye.instance(), now);
     }

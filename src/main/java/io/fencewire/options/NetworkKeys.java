@@ -6,6 +6,7 @@ import static io.fencewire.options.OptionType.text;
 
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.TextFileDecoder;
+import io.fencewire.gossip.GossipOptions.Carry;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.handshake.HandshakeKind;
@@ -103,8 +104,12 @@ final class NetworkKeys {
       mustBeLeftOut(all, NODE_TYPE, NodeKind.CLIENT, why);
       mustBeLeftOut(all, HANDSHAKE, HandshakeKind.CHALLENGE, why);
       mustBeLeftOut(all, MESSAGE_VERSION, announced(chosen), why);
-      return server.withNetwork(all.get(NAME));
+      NetworkParameters network = NetworkParameters.ofPrivate(all.get(NAME));
+      return server.withProfile(
+          OptionKeys.isEdge(all) ? network.asEdge() : network, NodeType.CLIENT);
     }
+    mustBeLeftOut(
+        all, OptionKeys.GOSSIP_CARRY, Carry.ALL, "the nodes of an Aleo network send every topic");
     mustSuit(all, server, chosen);
     NodeType type = all.get(NODE_TYPE).type;
     AleoNetwork network = network(all, chosen);

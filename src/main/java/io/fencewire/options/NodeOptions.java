@@ -165,7 +165,9 @@ public record NodeOptions(
         .withTransport(all.get(OptionKeys.LISTEN_TRANSPORT))
         .withAccess(access(all), listed.isEmpty() ? null : Path.of(listed))
         .withInbound(all.get(OptionKeys.PEERS_INBOUND))
-        .withTimes(Times.of(time -> all.get(OptionKeys.SERVER_TIMES.get(time.ordinal()))))
+        .withTimes(Times.of(
+            time -> all.get(OptionKeys.SERVER_TIMES.get(time.ordinal())),
+            time -> all.isGiven(OptionKeys.SERVER_TIMES.get(time.ordinal()))))
         .withQueues(queues(all, defaults.queues().controlBytes()))
         .withAdmission(new ServerOptions.AdmissionLimits(
             all.get(OptionKeys.SERVER_PENDING),
@@ -211,7 +213,8 @@ public record NodeOptions(
         all.get(OptionKeys.GOSSIP_VALIDATE),
         server.profile().protocol() == ProtocolFamily.ALEO ? ItemFormat.ALEO : ItemFormat.PRIVATE,
         server.profile().genesis().slice(0, 32), // what comes behind it may differ
-        all.get(OptionKeys.GOSSIP_LINGER));
+        all.get(OptionKeys.GOSSIP_LINGER),
+        all.get(OptionKeys.GOSSIP_CARRY));
   }
 
   private static RefreshOptions refresh(NodeSettings all, ServerOptions server) {

@@ -19,6 +19,7 @@ import static io.fencewire.options.OptionType.trusted;
 
 import io.fencewire.common.EnumNames;
 import io.fencewire.gossip.GossipOptions;
+import io.fencewire.gossip.GossipOptions.Carry;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -78,12 +79,12 @@ final class OptionKeys {
       Transport.PLAIN,
       "whether connections use TLS 1.3 or plain TCP");
 
-  static final OptionKey<Integer> PEERS_DIALLED = key(
+  static final OptionKey<Integer> PEERS_DIALLED = add(new OptionKey<>(
       "peers.dialled",
       integer(0, 1_000),
-      REFRESH.dialled(),
-      6,
-      "the target number of outbound peers");
+      all -> NetworkKeys.isAleo(all) ? 6 : isEdge(all) ? 3 : REFRESH.dialled(),
+      REFRESH.dialled() + "; 6 in Aleo networks; 3 on an edge node",
+      "the target number of outbound peers"));
   static final OptionKey<Integer> PEERS_INBOUND = key(
       "peers.inbound",
       integer(0, 10_000),
@@ -144,6 +145,12 @@ final class OptionKeys {
       durationOrZero(),
       GossipOptions.LINGER,
       "how long a closing node waits until a peer has received its messages");
+
+  static final OptionKey<Carry> GOSSIP_CARRY = key(
+      "gossip.carry",
+      choice(Carry.class),
+      Carry.ALL,
+      "whether the node receives all topics, or only those that it wants: an edge node");
 
   static final OptionKey<String> GOSSIP_FOLDER = add(new OptionKey<>(
       "gossip.folder",
@@ -259,6 +266,10 @@ final class OptionKeys {
       "whether the event bus of a cluster may leave loopback without TLS and client authentication");
 
   private OptionKeys() {}
+
+  static boolean isEdge(NodeSettings all) {
+    return all.get(GOSSIP_CARRY) == Carry.WANTED;
+  }
 
   /** All of them, in the order in which they are printed. */
   static List<OptionKey<?>> all() {

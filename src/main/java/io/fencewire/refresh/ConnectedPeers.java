@@ -37,6 +37,7 @@ final class ConnectedPeers {
   private List<Peer> live = List.of();
   private Set<ListenAddress> claimed = Set.of();
   private int dialled;
+  private boolean isEdge;
   private final Map<DialTarget, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
 
   /**
@@ -45,8 +46,9 @@ final class ConnectedPeers {
    * @param live whether the connection is LIVE; else it is being prepared
    * @param since when it was first seen LIVE, or first seen at all
    * @param busy whether bytes are queued or unacknowledged on it
+   * @param isEdge whether it is an edge node, which forwards only its own topics
    */
-  record Peer(PeerConnection connection, boolean live, long since, boolean busy) {
+  record Peer(PeerConnection connection, boolean live, long since, boolean busy, boolean isEdge) {
     ConnectionToken token() {
       return connection.token();
     }
@@ -73,8 +75,11 @@ final class ConnectedPeers {
       boolean isLive = held.state() == ConnectionState.LIVE;
       Peer before = current.get(held.connection().token());
       long since = before != null && before.live() == isLive ? before.since() : now;
-      next.put(held.connection().token(), new Peer(held.connection(), isLive, since, held.busy()));
+      next.put(
+          held.connection().token(),
+          new Peer(held.connection(), isLive, since, held.busy(), held.peerTopics() != null));
     }
+    isEdge = connections.stream().anyMatch(held -> held.ownTopics() != null);
     previous = current;
     current = next;
     count();
@@ -88,7 +93,9 @@ final class ConnectedPeers {
     for (Peer peer : current.values()) {
       counts.merge(peer.id(), 1, Integer::sum);
       if (peer.isDialled()) {
-        dialledIds.add(peer.id());
+        if (!peer.isEdge()) {
+          dialledIds.add(peer.id());
+        }
         met(peer.address(), peer.id());
       } else {
         claims.add(peer.address());
@@ -128,12 +135,22 @@ final class ConnectedPeers {
     return live;
   }
 
+  /** Whether a LIVE peer carries every topic. */
+  boolean hasFullNode() {
+    return live.stream().anyMatch(peer -> !peer.isEdge());
+  }
+
+  /** Whether this is an edge node that has peers, and all of them are edge nodes too. */
+  boolean isEdgeAmongEdges() {
+    return isEdge && !live.isEmpty() && !hasFullNode();
+  }
+
   /** How many there are, LIVE or being prepared. */
   int size() {
     return connectionCounts.size();
   }
 
-  /** How many of them we have dialled. */
+  /** How many of them we have dialled, without edge nodes. */
   int dialled() {
     return dialled;
   }

@@ -3,6 +3,7 @@ package io.fencewire.refresh;
 import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -64,6 +65,9 @@ final class PeerSelector {
   /** The cooldown after a deliberate close is two rotation intervals, but at most this. */
   private static final long COOLDOWN_NANOS = 600_000_000_000L;
 
+  /** How long an edge node looks for a full node before it warns. */
+  private static final long EDGE_WARNING_NANOS = 10_000_000_000L;
+
   private final RefreshOptions options;
   private final RandomGenerator random;
   private final long cooldownNanos;
@@ -78,11 +82,14 @@ final class PeerSelector {
   private final NoPeerReporter noPeerReporter = new NoPeerReporter();
   private final List<DialTarget> dialsNow = new ArrayList<>();
   private final List<Close> closesNow = new ArrayList<>();
+  private final Map<ConnectionToken, DialTarget> ownDials =
+      new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
   private List<DialTarget> bootstrap;
   private int missing;
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private long candidateAt;
   private long probedAt;
+  private long edgeWarningAt;
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
 
@@ -103,6 +110,7 @@ final class PeerSelector {
     this.missing = options.dialled();
     this.candidateAt = now;
     this.probedAt = now;
+    this.edgeWarningAt = now + EDGE_WARNING_NANOS;
   }
 
   /** Adds addresses to those of the configuration, instead of what was found before. */
@@ -129,6 +137,15 @@ final class PeerSelector {
   @Nullable
   String explainNoPeer(long now) {
     return options.dialled() == 0 ? null : noPeerReporter.explain(peers.size(), now);
+  }
+
+  /** Whether to warn that this edge node has only edge nodes as peers. */
+  boolean lacksFullNode(long now) {
+    boolean isDue = peers.isEdgeAmongEdges() && now - edgeWarningAt >= 0;
+    if (isDue || !peers.isEdgeAmongEdges()) {
+      edgeWarningAt = now + (isDue ? COOLDOWN_NANOS : EDGE_WARNING_NANOS);
+    }
+    return isDue;
   }
 
   /** Loads a saved book, as far as the current rules allow its addresses. */
@@ -207,7 +224,9 @@ final class PeerSelector {
     peers.update(snapshots.stream().flatMap(one -> one.holdings().stream()).toList(), now);
     for (Peer peer : peers.live()) {
       ListenAddress address = peer.address();
-      if (rules.mayDial(address)) {
+      if (peer.isEdge()) {
+        leaveEdge(peer, now);
+      } else if (rules.mayDial(address)) {
         if (peer.isDialled()) {
           book.reached(address, now);
         } else {
@@ -218,10 +237,29 @@ final class PeerSelector {
     book.anchor(anchors(now));
   }
 
+  /**
+   * An edge node is no peer to dial. One that the book led to is closed, once a full node is
+   * connected. One that an operator or an application chose stays.
+   */
+  private void leaveEdge(Peer peer, long now) {
+    ListenAddress address = peer.address();
+    if (!peer.isDialled()) {
+      return;
+    }
+    book.forget(address);
+    if (ownDials.containsKey(peer.token())
+        && !isTrusted(peer)
+        && peers.hasFullNode()
+        && !peer.busy()) {
+      closesNow.add(new Close(peer.token(), CloseReason.ROTATION));
+      peers.addressesOf(peer.id()).forEach(known -> backoff.notAdmitted(known, now));
+    }
+  }
+
   /** An anchor remains one while it is connected, and until another connection has lasted. */
   private List<ListenAddress> anchors(long now) {
     List<ListenAddress> lasting = peers.live().stream()
-        .filter(peer -> peer.isDialled() && !isTrusted(peer))
+        .filter(peer -> peer.isDialled() && !isTrusted(peer) && !peer.isEdge())
         .filter(peer -> now - peer.since() >= LASTING_NANOS)
         .sorted(Comparator.comparingLong(Peer::since))
         .map(Peer::address)
@@ -440,6 +478,7 @@ final class PeerSelector {
     ConnectionToken token = answer.token();
     if (token != null) {
       dials.succeeded(address, now);
+      ownDials.put(token, address);
       rotation.dialed(address, token, now);
       if (address instanceof ListenAddress listener) {
         book.reached(listener, now);

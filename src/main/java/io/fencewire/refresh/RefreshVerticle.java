@@ -268,6 +268,12 @@ public final class RefreshVerticle extends VerticleBase {
     if (why != null) {
       LOG.warn("{}: {}", node, why);
     }
+    if (selector.lacksFullNode(nanoTime.getAsLong())) {
+      LOG.warn(
+          "{}: all peers of this edge node are edge nodes, so it may miss messages; add a node"
+              + " with gossip.carry = all to peers.bootstrap or peers.trusted",
+          node);
+    }
   }
 
   private void discover(long now) {

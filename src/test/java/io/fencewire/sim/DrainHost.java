@@ -2,19 +2,22 @@ package io.fencewire.sim;
 
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.JobRegistry;
+import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.peer.Transport;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.TrustedPeer;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.server.SimServers;
+import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
+import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -23,8 +26,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/** One run of a node in a {@link DrainSchedule}: the real verticles, without a folder. */
+/** One run of a node without a folder: the real verticles. */
 final class DrainHost implements SimServers.Deployer {
   private static final NodeOptions DEFAULTS = NodeOptions.fromJson(new JsonObject());
 
@@ -54,12 +58,18 @@ final class DrainHost implements SimServers.Deployer {
 
   /** Starts the node, which dials host 0 alone. Call it on {@link #main}. */
   Future<?> start(long startNumber, ReachOptions reach) {
+    return start(startNumber, reach, Math.min(address, 1), false);
+  }
+
+  /** Starts the node, which dials the first hosts. Call it on {@link #main}. */
+  Future<?> start(long startNumber, ReachOptions reach, int dialled, boolean isEdge) {
     SigningIdentity identity = new ToyIdentity(address);
-    ServerOptions options =
-        ServerOptions.at(SimNet.address(address)).withTransport(Transport.PLAIN);
+    ServerOptions options = SimServers.options(SimNet.address(address), isEdge);
+    GossipOptions gossip = isEdge ? DEFAULTS.gossip().asEdge() : DEFAULTS.gossip();
     SimServers servers = new SimServers(node, options, identity, net, address, this);
-    List<TrustedPeer> hub =
-        address == 0 ? List.of() : List.of(TrustedPeer.parse(SimNet.address(0).toString()));
+    List<TrustedPeer> hub = IntStream.range(0, dialled)
+        .mapToObj(host -> TrustedPeer.parse(SimNet.address(host).toString()))
+        .toList();
     RefreshOptions refresh =
         new RefreshOptions(0, DEFAULTS.refresh().interval(), List.of(), hub, null, false);
     net.reappear(address);
@@ -67,13 +77,19 @@ final class DrainHost implements SimServers.Deployer {
     return deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor))
         .compose(done -> deploy(
             "gossip",
-            actor -> SimGossip.of(
-                node, DEFAULTS.gossip(), identity, startNumber, null, jvm.environment())))
+            actor -> SimGossip.of(node, gossip, identity, startNumber, null, jvm.environment())))
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refresh, actor)))
         .compose(done ->
             deploy("reach", actor -> new ReachVerticle(node, identity.peerId(), reach, servers)))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())));
+  }
+
+  /** Adds replication, which replays need. Call it on {@link #main}, before the start. */
+  Future<?> startHistory() {
+    PeerId self = new ToyIdentity(address).peerId();
+    return deploy(
+        "history", actor -> new HistoryVerticle(node, self, true, JournalOptions.NONE, null));
   }
 
   @Override

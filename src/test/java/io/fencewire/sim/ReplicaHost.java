@@ -65,7 +65,7 @@ final class ReplicaHost {
     this.storage = new StorageChecker(network, this, journal);
     note(() -> "is %s, dials %s, memory %d, %s, %s"
         .formatted(
-            node.identity().peerId().brief(),
+            node.identity().peerId().brief() + (node.isEdge() ? ", an edge node" : ""),
             dialled,
             memoryBytes,
             journal.folder() == null

@@ -54,7 +54,8 @@ final class ReplicaNetwork {
     SEVERAL_JVMS,
     LATE_START,
     NAT,
-    STORAGE_RULES
+    STORAGE_RULES,
+    EDGE_NODES
   }
 
   /** What the JVMs of one node share. */
@@ -63,7 +64,8 @@ final class ReplicaNetwork {
       SigningIdentity identity,
       SimCluster cluster,
       AtomicLong starts,
-      Map<String, Set<MessageId>> handled) {}
+      Map<String, Set<MessageId>> handled,
+      boolean isEdge) {}
 
   /** Two to five nodes in a tree, so that some are no direct peers, or in a mesh. */
   ReplicaNetwork(World world) {
@@ -101,10 +103,11 @@ final class ReplicaNetwork {
           new ToyIdentity(number),
           new SimCluster(world, number == clustered),
           new AtomicLong(),
-          new HashMap<>());
+          new HashMap<>(),
+          number > 0 && draws(Fault.EDGE_NODES));
       List<ReplicaHost> peers = isMesh || number == 0
           ? List.copyOf(hosts)
-          : List.of(has(Fault.NAT) ? hosts.get(0) : anyHost());
+          : List.of(has(Fault.NAT) ? hosts.get(0) : anyFullHost());
       for (String jvm : number == clustered ? List.of("a", "b") : List.of("")) {
         int address = hosts.size();
         net.shape(address, NORMAL_LINK);
@@ -136,6 +139,11 @@ final class ReplicaNetwork {
   /** True half of the time, while the schedule has this fault. */
   boolean draws(Fault fault) {
     return !isHealed && has(fault) && world.choices().oneIn(2);
+  }
+
+  private ReplicaHost anyFullHost() {
+    ReplicaHost any = anyHost();
+    return any.node.isEdge() ? hosts.get(0) : any;
   }
 
   ReplicaHost anyHost() {

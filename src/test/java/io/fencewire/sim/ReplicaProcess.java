@@ -7,7 +7,6 @@ import io.fencewire.gossip.ItemFormat;
 import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.options.NodeOptions;
-import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.refresh.RefreshOptions;
@@ -61,8 +60,7 @@ final class ReplicaProcess implements SimServers.Deployer {
             ReachOptions.Ask.NETWORK, DEFAULTS.reach().passBytes(), ReachOptions.Tells.ADDRESSES)
         : DEFAULTS.reach();
     this.main = jvm.newContext("main");
-    ServerOptions options =
-        ServerOptions.at(SimNet.address(host.address)).withTransport(Transport.PLAIN);
+    ServerOptions options = SimServers.options(SimNet.address(host.address), host.node.isEdge());
     this.servers = new SimServers(
         host.node.name(), options, host.node.identity(), network.net, host.address, this);
   }
@@ -75,7 +73,9 @@ final class ReplicaProcess implements SimServers.Deployer {
         host.memoryBytes,
         GossipOptions.VALIDATE,
         ItemFormat.PRIVATE,
-        DEFAULTS.gossip().network());
+        DEFAULTS.gossip().network(),
+        GossipOptions.LINGER,
+        host.node.isEdge() ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL);
     main.executeBlocking(() -> journal = openJournal(gossip), true)
         .onSuccess(opened -> scheduleWriter())
         .compose(done ->

@@ -94,6 +94,7 @@ final class SimLane {
       int size = segment.bytes == null ? 0 : segment.bytes.length;
       transmittedAt =
           Math.max(transmittedAt, world.now()) + net.transmitNanos(from.host(), to().host(), size);
+      transmittedAt = net.passShared(from.host(), to().host(), size, transmittedAt);
       underway.add(segment);
       setOut();
     }

@@ -30,6 +30,8 @@ public final class SimNet {
   private final boolean[][] cut;
   private final boolean[] vanished;
   private final Map<Integer, Uplink> uplinks = new HashMap<>();
+  private final Map<Integer, SharedLink> sharedUp = new HashMap<>();
+  private final Map<Integer, SharedLink> sharedDown = new HashMap<>();
   private final List<Actor> aims = new ArrayList<>();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
@@ -145,6 +147,46 @@ public final class SimNet {
         / Math.min(uplink(from).bytesPerSecond, uplink(to).bytesPerSecond);
   }
 
+  /** One direction of a host's access link. All its connections share it, first come first served. */
+  static final class SharedLink {
+    private final long bytesPerSecond;
+    private long freeAt;
+    private long bytes;
+
+    SharedLink(long bytesPerSecond) {
+      this.bytesPerSecond = bytesPerSecond;
+    }
+
+    long bytesPerSecond() {
+      return bytesPerSecond;
+    }
+
+    /** What it has been given, with an estimate of the packet headers. */
+    long bytes() {
+      return bytes;
+    }
+
+    private long transmit(int size, long at) {
+      int withHeaders = size + 74 * (1 + size / 1_448);
+      bytes += withHeaders;
+      freeAt = Math.max(freeAt, at) + withHeaders * 1_000L * MILLI / bytesPerSecond;
+      return freeAt;
+    }
+  }
+
+  void share(int host, SharedLink up, SharedLink down) {
+    sharedUp.put(host, up);
+    sharedDown.put(host, down);
+  }
+
+  /** When so many bytes, which leave at this time, have passed the shared links on their way. */
+  long passShared(int from, int to, int bytes, long at) {
+    SharedLink up = sharedUp.get(from);
+    SharedLink down = sharedDown.get(to);
+    long left = up == null ? at : up.transmit(bytes, at);
+    return down == null ? left : down.transmit(bytes, left);
+  }
+
   /** Something waits for a link to heal. */
   void waits(SimLane lane) {
     waiting.add(lane);
@@ -227,6 +269,9 @@ public final class SimNet {
       if (until > 0 && until < 2_500 * MILLI) {
         return until;
       }
+    }
+    if (!sharedUp.isEmpty()) { // its schedule draws the delays itself
+      return MILLI + uplink(from).delayNanos + uplink(to).delayNanos;
     }
     return (1 + (from + to) % 3) * choices.among(MILLI, 2 * MILLI, 10 * MILLI, 40 * MILLI)
         + uplink(from).delayNanos

@@ -8,6 +8,7 @@ import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,21 @@ public sealed interface SyncMessage extends BusRecord {
    * it gets the first page of all entries.
    *
    * @param after the {@code next} of the previous page; 0 for the first
+   * @param topics of an edge node, which gets only these and its own logs; else null
    */
-  record CatalogRequest(long epoch, long sequence, long after) implements SyncRequest {}
+  record CatalogRequest(
+      long epoch, long sequence, long after, @Nullable TopicFilter topics) implements SyncRequest {
+    /** For all topics. */
+    public CatalogRequest(long epoch, long sequence, long after) {
+      this(epoch, sequence, after, null);
+    }
+  }
+
+  /** Asks the history verticle for {@link StoredTopics}. */
+  record AskStoredTopics() implements SyncMessage {}
+
+  /** The topics of the named readers and the table files of one JVM. */
+  record StoredTopics(List<String> topics) implements SyncMessage {}
 
   /**
    * A part of what a store has. It is an unsigned hint.
@@ -60,6 +74,7 @@ public sealed interface SyncMessage extends BusRecord {
    * @param sequence the number of the store's latest change
    * @param next where the next page starts; 0 if this is the last
    * @param siblings the stores of the node's other JVMs
+   * @param isMirrored whether it is an edge node with a peer that stores every topic
    */
   record CatalogPage(
       long store,
@@ -68,7 +83,8 @@ public sealed interface SyncMessage extends BusRecord {
       long next,
       StoreKind kind,
       List<CatalogEntry> entries,
-      List<Long> siblings)
+      List<Long> siblings,
+      boolean isMirrored)
       implements SyncReply {
     /** The most siblings in a page. */
     public static final int SIBLINGS_MAX = 7;
@@ -81,12 +97,17 @@ public sealed interface SyncMessage extends BusRecord {
         long next,
         StoreKind kind,
         List<CatalogEntry> entries) {
-      this(store, epoch, sequence, next, kind, entries, List.of());
+      this(store, epoch, sequence, next, kind, entries, List.of(), false);
     }
 
     /** The same page, which names these siblings. */
     public CatalogPage withSiblings(List<Long> stores) {
-      return new CatalogPage(store, epoch, sequence, next, kind, entries, stores);
+      return new CatalogPage(store, epoch, sequence, next, kind, entries, stores, isMirrored);
+    }
+
+    /** The same page with that flag. */
+    public CatalogPage withMirrored(boolean value) {
+      return new CatalogPage(store, epoch, sequence, next, kind, entries, siblings, value);
     }
   }
 

@@ -17,6 +17,7 @@ import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
+import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -28,6 +29,7 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
+import io.fencewire.bus.message.SyncMessage.StoredTopics;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
@@ -43,10 +45,13 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.Message;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -216,6 +221,11 @@ public final class HistoryVerticle extends VerticleBase {
       discovery.find(find.topics(), result -> NodeBus.answer(message, result));
     } else if (record instanceof FindReplicas) {
       NodeBus.answer(message, new SearchResult(List.of(), false, false));
+    } else if (record instanceof AskStoredTopics) {
+      vertx
+          .executeBlocking(this::storedTopics, false)
+          .onSuccess(topics -> NodeBus.answer(message, topics))
+          .onFailure(problem -> message.fail(0, problem.toString()));
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
     } else if (record instanceof Provides offer
@@ -243,6 +253,14 @@ public final class HistoryVerticle extends VerticleBase {
           .onComplete(stats -> NodeBus.answer(
               message, figures(stats.succeeded() ? stats.result().gauges() : Map.of())));
     }
+  }
+
+  private StoredTopics storedTopics() throws IOException {
+    Set<String> topics = new TreeSet<>(tables.storedTopics());
+    if (readers != null) {
+      readers.stores().forEach(reader -> topics.add(reader.topic()));
+    }
+    return new StoredTopics(List.copyOf(topics));
   }
 
   private static void reply(Message<BusRecord> message, Future<? extends BusRecord> result) {

@@ -29,6 +29,7 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
@@ -77,12 +78,13 @@ final class SyncCodec {
     }
     StoreCall to = (StoreCall) call;
     if (to.request instanceof CatalogRequest list) {
-      return new Encoder(CATALOG)
-          .fixed(to.store)
-          .fixed(list.epoch())
-          .number(list.sequence())
-          .number(list.after())
-          .finish();
+      Encoder out = new Encoder(CATALOG).fixed(to.store).fixed(list.epoch());
+      TopicFilter topics = list.topics();
+      out.number(list.sequence()).number(list.after()).flag(topics != null);
+      if (topics != null) {
+        topics.encode(out.bytes);
+      }
+      return out.finish();
     }
     if (to.request instanceof PullRequest pull) {
       Encoder out = new Encoder(PULL).fixed(to.store).groups(pull.ranges());
@@ -111,7 +113,10 @@ final class SyncCodec {
             new StoreCall(
                 target,
                 new CatalogRequest(
-                    in.bytes.u64("epoch"), in.number("sequence"), in.number("page")));
+                    in.bytes.u64("epoch"),
+                    in.number("sequence"),
+                    in.number("page"),
+                    in.bytes.flag("filter") ? TopicFilter.decode(in.bytes) : null));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
           case ACK -> new StoreCall(target, ackRequest(in));
           case PULL ->
@@ -178,7 +183,7 @@ final class SyncCodec {
       }
       out.number(page.siblings().size());
       page.siblings().forEach(out::fixed);
-      return out.finish();
+      return out.flag(page.isMirrored()).finish();
     }
     if (reply instanceof PullReply pull) {
       Encoder out = new Encoder(PULL).number(pull.batches().size());
@@ -271,7 +276,8 @@ final class SyncCodec {
     for (int left = in.count("other stores", CatalogPage.SIBLINGS_MAX); left > 0; left--) {
       siblings.add(in.bytes.u64("other store"));
     }
-    return new CatalogPage(store, epoch, sequence, next, kind, entries, siblings);
+    return new CatalogPage(
+        store, epoch, sequence, next, kind, entries, siblings, in.bytes.flag("mirrored"));
   }
 
   private static List<AgedBatch> batches(Decoder in) throws WireException {

@@ -138,6 +138,11 @@ final class TableRegistry implements TableService {
     }
   }
 
+  /** The topics of the table files. Blocks. */
+  Set<String> storedTopics() throws IOException {
+    return store == null ? Set.of() : store.topics();
+  }
+
   private boolean isOpen(String topic) {
     return keys.values().stream().anyMatch(key -> key.topic.equals(topic));
   }

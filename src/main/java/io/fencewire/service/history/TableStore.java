@@ -28,6 +28,9 @@ final class TableStore {
   // Files with another network's messages. A mistyped network.name must not overwrite them.
   private final Set<String> foreign = new HashSet<>();
 
+  // The topics of the files; null until they are first asked for.
+  private @Nullable Set<String> topics;
+
   TableStore(StorageDirectory disk, NetworkBatchFilter network) {
     this.disk = disk;
     this.network = network;
@@ -76,7 +79,26 @@ final class TableStore {
   synchronized int save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
     byte[] content = TableFile.encode(snapshot.get(), network.id());
     disk.replace(fileName(topic, name), content);
+    if (topics != null) {
+      topics.add(topic);
+    }
     return content.length;
+  }
+
+  /** The topics of the saved tables. The file of an empty table names none. */
+  synchronized Set<String> topics() throws IOException {
+    if (topics == null) {
+      Set<String> found = new HashSet<>();
+      for (String file : disk.names()) {
+        TableFile.Content content =
+            NAME.matcher(file).matches() ? TableFile.decode(disk.readAll(file)) : null;
+        if (content != null && !content.table().batches().isEmpty()) {
+          found.add(content.table().batches().get(0).batch().topic());
+        }
+      }
+      topics = found;
+    }
+    return Set.copyOf(topics);
   }
 
   /** Deletes the tables of a topic, and damaged files, which may hold its messages. */
@@ -92,5 +114,8 @@ final class TableStore {
       }
     }
     disk.fsyncDirectory();
+    if (topics != null) {
+      topics.remove(topic);
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.replica.CopyWaitQueue.Demand;
 import io.fencewire.storage.replica.OwnLogCopies.PeerCopy;
 import io.fencewire.storage.replica.OwnLogCopies.Quorum;
@@ -57,6 +58,7 @@ final class AckClient {
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
+  private final GossipView gossip;
   private final ReplicationPort port;
   private final CopyLedger ledger;
   private final CopyWaitQueue waiters;
@@ -110,6 +112,7 @@ final class AckClient {
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
+    this.gossip = node.gossip();
     this.port = node.port();
     this.ledger = ledger;
     this.waiters = waiters;
@@ -119,6 +122,12 @@ final class AckClient {
 
   private PeerState peer(PeerId id) {
     return peers.computeIfAbsent(id, PeerState::new);
+  }
+
+  /** An edge peer is not asked about a topic that it does not get. */
+  private boolean wants(PeerId peer, OwnLogCopies log) {
+    TopicFilter filter = gossip.filterOf(peer);
+    return filter == null || filter.matches(log.topic);
   }
 
   // Events.
@@ -266,7 +275,7 @@ final class AckClient {
         boolean counts = copy != null && demand.quorum.counts(id, copy);
         if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
           task.at(copy.answeredAt + REPEAT_MILLIS);
-        } else if (peer.mayHaveFolder() || isNamed) {
+        } else if ((peer.mayHaveFolder() && wants(id, demand.log)) || isNamed) {
           (isNamed ? forNamed : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
               .computeIfAbsent(demand.log, none -> new RangeSet())
@@ -311,6 +320,9 @@ final class AckClient {
     for (PeerState peer : connectedPeers()) {
       Map<OwnLogCopies, RangeSet> wanted = new LinkedHashMap<>();
       for (OwnLogCopies log : logs.keySet()) {
+        if (!wants(peer.id, log)) {
+          continue;
+        }
         PeerCopy copy = log.copies.get(peer.id);
         RangeSet some = copy == null ? log.unreceived() : log.unreceived().minus(copy.declined);
         wanted.put(log, some);
@@ -337,7 +349,7 @@ final class AckClient {
         all.remove();
         PeerCopy copy = log.copies.get(peer.id);
         RangeSet some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
-        if (!some.isEmpty()) {
+        if (!some.isEmpty() && wants(peer.id, log)) {
           wanted.put(log, some);
         }
       }
@@ -515,6 +527,9 @@ final class AckClient {
     }
     for (OwnLogCopies log : logs) {
       PeerCopy copy = log.copies.get(peer.id);
+      if (!wants(peer.id, log)) {
+        return "it is an edge node that does not want '" + log.topic + "'";
+      }
       if (copy == null || copy.isSuspended) {
         return "it has not answered";
       }

@@ -160,9 +160,10 @@ final class AckServer {
 
   private boolean isRetained(AckQuery query) {
     LogIndex log = store.signedLog(query.log());
+    String topic = log == null ? query.topic() : log.topic.name;
     return store.disk() != null
-        && gossip.retentionClass(log == null ? query.topic() : log.topic.name)
-            != RetentionClass.OTHERS;
+        && gossip.wants(topic)
+        && gossip.retentionClass(topic) != RetentionClass.OTHERS;
   }
 
   private RangeSet received(AckQuery query) {
@@ -175,8 +176,11 @@ final class AckServer {
     return numbers;
   }
 
-  /** Whether each batch is stored, refused, or too old for this store. */
+  /** Whether each batch is stored, refused, unwanted, or too old for this store. */
   private boolean isFinal(AckQuery query) {
+    if (!gossip.wants(query.topic())) {
+      return true;
+    }
     BatchStore disk = store.disk();
     TopicIndex topic = store.findTopic(query.topic());
     LogIndex log = topic == null ? null : topic.logs.get(query.log());

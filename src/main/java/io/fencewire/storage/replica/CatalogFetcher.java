@@ -8,12 +8,14 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.RangeSet;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.BatchStore;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the catalogs of replicas: on connect, after a notice, for a round, and in rotation. */
 final class CatalogFetcher {
@@ -33,6 +35,7 @@ final class CatalogFetcher {
   private final LocalStore store;
   private final ReplicaSet replicas;
   private final PullScheduler pulls;
+  private final GossipView gossip;
   private final ReplicationPort port;
   private final AckClient acks;
 
@@ -45,6 +48,7 @@ final class CatalogFetcher {
       LocalStore store,
       ReplicaSet replicas,
       PullScheduler pulls,
+      GossipView gossip,
       ReplicationPort port,
       AckClient acks) {
     this.acks = acks;
@@ -52,6 +56,7 @@ final class CatalogFetcher {
     this.store = store;
     this.replicas = replicas;
     this.pulls = pulls;
+    this.gossip = gossip;
     this.port = port;
     this.task = replicas.onChange(this::run);
   }
@@ -64,11 +69,24 @@ final class CatalogFetcher {
         replica.mergedTopics.remove(topic);
       }
       if (isNew && replica.isTruncated) {
-        replica.isListed = false;
-        replica.connectedTick = clock.tick();
-        replica.listAt = 0;
+        relist(replica);
       }
     }
+  }
+
+  /** This edge node wants more topics, which no listing has covered. */
+  void relistAll() {
+    for (ReplicaState replica : replicas.all()) {
+      replica.lacksTopics = true;
+      relist(replica);
+    }
+    task.soon();
+  }
+
+  private void relist(ReplicaState replica) {
+    replica.isListed = false;
+    replica.connectedTick = clock.tick();
+    replica.listAt = 0;
   }
 
   /** A topic's last cursor has closed. */
@@ -113,7 +131,7 @@ final class CatalogFetcher {
     if (clock.now() >= rotateAt) {
       rotateAt = clock.now() + ROTATION_MILLIS;
       far.stream()
-          .filter(one -> one.retryAt <= clock.now())
+          .filter(one -> one.retryAt <= clock.now() && replicas.needsPoll(one))
           .min(Comparator.comparingLong(one -> one.listingSince))
           .ifPresent(one -> one.listAt = 0);
     }
@@ -124,6 +142,7 @@ final class CatalogFetcher {
   private final class CatalogRead {
     private final ReplicaState replica;
     private final long tick = clock.tick();
+    private final @Nullable TopicFilter filter = gossip.filter();
     private final List<String> topics;
     private final List<String> tableTopics;
     private long epoch;
@@ -135,7 +154,8 @@ final class CatalogFetcher {
     private CatalogRead(ReplicaState replica) {
       this.replica = replica;
       epoch = replica.epoch;
-      since = replica.isTruncated && !replica.isListed ? 0 : replica.sequence;
+      since =
+          (replica.isTruncated && !replica.isListed) || replica.lacksTopics ? 0 : replica.sequence;
       boolean mayBeReleased = !replica.isListed || replica.kind == StoreKind.RELEASED;
       boolean isAll =
           !replica.isListed || replica.dueTopics.isEmpty() || clock.now() >= replica.pollAt;
@@ -158,7 +178,7 @@ final class CatalogFetcher {
 
     private void ask(long after) {
       long sentAt = clock.now();
-      CatalogRequest request = new CatalogRequest(epoch, since, after);
+      CatalogRequest request = new CatalogRequest(epoch, since, after, filter);
       port.send(
           new SendRequest(replica.address, replica.store, request, topics, tableTopics), reply -> {
             if (replica.isRemoved || replica.isReplaced) {
@@ -198,6 +218,7 @@ final class CatalogFetcher {
       }
       replica.store = page.store();
       replica.kind = page.kind();
+      replica.isMirrored = page.isMirrored();
       rangesMax = replicas.rangesMax(replica);
       page.entries().forEach(this::take);
       if (page.next() == 0) {
@@ -274,6 +295,7 @@ final class CatalogFetcher {
       replica.sequence = firstSequence;
       replica.listedTick = tick;
       replica.isListed = tick > replica.connectedTick;
+      replica.lacksTopics &= !replica.isListed;
       replica.isListing = false;
       replica.isStale &= replica.listAt != Long.MAX_VALUE;
       if (replica.primary == null && replica.address.jvm().isEmpty() && !replica.isDown()) {

@@ -8,7 +8,9 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Notifies connected stores, once after each listing, that the catalog has changed. */
 final class ChangeNotifier {
@@ -18,8 +20,7 @@ final class ChangeNotifier {
   private final ReplicaSet replicas;
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
-  private final Set<ReplicaAddress> watching =
-      Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
+  private final Map<ReplicaAddress, Predicate<LogIndex>> watching = new BoundedMap<>(WATCHERS_MAX);
   private final Set<ReplicaAddress> due = Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
   private List<Long> siblings = List.of();
 
@@ -39,18 +40,36 @@ final class ChangeNotifier {
     }
   }
 
-  /** A store has read the catalog to its end. */
-  void watch(ReplicaAddress address) {
+  /** A store has read the catalog of these logs to its end. */
+  void watch(ReplicaAddress address, Predicate<LogIndex> logs) {
     due.remove(address);
-    watching.add(address);
+    // Only a peer gets notices. A filter is large, so none is kept for any other store.
+    watching.put(address, replicas.isConnected(address) ? logs : log -> true);
   }
 
+  /** Something has changed that concerns every store. */
   void changed() {
-    if (!watching.isEmpty()) {
-      due.addAll(watching);
-      watching.clear();
-      task.soon();
-    }
+    notifyIf(logs -> true);
+  }
+
+  void changed(LogIndex log) {
+    notifyIf(logs -> logs.test(log));
+  }
+
+  private void notifyIf(Predicate<Predicate<LogIndex>> isConcerned) {
+    watching.entrySet().removeIf(watcher -> {
+      boolean isDue = isConcerned.test(watcher.getValue());
+      if (isDue) {
+        due.add(watcher.getKey());
+        task.soon();
+      }
+      return isDue;
+    });
+  }
+
+  /** A link has ended. The store reads the catalog again when it is back. */
+  void disconnected(ReplicaAddress address) {
+    watching.replace(address, log -> true);
   }
 
   /** Sends the notices that are due. Stores that are no peers poll instead. */

@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.function.Consumer;
@@ -43,6 +44,17 @@ public interface GossipView {
 
   /** The retention class of a topic. */
   RetentionClass retentionClass(String topic);
+
+  /** Whether this node takes batches of this topic. Only an edge node declines any. */
+  boolean wants(String topic);
+
+  /** The topics of this node; null unless it is an edge node. */
+  @Nullable
+  TopicFilter filter();
+
+  /** The topics of a peer; null unless it is a connected edge node. */
+  @Nullable
+  TopicFilter filterOf(PeerId peer);
 
   /** A cursor reads this topic. */
   void use(String topic);

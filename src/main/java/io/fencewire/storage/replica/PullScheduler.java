@@ -117,7 +117,9 @@ final class PullScheduler {
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
-    if (listing.table() != null || gossip.isMuted(log.id)) {
+    if (listing.table() != null
+        || gossip.isMuted(log.id)
+        || !(gossip.wants(log.topic.name) || store.isOwn(log))) {
       return List.of();
     }
     List<LogRange> ranges = new ArrayList<>(0);

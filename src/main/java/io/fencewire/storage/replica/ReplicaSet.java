@@ -31,9 +31,11 @@ final class ReplicaSet {
   static final long FIRST_PEER_MILLIS = 15_000;
 
   private static final long GATHER_MILLIS = 1_000;
+  private static final long MIRRORED_POLL_MILLIS = 6 * 3_600_000;
 
   private final TaskScheduler clock;
   private final LocalStore store;
+  private final GossipView gossip;
   private final ReplicaReputation total = new ReplicaReputation();
   private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
   private final List<ReplicaState> all = new ArrayList<>();
@@ -44,8 +46,9 @@ final class ReplicaSet {
   private long lastLinkAt;
   private boolean isActive;
 
-  ReplicaSet(TaskScheduler clock, LocalStore store) {
+  ReplicaSet(TaskScheduler clock, LocalStore store, GossipView gossip) {
     this.clock = clock;
+    this.gossip = gossip;
     this.store = store;
   }
 
@@ -87,6 +90,26 @@ final class ReplicaSet {
   boolean isConnected(ReplicaAddress address) {
     ReplicaState known = byAddress.get(address);
     return known != null && known.isConnected();
+  }
+
+  /** Whether this is an edge node with a peer that stores every topic. */
+  boolean isMirrored() {
+    return gossip.filter() != null
+        && all.stream()
+            .anyMatch(one -> one.isConnected()
+                && one.kind == StoreKind.FOLDER
+                && one.address.jvm().isEmpty()
+                && gossip.filterOf(one.address.peer()) == null);
+  }
+
+  /**
+   * Whether a replica without a connection is worth polling now. A mirrored edge node gets and gives
+   * its messages through its peer, and a poll costs a handshake on its link.
+   */
+  boolean needsPoll(ReplicaState replica) {
+    return !replica.isListed
+        || clock.now() - replica.listingSince >= MIRRORED_POLL_MILLIS
+        || !(replica.isMirrored || isMirrored());
   }
 
   /** Whether the first peers are still connecting. They may know more than the very first. */
@@ -163,7 +186,7 @@ final class ReplicaSet {
     replica.isFound = true;
     boolean hasSlot = isSearched
         || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
-    if (links > 0 && !replica.isConnected() && hasSlot) {
+    if (links > 0 && !replica.isConnected() && hasSlot && (isSearched || needsPoll(replica))) {
       if (replica.isDown()) {
         meet(replica);
       }

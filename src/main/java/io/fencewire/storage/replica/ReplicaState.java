@@ -63,6 +63,12 @@ final class ReplicaState {
   /** Whether entries were dropped for lack of space. */
   boolean isTruncated;
 
+  /** Whether this edge node has wanted more topics since its last listing began. */
+  boolean lacksTopics;
+
+  /** Whether it is an edge node with a peer that stores every topic. */
+  boolean isMirrored;
+
   /** How many of its ranges are in the index. */
   long listedRanges;
 

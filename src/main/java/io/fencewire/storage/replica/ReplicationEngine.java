@@ -32,6 +32,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import java.util.Collection;
@@ -39,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +94,7 @@ public final class ReplicationEngine {
     this.gossip = gossip;
     this.store = new LocalStore(clock, port, gossip, self, new StoreObserver());
     this.catalog = new StoreCatalog(epoch);
-    this.replicas = new ReplicaSet(clock, store);
+    this.replicas = new ReplicaSet(clock, store, gossip);
     this.notifier = new ChangeNotifier(clock, replicas, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port);
@@ -100,7 +102,8 @@ public final class ReplicationEngine {
     this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
     this.status = new StatusMonitor(context, cursors.values());
     this.copies = new CopyTracker(self, context);
-    this.catalogs = new CatalogFetcher(clock, store, replicas, pulls, port, copies.client());
+    this.catalogs =
+        new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
     this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
   }
 
@@ -140,7 +143,7 @@ public final class ReplicationEngine {
 
   private void list(LogIndex log) {
     if (catalog.changed(log)) {
-      notifier.changed();
+      notifier.changed(log);
     }
   }
 
@@ -164,6 +167,17 @@ public final class ReplicationEngine {
   /** A topic has come into use, so copies of it count from now on. */
   public void retained() {
     notifier.changed();
+  }
+
+  /** This edge node wants more topics, so it reads all catalogs again. */
+  public void topicsAdded() {
+    catalogs.relistAll();
+  }
+
+  /** Whether a replay, a reader or a table reads this topic. */
+  public boolean hasCursor(String name) {
+    TopicIndex topic = store.findTopic(name);
+    return topic != null && !topic.cursors.isEmpty();
   }
 
   /** A buffer through which a plain subscriber reads the disk. */
@@ -203,6 +217,7 @@ public final class ReplicationEngine {
   /** A link has ended. */
   public void disconnected(ReplicaAddress address) {
     replicas.disconnected(address);
+    notifier.disconnected(address);
     rounds.linksChanged(true);
   }
 
@@ -246,20 +261,27 @@ public final class ReplicationEngine {
       server.serve(from, pull, reply);
     } else if (request instanceof AckRequest ack) {
       if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
-        notifier.watch(from);
+        notifier.watch(from, logFilter(from.peer(), gossip.filterOf(from.peer())));
         catalog.markListed();
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof CatalogRequest list) {
-      CatalogPage page = catalog.page(list);
+      Predicate<LogIndex> isWanted = logFilter(from.peer(), list.topics());
+      CatalogPage page = catalog.page(list, isWanted);
       if (page.next() == 0) {
-        notifier.watch(from);
+        notifier.watch(from, isWanted);
       }
-      reply.accept(page.withSiblings(replicas.siblingStores()));
+      reply.accept(page.withSiblings(replicas.siblingStores()).withMirrored(replicas.isMirrored()));
     } else {
       catalogs.noticed(replicas.noticed(from));
       reply.accept(new NoticeReceipt());
     }
+  }
+
+  /** An edge node is told of its topics and of its own logs. */
+  private static Predicate<LogIndex> logFilter(PeerId peer, @Nullable TopicFilter topics) {
+    return log ->
+        topics == null || topics.matches(log.topic.name) || log.id.author().equals(peer);
   }
 
   /** A released node's table has no name. Its batches are merged, and cover nothing else. */

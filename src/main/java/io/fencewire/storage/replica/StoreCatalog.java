@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the local store for other nodes: once in pages, then only what has changed. */
@@ -76,7 +77,7 @@ final class StoreCatalog {
   }
 
   /** Pages follow the order of creation, so a listing ends also under constant publishing. */
-  CatalogPage page(CatalogRequest request) {
+  CatalogPage page(CatalogRequest request, Predicate<LogIndex> isWanted) {
     long since = request.epoch() == epoch ? request.sequence() : 0;
     long after = request.epoch() == epoch ? request.after() : 0;
     markListed();
@@ -84,7 +85,7 @@ final class StoreCatalog {
     int ranges = 0;
     long last = 0;
     for (LogIndex log : candidates(since, after)) {
-      if (log.sequence > since && log.createdTick > after) {
+      if (log.sequence > since && log.createdTick > after && isWanted.test(log)) {
         List<CatalogEntry> next = entries(log, since > 0);
         if (entries.size() + next.size() > SyncMessage.PAGE_ENTRIES || ranges > PAGE_RANGES) {
           return page(last, entries);

@@ -33,6 +33,7 @@ record ProofOptions(
             new Leg("loops", node.seeds() / 10),
             new Leg("copies", node.seeds() / 10),
             new Leg("drain", node.seeds() / 10),
+            new Leg("links", node.seeds() / 10),
             new Leg("reader", node.seeds() / 10),
             node,
             new Leg("replica", Long.getLong("proof.replica.seeds", node.seeds()))),

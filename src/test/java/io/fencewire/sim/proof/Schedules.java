@@ -4,6 +4,7 @@ import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
+import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.ReaderSchedule;
@@ -35,6 +36,8 @@ final class Schedules {
       ReaderSchedule::new,
       "copies",
       CopySchedule::new,
+      "links",
+      LinkSchedule::new,
       "loops",
       LoopsSchedule::new));
 

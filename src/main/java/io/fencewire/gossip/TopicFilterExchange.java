@@ -1,0 +1,109 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.Holding;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.TopicFilter;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges topic filters with the links: sends ours if this is an edge node, and announces to an
+ * edge peer the logs that it has begun to want. Both are paced, because both grow with the topics.
+ */
+final class TopicFilterExchange {
+  private static final long PAUSE_NANOS = 10_000_000L;
+  private static final long NANOS_PER_TOPIC = 200_000L;
+  private static final long NANOS_PER_LOG = 10_000L;
+
+  private final WantedTopics wanted;
+  private final Collection<GossipLink> links;
+  private final LogRegistry logs;
+
+  /** For each link whose filter has changed, its filters since the last announcement. */
+  private final Map<GossipLink, List<TopicFilter>> unannounced = new LinkedHashMap<>();
+
+  private long sendAt;
+  private long announceAt;
+
+  TopicFilterExchange(
+      WantedTopics wanted, Collection<GossipLink> links, LogRegistry logs, long now) {
+    this.wanted = wanted;
+    this.links = links;
+    this.logs = logs;
+    this.sendAt = now;
+    this.announceAt = now;
+  }
+
+  /** Sends our filter, if this is an edge node. */
+  void send(GossipLink link) {
+    if (wanted.isEdge() && link.takesFilters()) {
+      link.hand(link.isOurs() ? wanted.own() : wanted.ofNode());
+    }
+  }
+
+  /** Repairs a lost filter, in either direction, from a server's snapshot. */
+  void reconcile(GossipLink link, Holding holding) {
+    TopicFilter theirs = holding.peerTopics();
+    if (theirs != null) {
+      received(link, theirs);
+    }
+    TopicFilter sent = Objects.requireNonNullElse(holding.ownTopics(), TopicFilter.ALL);
+    if (link.isLive() && link.takesFilters() && !sent.equals(wanted.ofNode())) {
+      link.hand(wanted.ofNode());
+    }
+  }
+
+  /** The other end of a link wants these topics. */
+  void received(GossipLink link, TopicFilter filter) {
+    RoleInstance instance = link.instance();
+    TopicFilter before = Objects.requireNonNullElse(link.filter(), TopicFilter.ALL);
+    if (instance != null) {
+      wanted.setSibling(instance, filter);
+    } else if (link.filter() == null || !filter.equals(before)) {
+      link.setFilter(filter);
+      unannounced.merge(
+          link,
+          List.of(before),
+          (earlier, next) -> earlier.size() < 4
+              ? Stream.concat(earlier.stream(), next.stream()).toList()
+              : List.of(TopicFilter.NONE));
+    }
+  }
+
+  void left(GossipLink link) {
+    unannounced.remove(link);
+    RoleInstance instance = link.instance();
+    if (instance != null) {
+      wanted.setSibling(instance, null);
+    }
+  }
+
+  void turn(long now) {
+    if (wanted.hasChanged() && now - sendAt >= 0) {
+      wanted.markSent();
+      links.forEach(this::send);
+      sendAt = now + PAUSE_NANOS + NANOS_PER_TOPIC * wanted.ofNode().topics().size();
+    }
+    if (!unannounced.isEmpty() && now - announceAt >= 0) {
+      announceAt = now + PAUSE_NANOS + NANOS_PER_LOG * logs.size() * unannounced.size() / 8;
+      unannounced.forEach((link, earlier) -> link.announce(
+          logs.held().filter(log -> !earlier.stream().allMatch(one -> one.matches(log.topic()))),
+          now));
+      unannounced.clear();
+    }
+  }
+
+  /** When {@link #turn} has something to do; null if it has not. */
+  @Nullable
+  Long deadline() {
+    if (wanted.hasChanged() && (unannounced.isEmpty() || sendAt - announceAt < 0)) {
+      return sendAt;
+    }
+    return unannounced.isEmpty() ? null : Long.valueOf(announceAt);
+  }
+}

@@ -1,0 +1,159 @@
+package io.fencewire.gossip;
+
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The topics that this node wants to receive. An edge node wants those of its subscribers, readers,
+ * tables and storage rules, in all its JVMs. Any other node wants all.
+ */
+final class WantedTopics {
+  /** An unused topic stays wanted for this long, so that a redeploy interrupts nothing. */
+  static final long LINGER_NANOS = 30_000_000_000L;
+
+  private final boolean isEdge;
+  private final Map<String, Long> usedAt = new HashMap<>();
+  private final Map<RoleInstance, TopicFilter> siblings = new LinkedHashMap<>();
+  private TopicFilter configured = TopicFilter.NONE;
+  private Set<String> stored = Set.of();
+
+  // Built on demand: an application may subscribe to thousands of topics at once.
+  private @Nullable TopicFilter own;
+  private @Nullable TopicFilter ofNode;
+  private boolean hasChanged;
+  private boolean hasGrown;
+
+  WantedTopics(boolean isEdge) {
+    this.isEdge = isEdge;
+  }
+
+  boolean isEdge() {
+    return isEdge;
+  }
+
+  void configure(StorageRules rules) {
+    List<String> topics = new ArrayList<>();
+    List<String> prefixes = new ArrayList<>();
+    rules.tables().forEach(table -> topics.add(table.topic()));
+    for (RetentionClass retention : rules.retentionClasses()) {
+      RetentionRule rule = Objects.requireNonNull(retention.rule());
+      (rule.topic().equals(rule.stem()) ? topics : prefixes).add(rule.stem());
+    }
+    configured = new TopicFilter(topics, prefixes);
+    changed(false);
+  }
+
+  /** Whether batches of this topic are taken. */
+  boolean has(String topic) {
+    return !isEdge
+        || usedAt.containsKey(topic)
+        || stored.contains(topic)
+        || configured.matches(topic)
+        || siblings.values().stream().anyMatch(filter -> filter.matches(topic));
+  }
+
+  /** A subscriber or a cursor reads this topic. */
+  void use(String topic, long now) {
+    if (isEdge && !topic.startsWith(TopicMessage.OF_NODES)) {
+      boolean isNew = !has(topic);
+      if (usedAt.put(topic, now) == null) {
+        changed(isNew);
+      }
+    }
+  }
+
+  /**
+   * Drops the topics that have been unused for long.
+   *
+   * @param withState the topics of the stored readers and tables
+   */
+  void refresh(Set<String> withState, Predicate<String> isInUse, long now) {
+    boolean isNew = !withState.stream().allMatch(this::has);
+    usedAt.replaceAll((topic, at) -> isInUse.test(topic) ? now : at);
+    if (usedAt.values().removeIf(at -> now - at >= LINGER_NANOS) || !withState.equals(stored)) {
+      stored = Set.copyOf(withState);
+      changed(isNew);
+    }
+  }
+
+  /** Another JVM of this node wants these; null if it is gone. */
+  void setSibling(RoleInstance instance, @Nullable TopicFilter filter) {
+    TopicFilter before = filter == null ? siblings.remove(instance) : siblings.get(instance);
+    if (filter != null && !filter.equals(before)) {
+      boolean isNew = !ofNode().covers(filter);
+      siblings.put(instance, filter);
+      changed(isNew);
+    } else if (filter == null && before != null) {
+      changed(false);
+    }
+  }
+
+  private void changed(boolean isNew) {
+    own = null;
+    ofNode = null;
+    hasChanged = isEdge;
+    hasGrown |= isNew;
+  }
+
+  /** Whether the filters have to be sent again. */
+  boolean hasChanged() {
+    return hasChanged;
+  }
+
+  void markSent() {
+    hasChanged = false;
+  }
+
+  /** Whether a topic was added since the last call. */
+  boolean takeGrown() {
+    boolean taken = hasGrown;
+    hasGrown = false;
+    return taken;
+  }
+
+  /** The topics of this JVM. */
+  TopicFilter own() {
+    if (own == null) {
+      own = union(List.of());
+    }
+    return own;
+  }
+
+  /** The topics of all JVMs. */
+  TopicFilter ofNode() {
+    if (ofNode == null) {
+      ofNode = siblings.isEmpty() ? own() : union(siblings.values());
+    }
+    return ofNode;
+  }
+
+  /** Too many topics for a filter are asked for as all topics. */
+  private TopicFilter union(Collection<TopicFilter> others) {
+    Set<String> topics = new HashSet<>(usedAt.keySet());
+    topics.addAll(stored);
+    Set<String> prefixes = new HashSet<>();
+    Stream.concat(Stream.of(configured), others.stream()).forEach(filter -> {
+      topics.addAll(filter.topics());
+      prefixes.addAll(filter.prefixes());
+    });
+    return isEdge && TopicFilter.fits(topics, prefixes)
+        ? new TopicFilter(List.copyOf(topics), List.copyOf(prefixes))
+        : TopicFilter.ALL;
+  }
+}

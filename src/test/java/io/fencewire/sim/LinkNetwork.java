@@ -1,0 +1,106 @@
+package io.fencewire.sim;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.peer.PeerEvent;
+import io.fencewire.service.reach.ReachOptions;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Public nodes in a mesh, and one home node behind an access link that is drawn at random. */
+final class LinkNetwork {
+  static final long MILLI = SimNet.MILLI;
+  static final long SECOND = 1_000 * MILLI;
+
+  final World world;
+  final SimNet.SharedLink up;
+  final SimNet.SharedLink down;
+  final long rttNanos;
+  final List<DrainHost> publicHosts = new ArrayList<>();
+
+  private final SimNet net;
+  private final int homeAddress;
+
+  LinkNetwork(World world) {
+    Choices choices = world.choices();
+    this.world = world;
+    this.homeAddress = 1 + choices.pick(6);
+    long upRate = (12_000L << choices.pick(5)) * (100 + choices.pick(100)) / 100;
+    this.up = new SimNet.SharedLink(upRate);
+    this.down = new SimNet.SharedLink(Math.min(400_000, upRate * choices.among(1, 2, 8)));
+    this.rttNanos = (10L << choices.pick(7)) * (100 + choices.pick(60)) * MILLI / 100;
+    // The kernel and the router take this much, so the window alone keeps the queue short.
+    int queueBytes =
+        (int) (2 * down.bytesPerSecond() * rttNanos / SECOND + (32 << 10 << choices.pick(6)));
+    this.net = new SimNet(world, new Weather(world), homeAddress + 1, queueBytes);
+    net.hideFrom(homeAddress);
+    net.share(homeAddress, up, down);
+    net.shape(homeAddress, new SimNet.Uplink(Long.MAX_VALUE, rttNanos / 2));
+    world.note(
+        730,
+        () -> "%d peers, %d B/s up, %d B/s down, RTT %d ms, queue %d B"
+            .formatted(homeAddress, upRate, down.bytesPerSecond(), rttNanos / MILLI, queueBytes));
+    for (int address = 0; address < homeAddress; address++) {
+      publicHosts.add(start(address, false));
+      run(SECOND);
+    }
+    run(3 * SECOND);
+  }
+
+  DrainHost startHome(boolean isEdge) {
+    return start(homeAddress, isEdge);
+  }
+
+  private DrainHost start(int address, boolean isEdge) {
+    DrainHost host = new DrainHost(world, net, address);
+    host.main.post(() -> host.startHistory()
+        .compose(done -> host.start(0, ReachOptions.DEFAULT, address, isEdge))
+        .compose(done -> serve(PeerNetwork.of(host.jvm.vertx(), host.node)))
+        .onFailure(this::crashed));
+    run(100 * MILLI);
+    return host;
+  }
+
+  /** N1: no connection closes. */
+  private Future<?> serve(PeerNetwork network) {
+    network.onEvent(event -> {
+      if (event instanceof PeerEvent.Disconnected end) {
+        world.fail("N1", "a healthy connection has closed: " + end);
+      }
+    });
+    return network.handle("echo", request -> Future.succeededFuture(request.body()));
+  }
+
+  void crashed(Throwable problem) {
+    world.fail("crash", Actor.describe(problem));
+  }
+
+  /** Runs an action on a host's event loop. */
+  void on(DrainHost host, Consumer<PeerNetwork> action) {
+    host.main.post(() -> action.accept(PeerNetwork.of(host.jvm.vertx(), host.node)));
+  }
+
+  void run(long nanos) {
+    world.runUntil(world.now() + nanos);
+  }
+
+  /** Runs until the condition holds, and breaks this rule at the timeout. */
+  void await(String rule, String what, long timeoutNanos, BooleanSupplier isDone) {
+    long deadline = world.now() + timeoutNanos;
+    while (world.violation() == null && !isDone.getAsBoolean()) {
+      if (world.now() >= deadline) {
+        world.fail(rule, "%s takes longer than %.1f s".formatted(what, timeoutNanos / 1e9));
+      }
+      run(100 * MILLI);
+    }
+  }
+
+  /** Cuts the access link, or heals it. */
+  void cut(boolean isCut) {
+    for (int address = 0; address < homeAddress; address++) {
+      net.cut(address, homeAddress, isCut);
+    }
+  }
+}
