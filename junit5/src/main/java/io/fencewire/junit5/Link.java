@@ -25,19 +25,24 @@ import java.util.concurrent.TimeUnit;
  * event loop of a separate Vert.x, so it keeps running while nodes are paused.
  */
 final class Link {
-  /** The limit of socket reads in flight, per direction of a connection. */
-  private static final int READS_MAX = 64;
+  /** The limit of delayed and unwritten bytes, per direction of a connection. */
+  private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
 
   private final Vertx vertx;
   private final NetClient client;
   private final Map<Member, Integer> ports = new ConcurrentHashMap<>();
   private final Set<Lane> lanes = new HashSet<>();
+
+  /** One for each direction, by the node that receives. */
+  private final Map<Member, BandwidthLimiter> limiters;
+
   private volatile boolean cut;
   private long delayNanos;
 
-  Link(Vertx vertx) {
+  Link(Vertx vertx, Member one, Member other) {
     this.vertx = vertx;
     this.client = vertx.createNetClient();
+    this.limiters = Map.of(one, new BandwidthLimiter(vertx), other, new BandwidthLimiter(vertx));
   }
 
   /** Opens the proxy port for one of the two nodes. */
@@ -95,6 +100,15 @@ final class Link {
     });
   }
 
+  /** Sets the bandwidth of each direction, also for queued data. */
+  Future<Void> limit(long bytesPerSecond) {
+    return run(() -> limiters.values().forEach(limiter -> limiter.setRate(bytesPerSecond)));
+  }
+
+  private Member opposite(Member one) {
+    return limiters.keySet().stream().filter(other -> other != one).findAny().orElseThrow();
+  }
+
   private Future<Void> run(Runnable step) {
     Promise<Void> done = Promise.promise();
     vertx.runOnContext(turn -> {
@@ -114,35 +128,71 @@ final class Link {
       if (!through && dial.succeeded()) {
         dial.result().close();
       } else if (through) {
-        new Lane(dialler, dial.result()).open();
-        new Lane(dial.result(), dialler).open();
+        new Lane(dialler, dial.result(), limiters.get(listener)).open();
+        new Lane(dial.result(), dialler, limiters.get(opposite(listener))).open();
       }
     });
   }
 
-  /** One direction of a connection. */
+  /** One direction of a connection. Data passes the bandwidth limit first, then the delay. */
   private final class Lane {
     private final NetSocket from;
     private final NetSocket to;
+    private final BandwidthLimiter limiter;
     private final Queue<Step> inFlight = new ArrayDeque<>();
+    private int inFlightBytes;
+
+    /** Whether a read is still passing the limiter. The next read, or the end, waits for it. */
+    private boolean sending;
+
+    /** Whether a write has failed. The remaining data then uses no bandwidth. */
+    private boolean writeFailed;
 
     private record Step(long since, Runnable arrival) {}
 
-    private Lane(NetSocket from, NetSocket to) {
+    private Lane(NetSocket from, NetSocket to, BandwidthLimiter limiter) {
       this.from = from;
       this.to = to;
+      this.limiter = limiter;
     }
 
     private void open() {
       lanes.add(this);
       from.exceptionHandler(broken -> {}); // it ends, which is all that the other side must know
-      from.handler(bytes -> add(() -> arrive(bytes)));
+      from.handler(bytes -> send(bytes, 0));
       from.endHandler(end -> add(this::end));
-      from.pause().fetch(READS_MAX);
+      applyBackpressure();
+    }
+
+    /** Passes a read through the limiter from this offset on, one packet at a time. */
+    private void send(Buffer read, int offset) {
+      sending = offset < read.length() && !writeFailed && lanes.contains(this);
+      if (sending) {
+        int size = Math.min(read.length() - offset, limiter.packetBytes());
+        limiter.send(size, () -> {
+          inFlightBytes += size;
+          add(() -> arrive(read.slice(offset, offset + size)));
+          send(read, offset + size);
+        });
+      }
+      applyBackpressure();
+    }
+
+    private void applyBackpressure() {
+      if (sending || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
+        from.pause();
+      } else {
+        from.resume();
+      }
     }
 
     private void arrive(Buffer bytes) {
-      to.write(bytes).onComplete(written -> from.fetch(1));
+      int size = bytes.length();
+      to.write(bytes).onComplete(written -> {
+        inFlightBytes -= size;
+        writeFailed |= written.failed();
+        applyBackpressure();
+      });
     }
 
     private void end() {

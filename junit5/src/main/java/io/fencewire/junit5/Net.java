@@ -121,6 +121,27 @@ public final class Net implements AutoCloseable {
   }
 
   /**
+   * Limits the bandwidth between two nodes, in each direction, until {@link #removeLimit}. All
+   * their connections share it, and {@link #delay} adds to it. Data arrives in packets of at most
+   * 1,400 bytes. None is dropped: a faster sender gets backpressure.
+   *
+   * @param bytesPerSecond at least 1; TLS and protocol overhead count
+   */
+  public void limit(int a, int b, long bytesPerSecond) {
+    if (bytesPerSecond < 1) {
+      throw new IllegalArgumentException(
+          "the limit between nodes " + a + " and " + b + " must be at least 1 byte a second, not "
+              + bytesPerSecond + "; removeLimit removes it");
+    }
+    await(link(a, b).limit(bytesPerSecond));
+  }
+
+  /** Removes the bandwidth limit between two nodes, also for queued data. */
+  public void removeLimit(int a, int b) {
+    await(link(a, b).limit(BandwidthLimiter.UNLIMITED));
+  }
+
+  /**
    * Puts a node behind NAT: no other node can dial it. Its connections break, and
    * {@link #awaitConnected} makes it dial the others. Two hidden nodes never connect directly; the
    * other nodes relay between them.
@@ -265,7 +286,7 @@ public final class Net implements AutoCloseable {
     Member newcomer = new Member(name, keys.resolve(name), keepsMessages, this::changed);
     List<Future<?>> open = new ArrayList<>();
     for (Member other : members) {
-      Link link = new Link(between);
+      Link link = new Link(between, newcomer, other);
       links.put(Set.of(newcomer, other), link);
       open.add(link.open(newcomer));
       open.add(link.open(other));
