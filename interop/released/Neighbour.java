@@ -30,6 +30,7 @@ import java.util.zip.CRC32;
 public class Neighbour {
   private static final String NAME = "neighbour";
   private static final int PIECE = 16 * 1024;
+  static final String UNWANTED = "nobody subscribes to this";
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Vertx vertx;
@@ -79,6 +80,7 @@ public class Neighbour {
       case "dial" -> await(network.connect(order[1])).peer();
       case "publish" -> publish(Integer.parseInt(order[1]));
       case "write" -> write(Integer.parseInt(order[1]));
+      case "unwanted" -> unwanted(Integer.parseInt(order[1]));
       case "replay" -> replay(Integer.parseInt(order[1]));
       case "price" -> price(Integer.parseInt(order[1]));
       case "latest" -> latest();
@@ -126,6 +128,16 @@ public class Neighbour {
     for (Future<?> one : all) {
       await(one);
     }
+    return count;
+  }
+
+  /** Messages of 1 KiB on a topic that no node uses. */
+  private int unwanted(int count) throws Exception {
+    List<Future<?>> all = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      all.add(network.publish("unwanted", Buffer.buffer(new byte[1024]).setString(0, UNWANTED)));
+    }
+    await(Future.all(all));
     return count;
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Nodes of both releases and of this build, each a process of its own. Exit code 0 if nothing is
@@ -25,6 +26,7 @@ public final class Network {
   private static final int PIECES = 64;
   private static final int OLD_MESSAGES = 5_000;
   private static final int PRICES = 500;
+  private static final int UNWANTED_MESSAGES = 2_000;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Who dials whom, so that nodes of either age dial those of the other. */
@@ -61,6 +63,10 @@ public final class Network {
       network.relay(second, built, built);
       network.relay(built, second, second);
       network.relay(built, second, built);
+      network.edge(second, built, false);
+      network.edge(first, built, false);
+      network.edge(second, built, true);
+      network.edge(first, built, true);
     } catch (IllegalStateException loss) {
       System.err.println("FAILED: " + loss.getMessage());
       System.exit(1);
@@ -170,6 +176,58 @@ public final class Network {
     for (Member member : List.of(caller, worker, relay)) {
       member.stop();
     }
+  }
+
+  /**
+   * An edge node has one peer: a released author, which sends it every topic, or a hub of this build
+   * in front of that author. The first release has no folder, and serves no replay or table.
+   */
+  private void edge(Version released, Version built, boolean hasHub) throws Exception {
+    String row = released.name + (hasHub ? "-hub" : "");
+    boolean stores = released.name.equals("second");
+    Member author =
+        stores ? startWithFolder("author-" + row, released) : start("author-" + row, released);
+    Member peer = hasHub ? startWithFolder("edge-hub-" + row, built) : author;
+    if (hasHub) {
+      author.must("dial " + peer.address, peer.identity);
+    }
+    author.must("unwanted " + UNWANTED_MESSAGES, UNWANTED_MESSAGES);
+    author.must("price " + PRICES, PRICES);
+    author.must("write " + OLD_MESSAGES, OLD_MESSAGES);
+
+    String name = "edge-" + row;
+    String messages = "gossip.folder=" + folder.resolve(name).resolve("messages");
+    Member edge = start(name, built, "gossip.carry=wanted", messages, "peers.inbound=0");
+    edge.must("dial " + peer.address, peer.identity);
+    // A released author pauses for 2 s whenever half of its cache has gone to no peer.
+    int live = stores && !hasHub ? UNWANTED_MESSAGES / 10 : UNWANTED_MESSAGES;
+    author.must("unwanted " + live, live);
+    author.must("publish " + MESSAGES, MESSAGES);
+    edge.hears(author);
+    edge.must("publish " + MESSAGES, MESSAGES);
+    author.hears(edge);
+    if (stores || hasHub) {
+      edge.must("replay " + OLD_MESSAGES, OLD_MESSAGES);
+      edge.must("table", PRICES);
+    }
+    for (Member member : hasHub ? List.of(edge, author, peer) : List.of(edge, author)) {
+      member.stop();
+    }
+    same("unwanted messages in the folder of " + name, false, storesUnwanted(edge));
+    same("unwanted messages in the folder of " + peer.name, stores || hasHub, storesUnwanted(peer));
+    System.out.println("an edge node has exchanged its topics with " + released.name
+        + (hasHub ? " through a hub" : "") + ", and has stored no other");
+  }
+
+  private boolean storesUnwanted(Member member) throws IOException {
+    try (Stream<Path> files = Files.walk(folder.resolve(member.name))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(Neighbour.UNWANTED)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private Member startWithFolder(String name, Version version) throws IOException {
