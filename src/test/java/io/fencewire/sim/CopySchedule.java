@@ -45,7 +45,7 @@ public final class CopySchedule implements Schedule {
   @Override
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
-    new Course(new ReplicaNetwork(world, 3, LOSSES)).run();
+    new Course(new ReplicaNetwork(world, 3, 1, LOSSES)).run();
     return world.violation();
   }
 
@@ -68,7 +68,8 @@ public final class CopySchedule implements Schedule {
     }
 
     private void run() {
-      ReplicaHost publisher = network.anyHost();
+      ReplicaHost publisher =
+          network.edges().isEmpty() ? network.anyHost() : network.edges().get(0);
       network.hosts.forEach(host -> world.after(host.address * MILLI, host::start));
       for (int left = 3 + choices.pick(6); left > 0; left--) {
         world.after(choices.pick(FAULT_MILLIS) * MILLI, () -> {

@@ -69,11 +69,11 @@ final class ReplicaNetwork {
 
   /** Two to five nodes in a tree, so that some are no direct peers, or in a mesh. */
   ReplicaNetwork(World world) {
-    this(world, 2, Set.of());
+    this(world, 2, HOSTS_MAX, Set.of());
   }
 
-  /** The same with so many nodes at least, and without some faults. */
-  ReplicaNetwork(World world, int nodesMin, Set<Fault> excluded) {
+  /** The same with so many nodes at least and edge nodes at most, and without some faults. */
+  ReplicaNetwork(World world, int nodesMin, int edgesMax, Set<Fault> excluded) {
     this.world = world;
     Choices choices = world.choices();
     this.net = new SimNet(world, new Weather(world), HOSTS_MAX, 16 * 1024);
@@ -104,7 +104,7 @@ final class ReplicaNetwork {
           new SimCluster(world, number == clustered),
           new AtomicLong(),
           new HashMap<>(),
-          number > 0 && draws(Fault.EDGE_NODES));
+          number > 0 && edges().size() < edgesMax && draws(Fault.EDGE_NODES));
       List<ReplicaHost> peers = isMesh || number == 0
           ? List.copyOf(hosts)
           : List.of(has(Fault.NAT) ? hosts.get(0) : anyFullHost());
@@ -139,6 +139,10 @@ final class ReplicaNetwork {
   /** True half of the time, while the schedule has this fault. */
   boolean draws(Fault fault) {
     return !isHealed && has(fault) && world.choices().oneIn(2);
+  }
+
+  List<ReplicaHost> edges() {
+    return hosts.stream().filter(host -> host.node.isEdge()).toList();
   }
 
   private ReplicaHost anyFullHost() {

@@ -176,11 +176,8 @@ final class AckServer {
     return numbers;
   }
 
-  /** Whether each batch is stored, refused, unwanted, or too old for this store. */
+  /** Whether each batch is stored, refused, or too old for this store. */
   private boolean isFinal(AckQuery query) {
-    if (!gossip.wants(query.topic())) {
-      return true;
-    }
     BatchStore disk = store.disk();
     TopicIndex topic = store.findTopic(query.topic());
     LogIndex log = topic == null ? null : topic.logs.get(query.log());
