@@ -120,13 +120,18 @@ final class SendQueue {
   Outcome offer(Lane lane, byte[] frame) {
     int limit = limits.outboundBytes();
     boolean fits = dataBytes() == 0
-        || dataBytes() + frame.length <= limit
+        || (dataBytes() + frame.length <= limit && (lane != Lane.EXCHANGE || leavesRoom(frame)))
         || (lane == Lane.URGENT && urgent.bytes + frame.length <= limit / URGENT_SHARE);
     if (!fits || !total.take(frame.length)) {
       return Outcome.FULL;
     }
     (lane == Lane.URGENT ? urgent : lane == Lane.EXCHANGE ? exchange : gossip).add(frame);
     return Outcome.WRITTEN;
+  }
+
+  /** Waiting replies refill the queue at once, so they must leave a part of it to gossip. */
+  private boolean leavesRoom(byte[] frame) {
+    return exchange.bytes == 0 || exchange.bytes + frame.length <= limits.outboundBytes() / 4 * 3;
   }
 
   private int dataBytes() {

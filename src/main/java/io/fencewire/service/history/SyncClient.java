@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
@@ -35,8 +36,8 @@ final class SyncClient {
   /** For all fragments of a reply. Else a peer could hold a round for most of an hour. */
   private static final long FRAGMENTS_MILLIS = 120_000;
 
-  /** Leaves a quarter of the sender's default queue to live messages. */
-  private static final int FRAGMENTS_IN_FLIGHT = 3;
+  /** The rest of the longest pull takes one round trip. */
+  private static final int FRAGMENTS_IN_FLIGHT = ReplyFragmentBuffer.count(SyncMessage.PULL_BYTES);
 
   /** A node that starts or stops has no handler either. After this time it was downgraded. */
   private static final long DOWNGRADE_MILLIS = 10_000;

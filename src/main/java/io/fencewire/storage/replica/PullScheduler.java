@@ -275,8 +275,9 @@ final class PullScheduler {
     source.isBusy = false;
     if (transfer.millis() > 8_000 || transfer.answers() == 0) {
       source.window = Math.max(WINDOW_MIN, source.window / 2);
-    } else if (transfer.millis() < 2_000 && transfer.bytes() > source.window / 8) {
-      source.window = Math.min(SyncMessage.PULL_BYTES, 2 * source.window);
+    } else if (transfer.millis() < 4_000 && transfer.bytes() > source.window / 8) {
+      int factor = transfer.millis() < 2_000 ? 4 : 2;
+      source.window = Math.min(SyncMessage.PULL_BYTES, factor * source.window);
     }
     // Ranges that the reply has no space for only make the request longer.
     source.rangesMax = Math.max(16, Math.min(SyncMessage.RANGES_MAX, 2 * transfer.answers()));
