@@ -169,7 +169,8 @@ final class CongestionWindow {
   private void resize(Marker marker, long rttNanos, long now) {
     measured(rttNanos);
     double rate = (double) marker.bytes / Math.max(rttNanos, marker.writingNanos);
-    boolean hasNoQueue = rttNanos <= floorNanos + floorNanos / 4; // then it doubles, as in slow start
+    boolean hasNoQueue =
+        rttNanos <= floorNanos + floorNanos / 4; // then it doubles, as in slow start
     long wanted = (long) (rate * (targetNanos() + (hasNoQueue ? baseNanos / 2 : 0)));
     if (rttNanos <= targetNanos()) {
       long proven = Math.max(4 * marker.bytes, Math.min(2 * window, UNPROVEN_MAX));

@@ -317,7 +317,7 @@ record DuplicateConnectionResolver(
 
   private void probe(ServerConnection connection, long now) {
     WireMessage ping = connection.protocol().ping(random.nextLong(), now);
-    connection.activity().probed(now);
+    connection.activity().probed(connection.received().fed(), now);
     boolean isNew = connection.age(now) < times.probe().toNanos();
     long timeout = isNew ? newProbeNanos(times) : times.probe().toNanos();
     connection.deadlines().set(TimeoutKind.PROBE, now + timeout);

@@ -44,7 +44,10 @@ record MessageReceiver(
     connection.activity().heard(now);
     connection.received().feed(bytes);
     drain(connection, now);
-    if (connection.received().hasPartialFrame() && connection.activity().mayReportReceiving(now)) {
+    if (connection.received().hasPartialFrame()
+        && connection.is(ConnectionState.LIVE)
+        && connection.facts().traits().hasExtensions()
+        && connection.activity().mayReportReceiving(connection.received().fed(), now)) {
       sender.report(connection, true); // else gossip would ask another peer for that frame
     }
   }

@@ -207,7 +207,7 @@ final class MessageSender {
     LinkStatus status = new LinkStatus(
         written,
         window.delivered(written),
-        window.rttNanos(),
+        hasPongs(connection) ? window.rttNanos() : 0,
         hasPongs(connection) ? window.bytesPerSecond() : LinkStatus.UNKNOWN.bytesPerSecond(),
         isReceiving);
     if (status.isNewsAfter(connection.reported())) {

@@ -13,6 +13,7 @@ final class PeerActivity {
   private static final long LOOK_NANOS = 250_000_000L;
 
   private static final long RECEIVING_NANOS = 200_000_000L;
+  private static final int RECEIVING_BYTES = 1024;
 
   private final LocalPauseDetector pauses;
   private boolean reading = true;
@@ -20,7 +21,9 @@ final class PeerActivity {
   private long pausedAt;
   private long writeSince;
   private long probedAt;
+  private long receivedAtProbe;
   private @Nullable Long receivingAt;
+  private long receivedBefore;
   private final long[] blamedAt = new long[TimeoutKind.values().length];
   private int blamedFor;
   private long pingNonce;
@@ -92,10 +95,18 @@ final class PeerActivity {
     return OptionalLong.of(nanos);
   }
 
-  /** Whether gossip may be told again that a frame is arriving. */
-  boolean mayReportReceiving(long now) {
-    boolean isDue = receivingAt == null || now - receivingAt >= RECEIVING_NANOS;
-    receivingAt = isDue ? Long.valueOf(now) : receivingAt;
+  /**
+   * Whether gossip may be told again that a frame is arriving. A trickle does not count.
+   *
+   * @param received the total bytes from the peer
+   */
+  boolean mayReportReceiving(long received, long now) {
+    boolean isDue = received - receivedBefore >= RECEIVING_BYTES
+        && (receivingAt == null || now - receivingAt >= RECEIVING_NANOS);
+    if (isDue) {
+      receivingAt = now;
+      receivedBefore = received;
+    }
     return isDue;
   }
 
@@ -120,7 +131,8 @@ final class PeerActivity {
   }
 
   /** The peer was asked for a sign of life. */
-  void probed(long now) {
+  void probed(long received, long now) {
+    receivedAtProbe = received;
     probedAt = pauses.awake(now);
     pardon(TimeoutKind.PROBE);
   }
@@ -128,6 +140,13 @@ final class PeerActivity {
   /** For how long it could have given one since. */
   long probedNanos(long now) {
     return (reading ? pauses.awake(now) : Math.max(pausedAt, probedAt)) - probedAt;
+  }
+
+  /** For how long after the probe data has arrived that its pong may wait behind. */
+  long pongDelayNanos(long received, long now) {
+    return received - receivedAtProbe < RECEIVING_BYTES
+        ? 0
+        : Math.max(0, probedNanos(now) - silentNanos(now));
   }
 
   /**

@@ -75,11 +75,11 @@ record TimeoutHandler(
   }
 
   private void probed(ServerConnection connection, long now) {
-    // The pong may wait behind data, so each arrival restarts the timeout.
     PeerActivity activity = connection.activity();
-    long probed = activity.probedNanos(now);
-    long untilHeard = Math.max(0, probed - activity.silentNanos(now));
-    long left = times.nanos(Time.PROBE, untilHeard + 4 * connection.window().rttNanos()) - probed;
+    long delay = activity.pongDelayNanos(connection.received().fed(), now);
+    long rtt =
+        activity.fastestNanos() == Long.MAX_VALUE ? 0 : connection.window().rttNanos();
+    long left = times.nanos(Time.PROBE, delay + 4 * rtt) - activity.probedNanos(now);
     if (isOver(connection, TimeoutKind.PROBE, left, now)) {
       duplicates.unanswered(connection, now);
     }

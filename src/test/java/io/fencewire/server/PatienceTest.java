@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.NoncePong;
@@ -63,10 +64,27 @@ class PatienceTest {
   }
 
   @Test
-  void aWriteThatMakesNoProgressForItsGraceClosesTheConnection() {
+  void byDefaultAWriteMayStallForAsLongAsAPeerMayBeSilent() {
     ServerConnection dialled = a.dial(b);
     a.socketOf(dialled).stuck = true;
     a.send(a.permit(dialled), SMALL);
+
+    network.advance(Duration.ofSeconds(59));
+    b.send(b.permit(b.only()), SMALL);
+    assertThat(dialled.state()).isEqualTo(ConnectionState.LIVE);
+    network.advance(Duration.ofSeconds(2));
+
+    assertThat(dialled.ending().reason()).isEqualTo(CloseReason.STALLED);
+  }
+
+  @Test
+  void aConfiguredStallTimeoutIsExact() {
+    ServerOptions options = ServerOptions.at(new ListenAddress("127.0.0.1", 4003))
+        .withTime(ServerOptions.Time.STALL, Duration.ofSeconds(10));
+    ToyServer strict = new ToyServer(network, 3, 3, options);
+    ServerConnection dialled = strict.dial(b);
+    strict.socketOf(dialled).stuck = true;
+    strict.send(strict.permit(dialled), SMALL);
 
     network.advance(Duration.ofMillis(9_900));
     assertThat(dialled.state()).isEqualTo(ConnectionState.LIVE);
