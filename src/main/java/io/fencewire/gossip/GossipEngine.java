@@ -230,7 +230,7 @@ final class GossipEngine {
 
   /** Whether this edge node wants more topics than a filter holds, and so is sent all. */
   boolean isFilterFull() {
-    return wanted.isEdge() && wanted.ofNode().equals(TopicFilter.ALL);
+    return wanted.isEdge() && wanted.ofNode().covers(TopicFilter.ALL);
   }
 
   // Links.
@@ -827,10 +827,10 @@ final class GossipEngine {
    */
   boolean hasUndelivered() {
     CopyTracker copies = replication.copies();
-    return hasPeer()
-        && (copies.hasAcknowledgingPeer()
-            ? publishing.waiting() > 0 || copies.isAwaitingReceipts()
-            : unheard() > 0);
+    boolean isUnreceived = copies.hasAcknowledgingPeer()
+        ? publishing.waiting() > 0 || copies.isAwaitingReceipts()
+        : unheard() > 0;
+    return hasPeer() && (isUnreceived || singleCopies.isUnfinished());
   }
 
   /** Whether any peer is LIVE. */

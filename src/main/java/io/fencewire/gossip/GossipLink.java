@@ -47,7 +47,7 @@ final class GossipLink {
   static final int WANTED_MAX = 1_024;
 
   /** The upper bound of {@link #answerNanos}: a peer can fake its RTT. */
-  private static final long ANSWER_MAX_NANOS = 8_000_000_000L;
+  private static final long ANSWER_MAX_NANOS = 4_000_000_000L;
 
   private static final int OVERTAKEN_MAX = 4_096;
 
@@ -537,6 +537,19 @@ final class GossipLink {
     return isSent;
   }
 
+  /** Whether the peer wrote this log, and may withhold from us what it has not announced. */
+  boolean mayWithhold(LogId log) {
+    return live
+        && takesFilters()
+        && log.author().equals(peer())
+        && !stateOf(log).lacksAny();
+  }
+
+  /** Whether a batch that was withheld waits to be sent after all. */
+  boolean hasReleased() {
+    return wanted.values().stream().anyMatch(entry -> entry.wasWithheldFrom(this));
+  }
+
   // Sending batches.
 
   /** Queues what was published before it connected and was sent to no peer yet. */
@@ -592,6 +605,9 @@ final class GossipLink {
         newLead = Math.min(newLead, 0) + window.sent() - before;
       } else if (cache.at(asked.getKey()) != null) {
         send(asked.getValue(), now);
+        if (asked.getKey() >= cursor && overtaken.size() < OVERTAKEN_MAX) {
+          overtaken.add(asked.getKey());
+        }
         newLead = Math.max(0, newLead) - (window.sent() - before);
       }
     }
@@ -623,13 +639,28 @@ final class GossipLink {
     ahead = Math.max(ahead, cursor);
     while (ahead < cache.end() && !window.isOverfull() && overtaken.size() < OVERTAKEN_MAX) {
       CachedBatch entry = cache.from(ahead);
-      if (entry == null) {
+      if (entry == null || (newLead > 0 && !wanted.isEmpty())) {
         return;
       }
       ahead = entry.position() + 1;
-      if (wants(entry.log().topic()) && stateOf(entry.log().id()).isLight(now)) {
-        overtaken.add(entry.position());
-        pass(entry, now);
+      if (wants(entry.log().topic()) && !overtaken.contains(entry.position())) {
+        overtake(entry, now);
+      }
+    }
+  }
+
+  /** A batch never overtakes one of its own log: the hole would stall the peer's subscribers. */
+  private void overtake(CachedBatch entry, long now) {
+    PeerLogState known = stateOf(entry.log().id());
+    if (known.isLight(now) && known.skippedPosition() < cursor) {
+      long before = window.sent();
+      overtaken.add(entry.position());
+      pass(entry, now);
+      newLead = Math.min(newLead, 0) + window.sent() - before;
+    } else {
+      known.skip(entry.position());
+      if (known.isLight(now) && !isPlain()) {
+        control.announceLater(entry.log(), now);
       }
     }
   }
@@ -677,6 +708,9 @@ final class GossipLink {
   }
 
   private static boolean isLone(CachedBatch entry) {
+    if (entry.number() < entry.log().seen()) {
+      return false; // it fills a hole, of which the peer may have been told
+    }
     CachedBatch before = entry.log().held(entry.number() - 1);
     return before == null
         ? entry.number() == 1
@@ -688,7 +722,7 @@ final class GossipLink {
     for (WireMessage message : isPlain() ? entry.items() : List.of(entry.passedOn(now))) {
       int size = Frame.length(message);
       counters.add(GossipCounter.PUSHED);
-      stateOf(entry.log().id()).sent(size, now);
+      stateOf(entry.log().id()).sent(size, bytesPerSecond(), now);
       port.send(this, message, entry.position());
       window.sent(entry.position(), size, now);
     }

@@ -33,6 +33,7 @@ final class PeerLogState {
   private long withheldFrom = 1;
   private long withheldTo;
 
+  private long skippedPosition = -1;
   private long announcedTo;
   private @Nullable Long reportedAt;
 
@@ -99,6 +100,11 @@ final class PeerLogState {
     if (has(from)) {
       hasFrom = Math.min(to, hasTo) + 1;
     }
+  }
+
+  /** Whether it has said that it lacks a batch. */
+  boolean lacksAny() {
+    return goneFrom <= goneTo;
   }
 
   boolean has(long number) {
@@ -209,12 +215,22 @@ final class PeerLogState {
     return sent == null || !sent.isOver(now);
   }
 
-  /** It is sent so many bytes. */
-  void sent(int bytes, long now) {
+  /** The batch at this cache position may not overtake others. */
+  void skip(long position) {
+    skippedPosition = position;
+  }
+
+  long skippedPosition() {
+    return skippedPosition;
+  }
+
+  /** It is sent so many bytes. On a slow link they count for more: a quarter of it is light. */
+  void sent(int bytes, long bytesPerSecond, long now) {
     if (sent == null) {
       sent = new Budget(LIGHT_BYTES, 1);
     }
-    sent.take(bytes, now);
+    long light = Math.max(1, Math.min(LIGHT_BYTES, bytesPerSecond / 4));
+    sent.take((int) Math.min(Integer.MAX_VALUE, (long) bytes * LIGHT_BYTES / light), now);
   }
 
   /** A log with no more than this in a second is light: a slow peer gets it before the others. */

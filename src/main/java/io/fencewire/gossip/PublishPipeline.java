@@ -51,6 +51,10 @@ final class PublishPipeline {
   private long given;
   private long givenAt;
 
+  // The end of what was published without a peer, and until when that holds back a publish.
+  private long backlogEnd;
+  private long backlogUntil;
+
   PublishPipeline(
       ItemFormat format,
       BatchWriter writer,
@@ -122,11 +126,12 @@ final class PublishPipeline {
     });
   }
 
-  /** A link has begun. What was published without a peer holds back no later publish. */
+  /** A link has begun. What was published without a peer holds back a publish only briefly. */
   void met(GossipLink link, long now) {
     givenAt = now;
     if (links.stream().allMatch(other -> other == link || other.isOurs())) {
-      given = cache.end();
+      backlogEnd = cache.end();
+      backlogUntil = now + UNWANTED_NANOS;
     }
   }
 
@@ -184,6 +189,9 @@ final class PublishPipeline {
    */
   private boolean isGiven(long position, long now) {
     long before = given;
+    if (now - backlogUntil >= 0) {
+      given = Math.max(given, backlogEnd);
+    }
     CachedBatch next = cache.from(given);
     while (next != null && next.position() < position && !(isUnheard(next) && isWanted(next))) {
       next = cache.from(next.position() + 1);

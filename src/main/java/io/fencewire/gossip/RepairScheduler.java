@@ -45,6 +45,9 @@ final class RepairScheduler {
   /** The same while a link says that it has it: it may be slow. */
   static final long SLOW_NANOS = 30_000_000_000L;
 
+  /** Below this RTT, a request that is passed over for long was lost. Above it, it may be queued. */
+  private static final long NEAR_NANOS = 10_000_000L;
+
   /** How long a new link's backlog may pause. A request can't be cancelled, so a second one doubles it. */
   private static final long BACKLOG_NANOS = 10_000_000_000L;
 
@@ -242,10 +245,11 @@ final class RepairScheduler {
       return waited < SLOW_NANOS && missing.isBeingPushed(search.log, now);
     }
     boolean isBusy = asked.isSendingSlowly(now)
-        || (asked.repairedAt() - search.askedAt > 0
+        || (asked.rttNanos() > NEAR_NANOS
+            && asked.repairedAt() - search.askedAt > 0
             && now - asked.repairedAt() < asked.answerNanos());
     return now - search.askedAt < asked.answerNanos()
-        || (asked.isSending(now) && waited < (isBusy ? 2 * SLOW_NANOS : LOST_NANOS));
+        || (asked.isSending(now) && waited < (isBusy ? SLOW_NANOS : LOST_NANOS));
   }
 
   /** Requests the rest of a paused backlog again, once for each pause. */
@@ -286,7 +290,7 @@ final class RepairScheduler {
     for (GossipLink link : links) {
       named = Math.max(named, link.mayHaveTo(log));
       LogRange offer = link.isLive() ? link.offers(log, 1, missing) : null;
-      claimed |= offer != null && offer.from() <= seen;
+      claimed |= (offer != null && offer.from() <= seen) || (seen > 0 && link.mayWithhold(log));
       boolean asks = !search.tried.contains(link);
       if (offer != null && asks && (oldest == null || offer.from() < oldest.from())) {
         best = link;

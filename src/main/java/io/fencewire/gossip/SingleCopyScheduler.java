@@ -143,6 +143,14 @@ final class SingleCopyScheduler {
     return first != null && first.entry.position() < position && !first.entry.isHandedOver();
   }
 
+  /** Whether a peer may still depend on us for a batch that was withheld from it. */
+  boolean isUnfinished() {
+    return !unsent.isEmpty()
+        || !carried.isEmpty()
+        || !delivered.isEmpty()
+        || peers.keySet().stream().anyMatch(GossipLink::hasReleased);
+  }
+
   void turn(long now) {
     if (carrier != null) {
       checkCarrier(carrier, now);
@@ -243,8 +251,8 @@ final class SingleCopyScheduler {
     boolean isTrial = now - trialAt >= 0;
     return candidates.stream()
         .filter(link -> link.hasRoom(now))
-        .filter(link ->
-            peer(link).wasCarrier ? link.bytesPerSecond() > 2 * current.bytesPerSecond() : isTrial)
+        .filter(link -> link.bytesPerSecond() > 2 * current.bytesPerSecond()
+            || (isTrial && !peer(link).wasCarrier))
         .max(byRate)
         .orElse(current);
   }

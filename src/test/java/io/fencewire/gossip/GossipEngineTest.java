@@ -1542,6 +1542,23 @@ class GossipEngineTest {
   }
 
   @Test
+  void aPeerThatCatchesUpSlowlyDoesNotHoldBackAPublish() {
+    Node author = world.node(1 << 20);
+    for (int i = 0; i < 90; i++) {
+      author.publish(TOPIC, List.of(Bytes.wrap(new byte[10_000])));
+    }
+    world.run(10_000);
+    world.nanosPerByte = 60_000; // a minute for the backlog
+    bob.subscribe(TOPIC, true);
+    world.connect(author, bob);
+
+    author.publish(TOPIC, "new");
+    world.run(3_000);
+
+    assertThat(author.count(GossipCounter.PUBLISHED)).isEqualTo(91);
+  }
+
+  @Test
   void whatWasPublishedBeforeThereWasAPeerIsKeptUntilTheFirstHasAskedForIt() {
     Node author = world.node(1 << 20);
     for (int i = 0; i < 60; i++) {
