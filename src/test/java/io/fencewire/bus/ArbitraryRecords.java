@@ -13,6 +13,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.RandomMessages;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -52,6 +53,7 @@ final class ArbitraryRecords {
           Locator.class,
           random -> new RandomMessages(random).locators().recents().get(0)),
       entry(Batch.class, random -> new RandomMessages(random).next(MessageType.BATCH)),
+      entry(TopicFilter.class, random -> new RandomMessages(random).next(MessageType.TOPICS)),
       entry(io.fencewire.protocol.wire.WireMessage.class, ArbitraryRecords::message));
 
   private final RandomGenerator random;

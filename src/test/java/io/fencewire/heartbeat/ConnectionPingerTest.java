@@ -288,6 +288,24 @@ class ConnectionPingerTest {
     assertThat(port.armed).isEmpty();
   }
 
+  @Test
+  void trafficReplacesThreePingsInARowButNotTheFirst() {
+    live();
+    long now = fire();
+    assertThat(port.lastPing().idleNanos()).isZero();
+    tell(Outcome.WRITTEN);
+    heartbeats.received(token, new NoncePong(port.lastPing().nonce()), 200, now);
+
+    for (int i = 0; i < ConnectionPinger.SKIPS_MAX; i++) {
+      now = fire();
+      assertThat(port.lastPing().idleNanos()).isPositive();
+      heartbeats.skipped(port.lastPing(), SECOND, now);
+    }
+
+    assertThat(fire() - now).isLessThan(INTERVAL_NANOS * 11 / 10);
+    assertThat(port.lastPing().idleNanos()).isZero();
+  }
+
   private HeartbeatRegistry heartbeats(double jitter, int seed) {
     return new HeartbeatRegistry(
         new HeartbeatOptions(INTERVAL, jitter), new SplittableRandom(seed), port);

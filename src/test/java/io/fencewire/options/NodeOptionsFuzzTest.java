@@ -50,7 +50,7 @@ class NodeOptionsFuzzTest {
     try {
       NodeSettings settings = NodeSettings.read(json, given.environment());
       NodeOptions options = NodeOptions.of(settings);
-      JsonObject printed = new JsonObject(settings.toJson().encode());
+      JsonObject printed = new JsonObject(settings.toConfiguration().encode());
       require(options.equals(NodeOptions.fromJson(printed)), "it is printed as " + printed);
     } catch (IllegalArgumentException e) {
       require(namesAKey(String.valueOf(e.getMessage())), "it is refused with '" + e + "'");

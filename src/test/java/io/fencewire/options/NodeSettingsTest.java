@@ -131,7 +131,7 @@ class NodeSettingsTest {
         .containsExactly(
             "peers.dialled: the target number of outbound peers",
             "  takes     a whole number from 0 to 1000",
-            "  default   8; 6 in Aleo networks",
+            "  default   8; 6 in Aleo networks; 3 on an edge node",
             "  variable  FENCEWIRE_PEERS_DIALLED",
             "  here      5, from configuration");
     assertThatThrownBy(() -> settings.explain("peers.maxx"))

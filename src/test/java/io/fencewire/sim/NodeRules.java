@@ -3,9 +3,11 @@ package io.fencewire.sim;
 import io.fencewire.bus.message.Announcement;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.RoleMessage;
+import io.fencewire.bus.message.ServerAnswer;
 import io.fencewire.bus.message.ServerCommand.SendPing;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
+import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.ServerId;
 import java.util.ArrayDeque;
@@ -117,6 +119,11 @@ final class NodeRules implements SimBus.Ear {
   @Override
   public void answered(Actor asker, Object asked, Object answer) {
     refreshRules.answered(asker, asked, answer);
+    if (asked instanceof SendPing ping
+        && answer instanceof ServerAnswer.Answer outcome
+        && outcome.outcome() == Outcome.BUSY) { // it was skipped
+      pings.get(new Loop(asker.number(), ping.token(), ping.lease())).pollLast();
+    }
   }
 
   @Override

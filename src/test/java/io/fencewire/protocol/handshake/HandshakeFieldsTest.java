@@ -35,7 +35,7 @@ class HandshakeFieldsTest {
         assertRefused(pair, dialer, CloseReason.OUTDATED_VERSION);
       } else {
         assertThat(side(pair, dialer).proven().traits())
-            .isEqualTo(new PeerTraits(NodeType.CLIENT, version, 3));
+            .isEqualTo(new PeerTraits(NodeType.CLIENT, version, 4));
       }
     }
   }
@@ -101,11 +101,7 @@ class HandshakeFieldsTest {
     for (int bit = 0; bit < Short.SIZE; bit++) {
       int index = 32 * Byte.SIZE + bit;
       HandshakePair pair = withGenesis(dialer, bytes -> flipped(bytes, index));
-      int expected = switch (bit) {
-        case 0 -> 2; // said instead of 3
-        case 1 -> 0; // 1 is none that we know
-        default -> 3;
-      };
+      int expected = bit == 2 ? 0 : 4; // every other bit makes it higher than 4
       assertThat(side(pair, dialer).proven().traits().extensions()).isEqualTo(expected);
     }
   }

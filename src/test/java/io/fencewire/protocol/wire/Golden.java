@@ -185,7 +185,11 @@ record Golden(WireMessage message, Bytes bytes) {
         of(new StreamOpen(2, "chess"), "0c000000 0a01 02000000 05 6368657373"),
         of(new StreamData(2, true, Bytes.parse("6869")), "0d000000 0b01 02000000 01 02000000 6869"),
         of(new StreamCredit(2, 3, 256 * 1024), "12000000 0c01 02000000 0300000000000000 00000400"),
-        of(new StreamReset(2, Failure.NO_HANDLER, 5), "0b000000 0d01 02000000 02 05000000"));
+        of(new StreamReset(2, Failure.NO_HANDLER, 5), "0b000000 0d01 02000000 02 05000000"),
+        of(new FrameFragment(Bytes.wrap(new byte[] {1, 2, 3})), "05000000 0e01 010203"),
+        of(
+            new TopicFilter(List.of("b", "a"), List.of("c.")),
+            "0d000000 0f01 0200 0161 0162 0100 02632e"));
   }
 
   private static Golden of(WireMessage message, String... digits) {

@@ -129,7 +129,7 @@ class SyncCodecTest {
   @Test
   void theBytesOfACatalogRequestAreThoseOfTheManual() {
     assertThat(SyncCodec.encodeCall(new StoreCall(7, new CatalogRequest(9, 300, 0))))
-        .hasToString("0101" + "0700000000000000" + "0900000000000000" + "ac02" + "00");
+        .hasToString("0101" + "0700000000000000" + "0900000000000000" + "ac02" + "00" + "00");
   }
 
   static Stream<SyncReply> malformed() {
