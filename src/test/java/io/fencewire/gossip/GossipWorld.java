@@ -8,6 +8,7 @@ import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.RoleMessage.Refused;
 import io.fencewire.bus.message.ServerAnswer.Answer;
@@ -91,6 +92,9 @@ final class GossipWorld {
 
   /** A server reports written bytes in steps of at least this size. */
   long reportBytes;
+
+  /** Whether servers report the rate and the RTT of their links. */
+  boolean measuresLinks;
 
   final Random random;
   final List<Node> nodes = new ArrayList<>();
@@ -272,6 +276,11 @@ final class GossipWorld {
       freeAt = Math.max(freeAt, now) + size * nanosPerByte;
       after(freeAt - now, () -> {
         written += batch;
+        if (measuresLinks) {
+          LinkStatus status =
+              new LinkStatus(written, written, 2 * delay, 1_000 * MILLI / nanosPerByte, false);
+          node.fromServer(() -> node.gossip.measured(connection.token(), status, now));
+        }
         if (written - reported >= reportBytes) {
           reported = written;
           node.fromServer(() -> node.gossip.arrived(connection.token(), written));
@@ -322,7 +331,7 @@ final class GossipWorld {
     private final Map<ConnectionToken, End> ends = new LinkedHashMap<>();
     private final Map<Long, Reader> readers = new HashMap<>();
     private RoleInstance instance = new RoleInstance(Role.GOSSIP, ++instances, "jvm" + instances);
-    private GossipEngine gossip;
+    GossipEngine gossip;
     private OptionalLong armedFor = OptionalLong.empty();
     private boolean isTurnLost;
     private @Nullable DiskJournal journal;

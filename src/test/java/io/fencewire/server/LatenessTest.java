@@ -101,7 +101,7 @@ class LatenessTest {
     LocalPauseDetector health = new LocalPauseDetector(0);
     PeerActivity vigil = new PeerActivity(health);
     vigil.pauseReading(0);
-    vigil.probed(SECOND);
+    vigil.probed(0, SECOND);
     health.tick(SECOND);
     health.tick(2 * SECOND);
     assertThat(vigil.probedNanos(2 * SECOND)).isZero();
