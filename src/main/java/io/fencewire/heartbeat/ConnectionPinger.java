@@ -40,7 +40,7 @@ public final class ConnectionPinger {
   static final int UNKNOWN_MAX = 3;
 
   /** After this many skipped pings in a row one is sent, to keep the RTT current. */
-  static final int SKIPS_MAX = 3;
+  static final int SKIPS_MAX = 7;
 
   private final PeerConnection connection;
   private final Lease lease;

@@ -26,11 +26,8 @@ final class AddressExchange {
   /** Peers asked at a time. */
   static final int ASKED_MAX = 3;
 
-  /** The same peer is asked again after this time, then after twice as long, and so on. */
-  static final long ASK_PAUSE_NANOS = 5_000_000_000L;
-
-  /** How often that time doubles. Only a node that has just joined learns much by asking. */
-  static final int DOUBLINGS_MAX = 6;
+  /** The pauses before the same peer is asked again. Only a new node learns much by asking. */
+  private static final List<Integer> PAUSE_SECONDS = List.of(5, 10, 20, 320);
 
   /** How long a request waits for a snapshot that shows its peer. */
   static final long REQUEST_NANOS = 5_000_000_000L;
@@ -58,10 +55,11 @@ final class AddressExchange {
     this.random = random;
   }
 
-  /** Chooses a few LIVE peers to ask, none that was asked lately. */
+  /** Chooses a few LIVE peers to ask, none that was asked lately. Edge nodes are the last resort. */
   List<ConnectionToken> ask(long now) {
     lastAsked.keySet().removeIf(peer -> !peers.isConnected(peer));
     List<Peer> free = peers.live().stream()
+        .filter(peer -> !peer.isEdge() || !peers.hasFullNode())
         .filter(peer ->
             !lastAsked.containsKey(peer.id()) || lastAsked.get(peer.id()).isOver(now))
         .toList();
@@ -125,11 +123,11 @@ final class AddressExchange {
   /** How often a peer was asked again, and when it was last. */
   private record Asked(int times, long at) {
     private boolean isOver(long now) {
-      return now - at >= ASK_PAUSE_NANOS << times;
+      return now - at >= PAUSE_SECONDS.get(times) * 1_000_000_000L;
     }
 
     private Asked again(long now) {
-      return new Asked(Math.min(DOUBLINGS_MAX, times + 1), now);
+      return new Asked(Math.min(PAUSE_SECONDS.size() - 1, times + 1), now);
     }
   }
 

@@ -140,6 +140,11 @@ final class ConnectedPeers {
     return live.stream().anyMatch(peer -> !peer.isEdge());
   }
 
+  /** Whether this is an edge node. */
+  boolean isEdge() {
+    return isEdge;
+  }
+
   /** Whether this is an edge node that has peers, and all of them are edge nodes too. */
   boolean isEdgeAmongEdges() {
     return isEdge && !live.isEmpty() && !hasFullNode();

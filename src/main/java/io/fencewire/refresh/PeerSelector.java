@@ -406,10 +406,10 @@ final class PeerSelector {
     return List.copyOf(found);
   }
 
-  /** Half of them were reached before: they may be gone. */
+  /** Half of them were reached before: they may be gone. An edge node saves these handshakes. */
   private List<ListenAddress> probes(long now) {
     boolean isTime = now - probedAt >= PROBE_NANOS && options.interval().toNanos() > PROBE_NANOS;
-    if (!isTime || missing > 0 || options.trustedOnly()) {
+    if (!isTime || missing > 0 || options.trustedOnly() || peers.isEdge()) {
       return List.of();
     }
     probedAt = now;

@@ -289,7 +289,7 @@ class ConnectionPingerTest {
   }
 
   @Test
-  void trafficReplacesThreePingsInARowButNotTheFirst() {
+  void trafficReplacesSomePingsInARowButNotTheFirst() {
     live();
     long now = fire();
     assertThat(port.lastPing().idleNanos()).isZero();

@@ -245,6 +245,28 @@ class PeerSelectorTest {
   }
 
   @Test
+  void anEdgeNodeProbesNoAddress() {
+    stage = new Stage(Stage.options(1, Duration.ofDays(300)), 1);
+    stage.know(5);
+    stage.asEdge(1, false);
+    assertThat(stage.tickAfter(120).probes()).isEmpty();
+  }
+
+  @Test
+  void anEdgeNodeAmongEdgeNodesAsksThemForAddressesAndWarns() {
+    ConnectionToken edge = stage.asEdge(1, true);
+    assertThat(stage.tick().asks()).containsExactly(edge);
+    assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();
+    stage.tickAfter(11);
+    assertThat(stage.refresh.lacksFullNode(stage.now)).isTrue();
+    assertThat(stage.refresh.lacksFullNode(stage.now)).as("at once again").isFalse();
+
+    ConnectionToken full = stage.asEdge(2, false);
+    assertThat(stage.tickAfter(700).asks()).containsExactly(full);
+    assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();
+  }
+
+  @Test
   void anAddressWhereALookFindsNobodyIsNoneToTell() {
     stage.live(1);
     stage.tick();

@@ -17,6 +17,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.ServerId;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,22 @@ final class Stage {
   ConnectionToken at(int number, ListenAddress address, Direction direction) {
     PeerConnection connection = connection(++sequence, number, address, direction);
     held.add(new Holding(connection, ConnectionState.LIVE, Lease.NONE, false));
+    return connection.token();
+  }
+
+  /** Shows a LIVE connection of this edge node, whose peer may be an edge node too. */
+  ConnectionToken asEdge(int number, boolean isPeerEdge) {
+    PeerConnection connection = connection(++sequence, number);
+    held.add(new Holding(
+        connection,
+        ConnectionState.LIVE,
+        Lease.NONE,
+        false,
+        null,
+        new Holding.Traffic(0, 0, 0),
+        List.of(),
+        isPeerEdge ? TopicFilter.NONE : null,
+        TopicFilter.NONE));
     return connection.token();
   }
 
