@@ -513,7 +513,7 @@ final class GossipEngine {
   private void wanted(GossipLink link, LogRange range, boolean follow, long now) {
     LogState log = logs.get(range.log());
     link.wants(range, log, follow, now);
-    CachedBatch first = log == null ? null : log.heldFrom(range.from());
+    CachedBatch first = log == null ? null : link.offeredFrom(log, range.from());
     if (first != null && first.wasWithheldFrom(link) && !first.withheldFrom().contains(link)) {
       singleCopies.asked(link);
     }

@@ -294,8 +294,24 @@ final class GossipLink {
     }
   }
 
+  /** The first batch from this one on that it can request; or null. */
+  @Nullable
+  CachedBatch offeredFrom(LogState log, long number) {
+    return log.heldFrom(Math.max(number, stateOf(log.id()).floor()));
+  }
+
+  /** Offers it no batch of this log that arrived here before that time. */
+  void hideBefore(LogState log, long time) {
+    long floor = log.seen() + 1;
+    CachedBatch last = log.held(floor - 1);
+    while (last != null && last.acceptedAt() - time >= 0) {
+      last = log.held(--floor - 1);
+    }
+    stateOf(log.id()).setFloor(last == null ? 1 : floor);
+  }
+
   private void enqueue(LogState log, LogRange range, long now) {
-    CachedBatch next = log.heldFrom(range.from());
+    CachedBatch next = offeredFrom(log, range.from());
     while (next != null && next.number() <= range.to()) {
       if (wanted.size() >= WANTED_MAX || looked++ >= WANTED_MAX) {
         deferred.put(log, new LogRange(range.log(), next.number(), range.to()));

@@ -33,6 +33,7 @@ final class PeerLogState {
   private long withheldFrom = 1;
   private long withheldTo;
 
+  private long floor = 1;
   private long skippedPosition = -1;
   private long announcedTo;
   private @Nullable Long reportedAt;
@@ -157,6 +158,15 @@ final class PeerLogState {
 
   // What it is asked and sent.
 
+  /** The first batch that gossip offers it. */
+  long floor() {
+    return floor;
+  }
+
+  void setFloor(long number) {
+    floor = number;
+  }
+
   void withhold(long number) {
     withheldFrom = withheldFrom > withheldTo ? number : withheldFrom;
     withheldTo = number;
@@ -179,11 +189,12 @@ final class PeerLogState {
   @Nullable
   LogRange toAnnounce(LogRange range, boolean isAnswer) {
     long to = isWithheld(range.to()) ? withheldFrom - 1 : range.to();
-    if (to < range.from() || (!isAnswer && has(range.from()) && has(to))) {
+    long from = Math.max(range.from(), floor);
+    if (to < from || (!isAnswer && has(from) && has(to))) {
       return null;
     }
     announcedTo = Math.max(announcedTo, to);
-    return new LogRange(log, range.from(), to);
+    return new LogRange(log, from, to);
   }
 
   /** The last batch that was announced to it. */

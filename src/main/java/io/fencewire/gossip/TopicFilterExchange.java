@@ -4,10 +4,13 @@ import io.fencewire.bus.message.Holding;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +23,19 @@ final class TopicFilterExchange {
   private static final long NANOS_PER_TOPIC = 200_000L;
   private static final long NANOS_PER_LOG = 10_000L;
 
+  /** A filter may be this late: an outage of the default {@code server.silence}, and a resend. */
+  private static final long LATE_NANOS = 90_000_000_000L;
+
   private final WantedTopics wanted;
   private final Collection<GossipLink> links;
   private final LogRegistry logs;
 
   /** For each link whose filter has changed, its filters since the last announcement. */
   private final Map<GossipLink, List<TopicFilter>> unannounced = new LinkedHashMap<>();
+
+  // The links that have sent a filter. Of those that have since changed it, the one before.
+  private final Set<GossipLink> filtered = new HashSet<>();
+  private final Map<GossipLink, TopicFilter> beforeChange = new HashMap<>();
 
   private long sendAt;
   private long announceAt;
@@ -62,10 +72,14 @@ final class TopicFilterExchange {
   void received(GossipLink link, TopicFilter filter) {
     RoleInstance instance = link.instance();
     TopicFilter before = Objects.requireNonNullElse(link.filter(), TopicFilter.ALL);
+    boolean isFirst = filtered.add(link);
     if (instance != null) {
       wanted.setSibling(instance, filter);
     } else if (link.filter() == null || !filter.equals(before)) {
       link.setFilter(filter);
+      if (!isFirst) {
+        beforeChange.putIfAbsent(link, before);
+      }
       unannounced.merge(
           link,
           List.of(before),
@@ -77,6 +91,8 @@ final class TopicFilterExchange {
 
   void left(GossipLink link) {
     unannounced.remove(link);
+    beforeChange.remove(link);
+    filtered.remove(link);
     RoleInstance instance = link.instance();
     if (instance != null) {
       wanted.setSibling(instance, null);
@@ -91,11 +107,26 @@ final class TopicFilterExchange {
     }
     if (!unannounced.isEmpty() && now - announceAt >= 0) {
       announceAt = now + PAUSE_NANOS + NANOS_PER_LOG * logs.size() * unannounced.size() / 8;
-      unannounced.forEach((link, earlier) -> link.announce(
-          logs.held().filter(log -> !earlier.stream().allMatch(one -> one.matches(log.topic()))),
-          now));
+      unannounced.forEach((link, earlier) -> announceNew(link, earlier, now));
       unannounced.clear();
+      beforeChange.clear();
     }
+  }
+
+  /**
+   * The history of a topic that is added later is left to replication. Gossip would send all of it,
+   * and ahead of the live messages.
+   */
+  private void announceNew(GossipLink link, List<TopicFilter> earlier, long now) {
+    List<LogState> added = logs.held()
+        .filter(log -> link.wants(log.topic()))
+        .filter(log -> !earlier.stream().allMatch(one -> one.matches(log.topic())))
+        .toList();
+    TopicFilter before = beforeChange.getOrDefault(link, TopicFilter.ALL);
+    added.stream()
+        .filter(log -> !before.matches(log.topic()))
+        .forEach(log -> link.hideBefore(log, now - LATE_NANOS));
+    link.announce(added.stream(), now);
   }
 
   /** When {@link #turn} has something to do; null if it has not. */

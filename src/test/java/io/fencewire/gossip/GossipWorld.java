@@ -256,7 +256,7 @@ final class GossipWorld {
           other.id,
           new ListenAddress("10.0.0.1", 4130),
           Direction.OUTBOUND,
-          new PeerTraits(NodeType.CLIENT, 1, plain ? 0 : 1),
+          new PeerTraits(NodeType.CLIENT, 1, plain ? 0 : node.isEdge || other.isEdge ? 4 : 1),
           tokens);
     }
 
@@ -326,6 +326,7 @@ final class GossipWorld {
     private long lease = 1;
     long starts;
     private boolean plain;
+    private boolean isEdge;
     private ItemFormat form = ItemFormat.PRIVATE;
     private final int journalBytes;
     private final Map<ConnectionToken, End> ends = new LinkedHashMap<>();
@@ -350,12 +351,19 @@ final class GossipWorld {
       Batch.Signer signer = form == ItemFormat.PRIVATE ? digest -> signature(id, digest) : null;
       BatchWriter author = new BatchWriter(NETWORK, id, signer, starts++, random);
       return new GossipEngine(
-          options,
+          isEdge ? options.asEdge() : options,
           author,
           this,
           view -> new ReplicationEngine(id, instances, 8 << 20, view, sync, now),
           wall + now / MILLI,
           now);
+    }
+
+    /** Restarts it as an edge node, before its first connection. */
+    Node edge() {
+      isEdge = true;
+      gossip = begin();
+      return this;
     }
 
     /** A peer that knows transactions and solutions alone, as those of snarkOS. */

@@ -65,6 +65,26 @@ class SlowLinkTest {
     assertThat(readers).allSatisfy(reader -> assertThat(reader.texts).hasSize(20));
   }
 
+  @Test
+  void aLateSubscriberOfAnEdgeNodeDoesNotWaitForOldMessages() {
+    Node edge = world.node().edge();
+    world.connect(author, edge);
+    for (int second = 0; second < 20; second++) {
+      publishForASecond(100);
+    }
+    world.run(120_000);
+    world.nanosPerByte = 60_000; // four minutes for them
+
+    Reader reader = edge.subscribe(TOPIC);
+    for (int second = 0; second < 10; second++) {
+      publishForASecond(1);
+    }
+
+    assertThat(reader.texts).hasSize(10);
+    assertThat(reader.gaps).isEmpty();
+    assertThat(edge.count(GossipCounter.RECEIVED)).isLessThan(20);
+  }
+
   private Reader subscriber(String topic) {
     Node peer = world.node();
     world.connect(author, peer);
