@@ -241,7 +241,7 @@ final class PeerLogState {
       sent = new Budget(LIGHT_BYTES, 1);
     }
     long light = Math.max(1, Math.min(LIGHT_BYTES, bytesPerSecond / 4));
-    sent.take((int) Math.min(Integer.MAX_VALUE, (long) bytes * LIGHT_BYTES / light), now);
+    sent.take((long) bytes * LIGHT_BYTES / light, now);
   }
 
   /** A log with no more than this in a second is light: a slow peer gets it before the others. */
