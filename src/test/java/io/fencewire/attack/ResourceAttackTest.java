@@ -33,7 +33,7 @@ class ResourceAttackTest {
   void whoNeverReadsIsClosedAndCostsNoMoreThanHisQueue() {
     int deaf = size(40, 100);
     Row row = Row.of("R1", "peers that never read, while much is published")
-        .with("peers.inbound=" + (deaf + 2), PLAIN, SMALL_JOURNAL);
+        .with("peers.inbound=" + (deaf + 2), "server.stall=10s", PLAIN, SMALL_JOURNAL);
     row.attack(node -> {
       long before = node.heap();
       List<Stranger> peers = new ArrayList<>();
