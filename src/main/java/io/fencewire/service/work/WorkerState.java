@@ -205,6 +205,11 @@ final class WorkerState {
       lastLatency = time - began;
       latency += (lastLatency - latency) / (latency == 0 ? 1 : 8);
       if (began > drainedAt) { // else it is a job that the drain has finished
+        if (isRestarting(time)) { // it is back, whatever earlier requests were told
+          isSure = true;
+          isAway = false;
+          backoffUntil = -1;
+        }
         drainedAt = Double.NEGATIVE_INFINITY;
         limit = Math.min(LIMIT_MAX, limit + (refusedAt >= 0 ? 1 / limit : 1));
       }
