@@ -555,10 +555,7 @@ final class GossipLink {
 
   /** Whether the peer wrote this log, and may withhold from us what it has not announced. */
   boolean mayWithhold(LogId log) {
-    return live
-        && takesFilters()
-        && log.author().equals(peer())
-        && !stateOf(log).lacksAny();
+    return live && takesFilters() && log.author().equals(peer()) && mayHaveTo(log) > 0;
   }
 
   /** Whether a batch that was withheld waits to be sent after all. */

@@ -103,11 +103,6 @@ final class PeerLogState {
     }
   }
 
-  /** Whether it has said that it lacks a batch. */
-  boolean lacksAny() {
-    return goneFrom <= goneTo;
-  }
-
   boolean has(long number) {
     return number >= hasFrom && number <= hasTo;
   }

@@ -290,7 +290,8 @@ final class RepairScheduler {
     for (GossipLink link : links) {
       named = Math.max(named, link.mayHaveTo(log));
       LogRange offer = link.isLive() ? link.offers(log, 1, missing) : null;
-      claimed |= (offer != null && offer.from() <= seen) || (seen > 0 && link.mayWithhold(log));
+      claimed |= (offer != null && offer.from() <= seen)
+          || (link.mayWithhold(log) && missing.of(log, link.mayHaveTo(log) + 1, seen) != null);
       boolean asks = !search.tried.contains(link);
       if (offer != null && asks && (oldest == null || offer.from() < oldest.from())) {
         best = link;
