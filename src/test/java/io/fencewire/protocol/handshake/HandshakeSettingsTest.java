@@ -16,7 +16,7 @@ class HandshakeSettingsTest {
     assertThat(terms.profile().genesis()).hasToString(FENCEWIRE + "0400" + "00".repeat(246));
     assertThat(terms.profile().restrictionsId()).hasToString("00".repeat(32));
     assertThat(ProtocolFamily.PRIVATE.extensionVersionOf(terms.profile().genesis()))
-        .isEqualTo(3);
+        .isEqualTo(4);
   }
 
   @Test

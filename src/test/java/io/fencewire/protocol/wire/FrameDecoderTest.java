@@ -38,15 +38,22 @@ class FrameDecoderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.fencewire.protocol.wire.Golden#all")
+  @MethodSource("withOwnLength")
   void aBodyThatIsTooShortIsRefused(Golden golden) {
     for (int cut = 6; cut < golden.frame().length; cut++) {
       refused(withLength(Arrays.copyOf(golden.frame(), cut)));
     }
   }
 
+  /** A fragment ends where its frame ends. */
+  static List<Golden> withOwnLength() {
+    return Golden.all()
+        .filter(golden -> !(golden.message() instanceof FrameFragment))
+        .toList();
+  }
+
   @ParameterizedTest
-  @MethodSource("io.fencewire.protocol.wire.Golden#all")
+  @MethodSource("withOwnLength")
   void aBodyThatIsTooLongIsRefused(Golden golden) {
     WireException refusal =
         refused(withLength(Arrays.copyOf(golden.frame(), golden.frame().length + 1)));

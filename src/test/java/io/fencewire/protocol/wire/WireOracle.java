@@ -33,6 +33,7 @@ final class WireOracle {
           case PING -> 1024 + body / 36 * 112L;
           case PEER_RESPONSE, VERDICT -> Math.min(body / 7, AddressResponse.ADDRESSES_MAX) * 1536L;
           case REQUEST, STREAM_OPEN -> 12L * TopicMessage.TOPIC_MAX;
+          case TOPICS -> 4096 + body * 512L;
           case BATCH -> 12L * TopicMessage.TOPIC_MAX + body;
           default -> 0;
         };

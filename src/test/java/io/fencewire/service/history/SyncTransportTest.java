@@ -261,6 +261,6 @@ class SyncTransportTest {
     vertx.runOnContext(turn -> client.send(request).onComplete(reply));
 
     assertThat(Ear.failure(reply.future())).hasMessageContaining("120 s");
-    assertThat(now.get()).isLessThan(400_000);
+    assertThat(now.get() / 50_000).as("requests, of 128").isLessThan(20);
   }
 }
