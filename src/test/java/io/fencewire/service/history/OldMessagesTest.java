@@ -10,6 +10,7 @@ import io.fencewire.Node;
 import io.fencewire.api.From;
 import io.fencewire.api.MessageStream;
 import io.fencewire.peer.MessageId;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -155,7 +156,10 @@ class OldMessagesTest {
   @Test
   void whatWasFetchedFromOthersIsNotNewerThanWhatCame() {
     Node keeper = keeperOfOldMessages();
+    long oldAt = System.nanoTime();
     Node newcomer = start(keeping("newcomer"));
+    // An age omits the time in transit, so the old messages must be older than a fetch is long.
+    Patience.until(() -> System.nanoTime() - oldAt > 2_000_000_000L, () -> "they are not old");
     say(newcomer, "new ", 2);
     await(newcomer.network().connect(keeper.address()));
 
