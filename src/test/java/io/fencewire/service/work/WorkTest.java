@@ -108,7 +108,8 @@ class WorkTest {
         IntStream.range(0, 3).mapToObj(number -> working(beside(hub))).toList();
     Node caller = beside(hub);
     Map<PeerId, Integer> shares = new HashMap<>();
-    for (int i = 0; i < 2_000 && shares.size() < workers.size(); i++) {
+    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+    while (shares.size() < workers.size() && System.nanoTime() - deadline < 0) {
       shares.merge(ask(caller), 1, Integer::sum);
     }
 
