@@ -21,12 +21,24 @@ final class SingleCopyScheduler {
   /** A link is slow if all copies take this much longer than its RTT. */
   private static final long SLOW_NANOS = 250_000_000L;
 
+  /** More peers count as this many: a small message must not wait because a node has many. */
+  private static final int COPIES_MAX = 8;
+
+  /** A link with a lower RTT is local. If one local link is fast, none of them is slow. */
+  private static final long LOCAL_RTT_NANOS = 5_000_000L;
+
+  private static final long FAST_BYTES_PER_SECOND = 1_000_000;
+
+  /** A fast rate counts for this long, so that a GC pause does not make the links slow. */
+  private static final long FAST_NANOS = 10_000_000_000L;
+
   /** The time for the carrier to forward a batch, besides two round trips. */
   private static final long FORWARD_NANOS = 400_000_000L;
 
-  /** A carrier is replaced after this time without progress, or with one batch for the maximum. */
+  /** A carrier without progress for this time, plus its RTT and transfer time, is replaced. */
   private static final long STALL_NANOS = 2_000_000_000L;
 
+  /** So is one that takes this long for one batch. */
   private static final long CARRY_MAX_NANOS = 20_000_000_000L;
 
   /** For this long nothing is withheld from a peer that no carrier reached. */
@@ -47,6 +59,7 @@ final class SingleCopyScheduler {
   private long progressAt;
   private long trialAt;
   private long trialNanos;
+  private @Nullable Long fastUntil;
 
   private static final class PeerState {
     private int withheld;
@@ -87,10 +100,11 @@ final class SingleCopyScheduler {
     long backlog = undeliveredBytes + entry.batch().size();
     List<GossipLink> slow = new ArrayList<>();
     boolean continues = false;
+    all.forEach(link -> observeRate(link, now));
     for (GossipLink link : all) {
       PeerState peer = peer(link);
-      boolean isDirect = peer.directUntil != null && now - peer.directUntil < 0;
-      if (!isDirect && link.sendNanos(backlog) * all.size() > SLOW_NANOS + link.rttNanos()) {
+      long copiesNanos = link.sendNanos(backlog) * Math.min(all.size(), COPIES_MAX);
+      if (!isDirect(link, now) && copiesNanos > SLOW_NANOS + link.rttNanos()) {
         slow.add(link);
         continues |= peer.withheld > 0;
       } else {
@@ -111,6 +125,36 @@ final class SingleCopyScheduler {
     }
     unsent.add(new Withheld(entry));
     undeliveredBytes += entry.batch().size();
+  }
+
+  /** Returns whether the link is local and fast. An RTT of 0 means that it was not measured. */
+  private boolean observeRate(GossipLink link, long now) {
+    boolean isFast = link.rttNanos() > 0
+        && link.rttNanos() < LOCAL_RTT_NANOS
+        && link.bytesPerSecond() >= FAST_BYTES_PER_SECOND;
+    if (isFast) {
+      fastUntil = now + FAST_NANOS;
+    }
+    return isFast;
+  }
+
+  private boolean isDirect(GossipLink link, long now) {
+    Long directUntil = peer(link).directUntil;
+    return (directUntil != null && now - directUntil < 0) || isOnFastLan(link, now);
+  }
+
+  private boolean isOnFastLan(GossipLink link, long now) {
+    return fastUntil != null && now - fastUntil < 0 && link.rttNanos() < LOCAL_RTT_NANOS;
+  }
+
+  /** Sends the local peers what was withheld from them. */
+  private void releaseLocal(long now) {
+    for (GossipLink link : List.copyOf(peers.keySet())) {
+      if (isOnFastLan(link, now)) {
+        peer(link).isForwardedTo = false;
+        releaseAll(link, now);
+      }
+    }
   }
 
   /** A peer has announced or sent this batch. */
@@ -152,6 +196,11 @@ final class SingleCopyScheduler {
   }
 
   void turn(long now) {
+    if (carrier != null
+        && (!carried.isEmpty() || !delivered.isEmpty())
+        && observeRate(carrier, now)) {
+      releaseLocal(now);
+    }
     if (carrier != null) {
       checkCarrier(carrier, now);
     }

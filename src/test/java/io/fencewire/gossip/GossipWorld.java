@@ -93,7 +93,7 @@ final class GossipWorld {
   /** A server reports written bytes in steps of at least this size. */
   long reportBytes;
 
-  /** Whether servers report the rate and the RTT of their links. */
+  /** Whether servers report the rate and the RTT of their links. A high rate shows after 4 KiB. */
   boolean measuresLinks;
 
   final Random random;
@@ -277,8 +277,9 @@ final class GossipWorld {
       after(freeAt - now, () -> {
         written += batch;
         if (measuresLinks) {
-          LinkStatus status =
-              new LinkStatus(written, written, 2 * delay, 1_000 * MILLI / nanosPerByte, false);
+          long rate =
+              Math.min(1_000 * MILLI / nanosPerByte, written < 4_096 ? 160_000 : Long.MAX_VALUE);
+          LinkStatus status = new LinkStatus(written, written, 2 * delay, rate, false);
           node.fromServer(() -> node.gossip.measured(connection.token(), status, now));
         }
         if (written - reported >= reportBytes) {

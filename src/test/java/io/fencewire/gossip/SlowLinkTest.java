@@ -66,6 +66,30 @@ class SlowLinkTest {
   }
 
   @Test
+  void fastLocalLinksWaitForNoCarrier() {
+    world.nanosPerByte = 10;
+    world.delayMaxNanos = 1_000_000;
+    List<Reader> readers = Stream.generate(() -> subscriber(TOPIC)).limit(8).toList();
+
+    author.publish(TOPIC, " ".repeat(12_000));
+    world.run(50);
+
+    assertThat(readers).allSatisfy(reader -> assertThat(reader.texts).hasSize(1));
+  }
+
+  @Test
+  void aSmallMessageToManyPeersWaitsForNoCarrier() {
+    world.nanosPerByte = 10;
+    world.delayMaxNanos = 1_000_000;
+    List<Reader> readers = Stream.generate(() -> subscriber(TOPIC)).limit(22).toList();
+
+    author.publish(TOPIC, TEXT);
+    world.run(50);
+
+    assertThat(readers).allSatisfy(reader -> assertThat(reader.texts).hasSize(1));
+  }
+
+  @Test
   void aLateSubscriberOfAnEdgeNodeDoesNotWaitForOldMessages() {
     Node edge = world.node().edge();
     world.connect(author, edge);
