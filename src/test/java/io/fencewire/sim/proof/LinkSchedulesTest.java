@@ -1,43 +1,19 @@
 package io.fencewire.sim.proof;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.fencewire.sim.proof.ScheduleAssertions.assertNoViolation;
+import static io.fencewire.sim.proof.ScheduleAssertions.assertRepeatable;
 
-import io.fencewire.sim.SeededChoices;
-import io.fencewire.sim.Silence;
-import io.fencewire.sim.Trace;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node on a slow link. -Dsim.times=10 runs ten times as many seeds. */
+/** A node on a slow link. */
 class LinkSchedulesTest {
-  private static final int SCHEDULES = 40 * Integer.getInteger("sim.times", 1);
-
-  private final Silence silence = new Silence();
-
-  @AfterEach
-  void restoreLogging() {
-    silence.close();
-  }
-
   @Test
   void noScheduleBreaksARule() {
-    Finding finding =
-        new Campaign(Schedules.named("links"), 2).run(0, SCHEDULES).finding();
-
-    if (finding != null) {
-      System.out.println(trace(finding.seed()));
-    }
-    assertThat(finding == null ? "" : finding.line()).isEmpty();
+    assertNoViolation(Schedules.named("links"));
   }
 
   @Test
   void aSeedGivesTheSameTraceEachTime() {
-    assertThat(trace(0)).contains("RTT", "done").isEqualTo(trace(0));
-  }
-
-  private static String trace(long seed) {
-    Trace trace = Trace.told();
-    Trial.of(Schedules.named("links").get(), new SeededChoices(seed), trace);
-    return trace.text();
+    assertRepeatable(Schedules.named("links"), 0, "RTT", "done");
   }
 }
