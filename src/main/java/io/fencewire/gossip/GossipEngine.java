@@ -17,14 +17,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.BatchesGoneMessage;
 import io.fencewire.protocol.wire.Frame;
-import io.fencewire.protocol.wire.HaveBatchesMessage;
-import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.StopPushMessage;
 import io.fencewire.protocol.wire.TopicFilter;
-import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.JournalOptions;
@@ -57,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link PublishPipeline} signs an application's messages and appends them to our log.
  *   <li>Every accepted batch goes into the {@link BatchCache}. Each {@link GossipLink} reads it
  *       there, and pushes or announces it.
- *   <li>On the other node, {@link ValidationPipeline} deduplicates, verifies and validates it.
+ *   <li>On the other node, {@link GossipReceiver} passes it to {@link ValidationPipeline}, which
+ *       deduplicates, verifies and validates it.
  *   <li>{@link SourceSelector} chooses one link to push each log, and {@link RepairScheduler}
  *       fetches missing batches.
  *   <li>{@link SubscriptionRegistry} delivers cached batches to applications.
@@ -98,6 +93,7 @@ final class GossipEngine {
   private final AleoItemRelay plain;
   private final SubscriptionRegistry subscriptions;
   private final BatchValidator validator;
+  private final GossipReceiver receiver;
   private final ReplicationEngine replication;
   private long turnAt;
   private boolean parting;
@@ -137,7 +133,9 @@ final class GossipEngine {
     this.items = new ItemDeduplicator(format);
     this.validation = new ValidationPipeline(format, validator, logs, cache, items, counters);
     this.sources = new SourceSelector(links);
-    this.repair = new RepairScheduler(new Lacking(), links, counters);
+    MissingBatchIndex missing =
+        new MissingBatchIndex(logs, cache, validation, wanted, this::neededFrom);
+    this.repair = new RepairScheduler(missing, links, counters);
     this.singleCopies = new SingleCopyScheduler(links, cache);
     this.publishing = new PublishPipeline(
         format, writer, port, logs, cache, items, links, singleCopies, usage, counters);
@@ -145,6 +143,23 @@ final class GossipEngine {
         new AleoItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
     this.subscriptions =
         new SubscriptionRegistry(logs, cache, repair, joinTracker, usage, port, replication);
+    this.receiver = new GossipReceiver(
+        logs,
+        missing,
+        validation,
+        repair,
+        sources,
+        singleCopies,
+        filters,
+        wanted,
+        joinTracker,
+        plain,
+        writer,
+        counters);
+  }
+
+  private long neededFrom(LogId id) {
+    return subscriptions.neededFrom(id);
   }
 
   private boolean isSubscribed(String topic) {
@@ -270,7 +285,7 @@ final class GossipEngine {
     link.begin(link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
     filters.send(link);
     if (link.isPlain()) {
-      link.wantsUnheard(); // it can't ask
+      link.sender().wantsUnheard(); // it can't ask
     } else {
       link.announce(logs.held(), now);
     }
@@ -385,7 +400,7 @@ final class GossipEngine {
       if (position < 0) {
         link.refusedControl(position, what.isForGood(), now);
       } else {
-        link.refused(what.size(), cache.at(position), what.isForGood(), now);
+        link.sender().refused(what.size(), cache.at(position), what.isForGood(), now);
       }
     }
   }
@@ -404,7 +419,7 @@ final class GossipEngine {
           GossipCounter.STRANGERS); // the next snapshot names it, and Have tells what was missed
     } else {
       link.brought(total);
-      received(link, message, now);
+      receiver.received(link, message, now);
     }
   }
 
@@ -414,218 +429,7 @@ final class GossipEngine {
     GossipLink link = instances.get(instance);
     if (link != null) {
       link.broughtMore(message instanceof Batch ? Frame.length(message) : 0);
-      received(link, message, now);
-    }
-  }
-
-  private void received(GossipLink link, WireMessage message, long now) {
-    link.heard(now);
-    if (message instanceof Batch batch) {
-      came(link, batch, now);
-    } else if (message instanceof HaveBatchesMessage have) {
-      have.ranges().forEach(range -> announced(link, range, now));
-      link.confirm(have.ranges().stream().filter(range -> isRepeat(range, now)).toList());
-    } else if (message instanceof TopicFilter filter) {
-      filters.received(link, filter);
-    } else if (message instanceof WantBatchesMessage want) {
-      want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
-    } else if (message instanceof StopPushMessage stop) {
-      stop.logs().forEach(link::stop);
-    } else if (message instanceof BatchesGoneMessage gone) {
-      gone.ranges().forEach(range -> repair.gone(link, range, now));
-    } else {
-      plain.came(link, message);
-    }
-  }
-
-  /** Whether we hold these announced batches, and have for long. */
-  private boolean isRepeat(LogRange range, long now) {
-    LogState log = logs.get(range.log());
-    return log != null
-        && now - log.activeAt() > GossipControlQueue.FLOWING_NANOS
-        && log.holdsAll(range);
-  }
-
-  private void came(GossipLink link, Batch batch, long now) {
-    counters.add(GossipCounter.RECEIVED);
-    singleCopies.has(link, batch.log(), batch.number());
-    if (!link.isOurs() && !wanted.has(batch.topic())) { // a released peer sends every topic
-      link.broughtUnwanted(batch);
-      repair.skipped(link, batch.log(), now);
-      sources.second(null, link, batch);
-      return;
-    }
-    boolean isCopy = validation.came(link, batch, new Arrived(), now);
-    if (isCopy) {
-      link.brought(batch.log(), batch.number());
-      sources.second(logs.get(batch.log()), link, batch);
-    }
-  }
-
-  /** Handles a new batch after its signature check. */
-  private final class Arrived implements ValidationPipeline.Arrivals {
-    @Override
-    public void isNew(GossipLink link, Batch batch, LogState log, long now) {
-      link.brought(batch.log(), batch.number());
-      writer.observe(batch.log());
-      boolean begins = log.seen() == 0;
-      if (batch.number() > log.settled() + 1) { // it may be ahead of a backlog
-        long offset = Math.max(repair.resumedAt(log.id()), offset(log.id()));
-        log.resumeAt(batch.number() >= offset ? offset : 1);
-      }
-      boolean asked = repair.came(link, batch.log(), batch.number(), now);
-      if (!asked || begins) { // an answer does not show which link is first
-        log.source().brought(link, now);
-      }
-      if (batch.number() > log.seen() + 1) {
-        repair.suspect(link, batch.log(), begins ? 0 : RepairScheduler.PUSH_TIMEOUT_NANOS, now);
-      }
-    }
-
-    @Override
-    public void isForged(GossipLink link, Batch batch, long now) {
-      repair.gone(link, new LogRange(batch.log(), batch.number(), batch.number()), now);
-      repair.suspect(link, batch.log(), 0, now); // the true one may still be missing
-    }
-  }
-
-  private void announced(GossipLink link, LogRange range, long now) {
-    LogState log = logs.get(range.log());
-    link.has(range);
-    singleCopies.has(link, range.log(), range.to());
-    joinTracker.named(link, range, now);
-    if ((log != null && log.isMuted()) || link.isUnwanted(range.log())) {
-      return;
-    }
-    boolean lacks = !isThere(log, range.log(), range.to());
-    if (log != null && lacks && log.source().link() == link) {
-      log.source().set(null, now); // it tells and does not send: it has to be asked to
-    }
-    if (log != null) {
-      sources.told(log, link, range.to(), now);
-    }
-    if (lacks || log == null || log.settled() < log.seen()) {
-      boolean comes = log != null && log.source().link() != null;
-      repair.suspect(link, range.log(), comes ? RepairScheduler.PUSH_TIMEOUT_NANOS : 0, now);
-    }
-  }
-
-  private void wanted(GossipLink link, LogRange range, boolean follow, long now) {
-    LogState log = logs.get(range.log());
-    link.wants(range, log, follow, now);
-    CachedBatch first = log == null ? null : link.offeredFrom(log, range.from());
-    if (first != null && first.wasWithheldFrom(link) && !first.withheldFrom().contains(link)) {
-      singleCopies.asked(link);
-    }
-    long seen = log == null || log.seen() == 0 ? Long.MAX_VALUE : log.seen();
-    long last = Math.min(range.to(), first == null ? seen : first.number() - 1);
-    Long pending = validation.firstValidating(range.log(), range.from());
-    if (pending != null) { // this one may still come
-      last = Math.min(last, pending - 1);
-    }
-    if (last >= range.from()) {
-      link.hand(new BatchesGoneMessage(List.of(new LogRange(range.log(), range.from(), last))));
-    }
-  }
-
-  private boolean isThere(@Nullable LogState log, LogId id, long number) {
-    return (log != null && log.isSettled(number)) || validation.isValidating(id, number);
-  }
-
-  /** See {@link RepairScheduler.Missing#offset}. */
-  private long offset(LogId id) {
-    LogState log = logs.get(id);
-    long needed = subscriptions.neededFrom(id);
-    return log == null || needed > Math.max(log.settled() + 1, log.backlogEnd()) ? needed : 1;
-  }
-
-  /** The engine as {@link RepairScheduler} sees it. */
-  private final class Lacking implements RepairScheduler.Missing {
-    @Override
-    public @Nullable LogRange of(LogId id, long first, long last) {
-      LogState log = logs.get(id);
-      long from = Math.max(first, log == null ? 1 : log.settled() + 1);
-      while (from <= last && isThere(log, id, from)) {
-        from = Math.max(from, log == null ? 0 : log.settledFrom(from)) + 1;
-      }
-      if (from > last) {
-        return null;
-      }
-      long to = from;
-      while (to < last && to - from + 1 < RepairScheduler.ASKED_MAX && !isThere(log, id, to + 1)) {
-        to++;
-      }
-      return new LogRange(id, from, to);
-    }
-
-    @Override
-    public boolean isValidating(LogId id, long from) {
-      return validation.firstValidating(id, from) != null;
-    }
-
-    @Override
-    public long offset(LogId id) {
-      return GossipEngine.this.offset(id);
-    }
-
-    @Override
-    public long seen(LogId id) {
-      LogState log = logs.get(id);
-      return log == null ? 0 : log.seen();
-    }
-
-    @Override
-    public boolean follow(LogId id, GossipLink link, long now) {
-      LogState log = logs.get(id);
-      boolean follows = log == null || log.source().isSilent(now);
-      if (log != null && follows) {
-        log.source().set(link, now);
-      }
-      return follows;
-    }
-
-    @Override
-    public boolean isBeingPushed(LogId id, long now) {
-      LogState log = logs.get(id);
-      GossipLink source =
-          log == null || log.settled() < log.seen() ? null : log.source().link();
-      return source != null && source.isSendingSlowly(now);
-    }
-
-    /** A released peer announces every topic. Only a batch shows whether an edge node wants it. */
-    @Override
-    public int requestMax(LogId id, GossipLink link) {
-      LogState log = logs.get(id);
-      boolean isKnown = log == null ? !wanted.isEdge() : wanted.has(log.topic());
-      return isKnown || link.takesFilters() ? RepairScheduler.ASKED_MAX : 1;
-    }
-
-    /** The messages of node lookups are independent of each other, so the timeout is short. */
-    @Override
-    public long lossTimeout(LogId id) {
-      LogState log = logs.get(id);
-      boolean isOfNodes = log != null && log.topic().startsWith(TopicMessage.OF_NODES);
-      return isOfNodes ? RepairScheduler.PUSH_TIMEOUT_NANOS : RepairScheduler.LOST_NANOS;
-    }
-
-    @Override
-    public long giveUp(LogId id) {
-      LogState log = logs.get(id);
-      if (log == null) {
-        return 0;
-      }
-      log.trimBacklog();
-      cache.advanced(log);
-      long lostCount = 0;
-      LogRange lost = of(id, 1, log.seen()); // except what is being validated
-      while (lost != null) {
-        for (long number = lost.from(); number <= lost.to(); number++) {
-          log.giveUp(number);
-          lostCount++;
-        }
-        lost = of(id, lost.to() + 1, log.seen());
-      }
-      return lostCount;
+      receiver.received(link, message, now);
     }
   }
 

@@ -216,7 +216,7 @@ final class PeerLogState {
     stopped = false;
   }
 
-  /** Whether it was sent at most {@link #LIGHT_BYTES} of this log in the last second. */
+  /** Whether it was sent little of this log in the last second; see {@link #sent}. */
   boolean isLight(long now) {
     return sent == null || !sent.isOver(now);
   }
@@ -230,7 +230,7 @@ final class PeerLogState {
     return skippedPosition;
   }
 
-  /** It is sent so many bytes. On a slow link they count for more: a quarter of it is light. */
+  /** Counts sent bytes against {@link #LIGHT_BYTES} a second, or a quarter of a slow link's rate. */
   void sent(int bytes, long bytesPerSecond, long now) {
     if (sent == null) {
       sent = new Budget(LIGHT_BYTES, 1);

@@ -178,7 +178,8 @@ final class PublishPipeline {
     boolean toPeers = links.stream().anyMatch(receives); // instances can't lose it
     return links.isEmpty()
         || (links.stream()
-                .anyMatch(link -> (!toPeers || receives.test(link)) && !link.isBehind(half))
+                .anyMatch(
+                    link -> (!toPeers || receives.test(link)) && !link.sender().isBehind(half))
             && !singleCopies.hasUnsentBefore(half)
             && isGiven(half, now));
   }

@@ -45,7 +45,7 @@ final class RepairScheduler {
   /** The same while a link says that it has it: it may be slow. */
   static final long SLOW_NANOS = 30_000_000_000L;
 
-  /** Below this RTT, a request that is passed over for long was lost. Above it, it may be queued. */
+  /** Above this RTT, the answer to a request may still be queued behind the peer's other data. */
   private static final long NEAR_NANOS = 10_000_000L;
 
   /** How long a new link's backlog may pause. A request can't be cancelled, so a second one doubles it. */

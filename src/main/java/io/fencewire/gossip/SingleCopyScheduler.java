@@ -121,7 +121,7 @@ final class SingleCopyScheduler {
     entry.withholdFrom(slow);
     for (GossipLink link : slow) {
       peer(link).withheld++;
-      link.withhold(entry);
+      link.sender().withhold(entry);
     }
     unsent.add(new Withheld(entry));
     undeliveredBytes += entry.batch().size();
@@ -192,7 +192,7 @@ final class SingleCopyScheduler {
     return !unsent.isEmpty()
         || !carried.isEmpty()
         || !delivered.isEmpty()
-        || peers.keySet().stream().anyMatch(GossipLink::hasReleased);
+        || peers.keySet().stream().anyMatch(link -> link.sender().hasReleased());
   }
 
   void turn(long now) {
@@ -275,7 +275,7 @@ final class SingleCopyScheduler {
     progressAt = carried.isEmpty() ? now : progressAt;
     peer(link).wasCarrier = true;
     peer(link).withheld--;
-    next.end = link.carry(entry, now);
+    next.end = link.sender().carry(entry, now);
     next.at = now;
     carried.add(unsent.remove());
     return true;
@@ -324,7 +324,7 @@ final class SingleCopyScheduler {
   /** Returns whether the link is sent a copy. */
   private boolean release(GossipLink link, CachedBatch entry, long now) {
     peer(link).withheld--;
-    return link.release(entry, peer(link).isForwardedTo, now);
+    return link.sender().release(entry, peer(link).isForwardedTo, now);
   }
 
   /** When {@link #turn} has something to do; null if it has not. */

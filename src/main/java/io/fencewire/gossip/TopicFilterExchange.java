@@ -3,15 +3,14 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.TopicFilter;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,22 +22,41 @@ final class TopicFilterExchange {
   private static final long NANOS_PER_TOPIC = 200_000L;
   private static final long NANOS_PER_LOG = 10_000L;
 
-  /** A filter may be this late: an outage of the default {@code server.silence}, and a resend. */
+  /**
+   * Gossip still offers batches of this age on a topic that was added. The filter may have been
+   * delayed by an outage as long as the default {@code server.silence}, and by a resend.
+   */
   private static final long LATE_NANOS = 90_000_000_000L;
 
   private final WantedTopics wanted;
   private final Collection<GossipLink> links;
   private final LogRegistry logs;
 
-  /** For each link whose filter has changed, its filters since the last announcement. */
-  private final Map<GossipLink, List<TopicFilter>> unannounced = new LinkedHashMap<>();
-
-  // The links that have sent a filter. Of those that have since changed it, the one before.
+  /** The links that have sent a filter. */
   private final Set<GossipLink> filtered = new HashSet<>();
-  private final Map<GossipLink, TopicFilter> beforeChange = new HashMap<>();
 
+  private final Map<GossipLink, FilterChange> unannounced = new LinkedHashMap<>();
   private long sendAt;
   private long announceAt;
+
+  /** The filters that a link has replaced since its last announcement. */
+  private static final class FilterChange {
+    private static final int EARLIER_MAX = 4;
+
+    private final List<TopicFilter> earlier = new ArrayList<>();
+
+    /** The first of them that the peer itself has sent. */
+    private @Nullable TopicFilter firstSent;
+
+    private void add(TopicFilter replaced, boolean wasSent) {
+      firstSent = firstSent == null && wasSent ? replaced : firstSent;
+      earlier.add(replaced);
+      if (earlier.size() > EARLIER_MAX) { // then all its logs are announced
+        earlier.clear();
+        earlier.add(TopicFilter.NONE);
+      }
+    }
+  }
 
   TopicFilterExchange(
       WantedTopics wanted, Collection<GossipLink> links, LogRegistry logs, long now) {
@@ -77,21 +95,12 @@ final class TopicFilterExchange {
       wanted.setSibling(instance, filter);
     } else if (link.filter() == null || !filter.equals(before)) {
       link.setFilter(filter);
-      if (!isFirst) {
-        beforeChange.putIfAbsent(link, before);
-      }
-      unannounced.merge(
-          link,
-          List.of(before),
-          (earlier, next) -> earlier.size() < 4
-              ? Stream.concat(earlier.stream(), next.stream()).toList()
-              : List.of(TopicFilter.NONE));
+      unannounced.computeIfAbsent(link, none -> new FilterChange()).add(before, !isFirst);
     }
   }
 
   void left(GossipLink link) {
     unannounced.remove(link);
-    beforeChange.remove(link);
     filtered.remove(link);
     RoleInstance instance = link.instance();
     if (instance != null) {
@@ -107,9 +116,8 @@ final class TopicFilterExchange {
     }
     if (!unannounced.isEmpty() && now - announceAt >= 0) {
       announceAt = now + PAUSE_NANOS + NANOS_PER_LOG * logs.size() * unannounced.size() / 8;
-      unannounced.forEach((link, earlier) -> announceNew(link, earlier, now));
+      unannounced.forEach((link, change) -> announceNew(link, change, now));
       unannounced.clear();
-      beforeChange.clear();
     }
   }
 
@@ -117,15 +125,15 @@ final class TopicFilterExchange {
    * The history of a topic that is added later is left to replication. Gossip would send all of it,
    * and ahead of the live messages.
    */
-  private void announceNew(GossipLink link, List<TopicFilter> earlier, long now) {
+  private void announceNew(GossipLink link, FilterChange change, long now) {
     List<LogState> added = logs.held()
         .filter(log -> link.wants(log.topic()))
-        .filter(log -> !earlier.stream().allMatch(one -> one.matches(log.topic())))
+        .filter(log -> !change.earlier.stream().allMatch(one -> one.matches(log.topic())))
         .toList();
-    TopicFilter before = beforeChange.getOrDefault(link, TopicFilter.ALL);
+    TopicFilter before = Objects.requireNonNullElse(change.firstSent, TopicFilter.ALL);
     added.stream()
         .filter(log -> !before.matches(log.topic()))
-        .forEach(log -> link.hideBefore(log, now - LATE_NANOS));
+        .forEach(log -> link.sender().hideBefore(log, now - LATE_NANOS));
     link.announce(added.stream(), now);
   }
 

@@ -154,7 +154,7 @@ final class SendQueue {
     return batches;
   }
 
-  /** Bytes of batches that were handed to the socket; whatever waits in their lane may be one. */
+  /** A lower bound of the batch bytes that were handed to the socket. */
   long batchesTaken() {
     return Math.max(batchesWritten, batches - gossip.bytes + gossip.bytesInFlight);
   }

@@ -404,7 +404,7 @@ class GossipEngineTest {
     }
 
     alice.publish(
-        TOPIC, List.of(Bytes.wrap(new byte[2 * GossipLink.TRIAL_MAX]))); // it is only announced
+        TOPIC, List.of(Bytes.wrap(new byte[2 * BatchSender.TRIAL_MAX]))); // it is only announced
     world.run(3_000);
 
     assertThat(reader.texts).hasSize(1);
@@ -413,11 +413,11 @@ class GossipEngineTest {
   @Test
   void whoAsksForTheSameAThousandTimesAtOnceHoldsNobodyUp() {
     Wire wire = world.connect(alice, bob);
-    for (int i = 1; i < GossipLink.WANTED_MAX; i++) {
+    for (int i = 1; i < BatchSender.WANTED_MAX; i++) {
       alice.receives(wire, batch(bob, 7, i, "text"));
     }
     world.run(1_000);
-    LogRange all = new LogRange(new LogId(bob.id, 7), 1, GossipLink.WANTED_MAX);
+    LogRange all = new LogRange(new LogId(bob.id, 7), 1, BatchSender.WANTED_MAX);
     WantBatchesMessage want =
         new WantBatchesMessage(Collections.nCopies(LogRange.RANGES_MAX, all), false);
 

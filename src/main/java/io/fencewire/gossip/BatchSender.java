@@ -1,0 +1,366 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the batches of one link. It reads the cache at its own position, and decides for each batch
+ * whether to push or announce it. No batch is copied into a queue.
+ */
+final class BatchSender {
+  /** A batch longer than this is announced first, where it is not known yet whether it is wanted. */
+  static final int TRIAL_MAX = 16 * 1024;
+
+  /** Requested batches that are queued, and that are looked up in a turn. The rest waits. */
+  static final int WANTED_MAX = 1_024;
+
+  private static final int OVERTAKEN_MAX = 4_096;
+
+  private final GossipLink link;
+  private final SendWindow window;
+  private final GossipControlQueue control;
+  private final GossipPort port;
+  private final BatchCache cache;
+  private final GossipCounters counters;
+
+  // The first and the current read position in the cache.
+  private long begunAt;
+  private long cursor;
+
+  // How far the cache was searched for light logs, beyond the cursor; and what was sent of it.
+  private long ahead;
+  private final TreeSet<Long> overtaken = new TreeSet<>();
+
+  private final TreeMap<Long, CachedBatch> wanted =
+      new TreeMap<>(); // by position: the oldest first
+  private int looked;
+
+  // By how many bytes new batches are ahead of requested ones, while both wait.
+  private long newLead;
+
+  // For each log, the rest of its latest request that did not fit into `wanted`.
+  private final Map<LogState, LogRange> deferred = new BoundedMap<>(GossipLink.LOG_STATES_MAX);
+
+  BatchSender(
+      GossipLink link,
+      SendWindow window,
+      GossipControlQueue control,
+      GossipPort port,
+      BatchCache cache,
+      GossipCounters counters) {
+    this.link = link;
+    this.window = window;
+    this.control = control;
+    this.port = port;
+    this.cache = cache;
+    this.counters = counters;
+  }
+
+  /** Starts to read the cache at this position. */
+  void begin(long position) {
+    begunAt = position;
+    cursor = position;
+  }
+
+  void end() {
+    wanted.clear();
+    deferred.clear();
+  }
+
+  PeerLogState.Mode mode(LogState log) {
+    return link.stateOf(log.id()).mode(log.isHeld() && log.heldSince() < begunAt);
+  }
+
+  /** The other end requests batches, and perhaps all that follow. */
+  void wants(LogRange range, @Nullable LogState log, boolean follow, long now) {
+    link.stateOf(range.log()).asks(range.from(), range.to(), follow);
+    if (log != null) {
+      enqueue(log, range, now);
+    }
+  }
+
+  /** The first batch from this one on that it can request; or null. */
+  @Nullable
+  CachedBatch offeredFrom(LogState log, long number) {
+    return log.heldFrom(Math.max(number, link.stateOf(log.id()).floor()));
+  }
+
+  /** Offers it no batch of this log that arrived here before that time. */
+  void hideBefore(LogState log, long time) {
+    long floor = log.seen() + 1;
+    CachedBatch last = log.held(floor - 1);
+    while (last != null && last.acceptedAt() - time >= 0) {
+      last = log.held(--floor - 1);
+    }
+    link.stateOf(log.id()).setFloor(last == null ? 1 : floor);
+  }
+
+  private void enqueue(LogState log, LogRange range, long now) {
+    CachedBatch next = offeredFrom(log, range.from());
+    while (next != null && next.number() <= range.to()) {
+      if (wanted.size() >= WANTED_MAX || looked++ >= WANTED_MAX) {
+        deferred.put(log, new LogRange(range.log(), next.number(), range.to()));
+        return;
+      }
+      if (!window.isInFlight(next.position(), now) && !next.withheldFrom().contains(link)) {
+        wanted.put(next.position(), next);
+      }
+      next = log.heldFrom(next.number() + 1);
+    }
+  }
+
+  /** Takes the next requested batch from the queue; null if there is none in this turn. */
+  private Map.@Nullable Entry<Long, CachedBatch> nextWanted(long now) {
+    while (wanted.isEmpty() && !deferred.isEmpty() && looked < WANTED_MAX) {
+      LogState log = deferred.keySet().iterator().next();
+      enqueue(log, Objects.requireNonNull(deferred.remove(log)), now);
+    }
+    return wanted.pollFirstEntry();
+  }
+
+  /**
+   * The server could not write a batch. If its queue was full, the batch is retried after new ones.
+   *
+   * @param entry the batch, if it is still cached
+   * @param forGood whether this peer can never get it; then it is kept for another
+   */
+  void refused(int size, @Nullable CachedBatch entry, boolean forGood, long now) {
+    window.refused(size);
+    if (!forGood) {
+      window.block(now);
+    }
+    if (entry != null) {
+      entry.takeBack();
+      if (!forGood) {
+        wanted.put(entry.position(), entry);
+      }
+    }
+  }
+
+  // Batches that the SingleCopyScheduler withholds.
+
+  void withhold(CachedBatch entry) {
+    link.stateOf(entry.log().id()).withhold(entry.number());
+  }
+
+  /** Sends a withheld batch for the peer to forward. Returns the total bytes up to its end. */
+  long carry(CachedBatch entry, long now) {
+    entry.withheldFrom().remove(link);
+    link.stateOf(entry.log().id()).release(entry.number());
+    send(entry, now);
+    control.announceLater(entry.log(), now);
+    return window.sent();
+  }
+
+  /**
+   * A batch is withheld no longer. Returns whether the peer is sent a copy.
+   *
+   * @param isForwarded whether the peer is known to get such batches from another node
+   */
+  boolean release(CachedBatch entry, boolean isForwarded, long now) {
+    entry.withheldFrom().remove(link);
+    if (!link.isLive()) {
+      return false;
+    }
+    PeerLogState known = link.stateOf(entry.log().id());
+    known.release(entry.number());
+    control.announceLater(entry.log(), now);
+    boolean isSent = !known.has(entry.number())
+        && (known.hasAskedFor(entry.number())
+            || (!isForwarded && mode(entry.log()) != PeerLogState.Mode.ANNOUNCE));
+    if (isSent) {
+      wanted.put(entry.position(), entry);
+    }
+    return isSent;
+  }
+
+  /** Whether a batch that was withheld waits to be sent after all. */
+  boolean hasReleased() {
+    return wanted.values().stream().anyMatch(entry -> entry.wasWithheldFrom(link));
+  }
+
+  // Sending batches.
+
+  /** Queues what was published before it connected and was sent to no peer yet. */
+  void wantsUnheard() {
+    CachedBatch entry = cache.from(0);
+    while (entry != null && entry.position() < cursor) {
+      if (!entry.isHandedOver()
+          && entry.use().isForPlainPeers()
+          && !entry.items().isEmpty()) {
+        wanted.put(entry.position(), entry);
+      }
+      entry = cache.from(entry.position() + 1);
+    }
+  }
+
+  /** Whether it has not read the cache up to this position. */
+  boolean isBehind(long position) {
+    return cursor < position;
+  }
+
+  /** Resets the limit of lookups in one turn. */
+  void beginTurn() {
+    looked = 0;
+  }
+
+  /** Sends new and requested batches, in equal shares of bytes, until the window is full. */
+  void turn(long now) {
+    if (cursor < cache.end() || !wanted.isEmpty() || !deferred.isEmpty()) {
+      send(now);
+      looked = 0;
+    }
+  }
+
+  private void send(long now) {
+    if (link.isOurs()) {
+      window.align(
+          window.arrived(), window.arrived(), now); // no server lists what the bus has lost
+    }
+    if (ahead >= cursor) { // it was behind: a long batch would fill the window
+      lookAhead(now);
+    }
+    boolean more = true;
+    while (more && !window.isFull()) {
+      long before = window.sent();
+      boolean hasNew = cursor < cache.end();
+      Map.Entry<Long, CachedBatch> asked = hasNew && newLead <= 0 ? null : nextWanted(now);
+      if (asked == null) {
+        more = readOn(now) || hasNew;
+        newLead = Math.min(newLead, 0) + window.sent() - before;
+      } else if (cache.at(asked.getKey()) != null) {
+        send(asked.getValue(), now);
+        if (asked.getKey() >= cursor && overtaken.size() < OVERTAKEN_MAX) {
+          overtaken.add(asked.getKey());
+        }
+        newLead = Math.max(0, newLead) - (window.sent() - before);
+      }
+    }
+    if (cursor < cache.end()) {
+      lookAhead(now);
+    }
+  }
+
+  /** Pushes, announces or skips the next batch of the cache. */
+  private boolean readOn(long now) {
+    CachedBatch entry = cache.from(cursor);
+    if (entry == null) {
+      cursor = cache.end();
+      return false;
+    }
+    cursor = entry.position() + 1;
+    if (!overtaken.isEmpty() && overtaken.remove(entry.position())) {
+      return true;
+    }
+    pass(entry, now);
+    return true;
+  }
+
+  /** Sends light logs first, so that a busy author can't starve the others at a slow peer. */
+  private void lookAhead(long now) {
+    while (!overtaken.isEmpty() && overtaken.first() < cursor) {
+      overtaken.pollFirst();
+    }
+    ahead = Math.max(ahead, cursor);
+    while (ahead < cache.end() && !window.isOverfull() && overtaken.size() < OVERTAKEN_MAX) {
+      CachedBatch entry = cache.from(ahead);
+      if (entry == null || (newLead > 0 && !wanted.isEmpty())) {
+        return;
+      }
+      ahead = entry.position() + 1;
+      if (link.wants(entry.log().topic()) && !overtaken.contains(entry.position())) {
+        overtake(entry, now);
+      }
+    }
+  }
+
+  /** A batch never overtakes one of its own log: the hole would stall the peer's subscribers. */
+  private void overtake(CachedBatch entry, long now) {
+    PeerLogState known = link.stateOf(entry.log().id());
+    if (known.isLight(now) && known.skippedPosition() < cursor) {
+      long before = window.sent();
+      overtaken.add(entry.position());
+      pass(entry, now);
+      newLead = Math.min(newLead, 0) + window.sent() - before;
+    } else {
+      known.skip(entry.position());
+      if (known.isLight(now) && !link.isPlain()) {
+        control.announceLater(entry.log(), now);
+      }
+    }
+  }
+
+  private void pass(CachedBatch entry, long now) {
+    boolean isUnvalidated = entry.use() == CachedBatch.Use.SUBSCRIBERS && !link.isOurs();
+    if (isUnvalidated || entry.cameFrom(link)) {
+      return;
+    }
+    if (link.isPlain()) {
+      if (entry.use().isForPlainPeers()) {
+        send(entry, now);
+      } else {
+        entry.handOver(); // it has had the same from another log
+      }
+      return;
+    }
+    LogState log = entry.log();
+    if (!link.wants(log.topic())) {
+      return;
+    }
+    PeerLogState known = link.stateOf(log.id());
+    if (known.has(entry.number()) || entry.wasWithheldFrom(link)) {
+      return;
+    }
+    if (log.isAhead(entry.number())) {
+      control.announceLater(log, now);
+      return;
+    }
+    PeerLogState.Mode mode = mode(log);
+    boolean ours = log.introducer() == null; // no other node can bring it
+    boolean isAuthor = log.id().author().equals(link.peer());
+    boolean trial =
+        mode == PeerLogState.Mode.TRIAL && !isAuthor && (ours || entry.batch().size() <= TRIAL_MAX);
+    if (mode == PeerLogState.Mode.PUSH || trial || known.hasAskedFor(entry.number())) {
+      send(entry, now);
+      if (!isLone(entry)) { // a sent batch may be lost; for a lone one the repeats suffice
+        control.announceLater(log, now);
+      }
+    } else if (isAuthor ? known.mayReport(now) : mode == PeerLogState.Mode.TRIAL) {
+      control.announce(log, now);
+    } else {
+      control.announceLater(log, now);
+    }
+  }
+
+  private static boolean isLone(CachedBatch entry) {
+    if (entry.number() < entry.log().seen()) {
+      return false; // it fills a hole, of which the peer may have been told
+    }
+    CachedBatch before = entry.log().held(entry.number() - 1);
+    return before == null
+        ? entry.number() == 1
+        : entry.acceptedAt() - before.acceptedAt() > GossipControlQueue.ANNOUNCE_NANOS;
+  }
+
+  private void send(CachedBatch entry, long now) {
+    wanted.remove(entry.position());
+    for (WireMessage message : link.isPlain() ? entry.items() : List.of(entry.passedOn(now))) {
+      int size = Frame.length(message);
+      counters.add(GossipCounter.PUSHED);
+      link.stateOf(entry.log().id()).sent(size, link.bytesPerSecond(), now);
+      port.send(link, message, entry.position());
+      window.sent(entry.position(), size, now);
+    }
+    if (!link.isOurs()) {
+      entry.handOver();
+    }
+  }
+}

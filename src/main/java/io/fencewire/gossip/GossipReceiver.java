@@ -1,0 +1,164 @@
+package io.fencewire.gossip;
+
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchesGoneMessage;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.StopPushMessage;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.WantBatchesMessage;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.List;
+
+/** Takes each message from a link to the stages of gossip that it concerns. */
+final class GossipReceiver {
+  private final LogRegistry logs;
+  private final MissingBatchIndex missing;
+  private final ValidationPipeline validation;
+  private final RepairScheduler repair;
+  private final SourceSelector sources;
+  private final SingleCopyScheduler singleCopies;
+  private final TopicFilterExchange filters;
+  private final WantedTopics wanted;
+  private final JoinBacklogDetector joinTracker;
+  private final AleoItemRelay plain;
+  private final BatchWriter writer;
+  private final GossipCounters counters;
+
+  GossipReceiver(
+      LogRegistry logs,
+      MissingBatchIndex missing,
+      ValidationPipeline validation,
+      RepairScheduler repair,
+      SourceSelector sources,
+      SingleCopyScheduler singleCopies,
+      TopicFilterExchange filters,
+      WantedTopics wanted,
+      JoinBacklogDetector joinTracker,
+      AleoItemRelay plain,
+      BatchWriter writer,
+      GossipCounters counters) {
+    this.logs = logs;
+    this.missing = missing;
+    this.validation = validation;
+    this.repair = repair;
+    this.sources = sources;
+    this.singleCopies = singleCopies;
+    this.filters = filters;
+    this.wanted = wanted;
+    this.joinTracker = joinTracker;
+    this.plain = plain;
+    this.writer = writer;
+    this.counters = counters;
+  }
+
+  void received(GossipLink link, WireMessage message, long now) {
+    link.heard(now);
+    if (message instanceof Batch batch) {
+      came(link, batch, now);
+    } else if (message instanceof HaveBatchesMessage have) {
+      have.ranges().forEach(range -> announced(link, range, now));
+      link.confirm(have.ranges().stream().filter(range -> isRepeat(range, now)).toList());
+    } else if (message instanceof TopicFilter filter) {
+      filters.received(link, filter);
+    } else if (message instanceof WantBatchesMessage want) {
+      want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
+    } else if (message instanceof StopPushMessage stop) {
+      stop.logs().forEach(link::stop);
+    } else if (message instanceof BatchesGoneMessage gone) {
+      gone.ranges().forEach(range -> repair.gone(link, range, now));
+    } else {
+      plain.came(link, message);
+    }
+  }
+
+  /** Whether we hold these announced batches, and have for long. */
+  private boolean isRepeat(LogRange range, long now) {
+    LogState log = logs.get(range.log());
+    return log != null
+        && now - log.activeAt() > GossipControlQueue.FLOWING_NANOS
+        && log.holdsAll(range);
+  }
+
+  private void came(GossipLink link, Batch batch, long now) {
+    counters.add(GossipCounter.RECEIVED);
+    singleCopies.has(link, batch.log(), batch.number());
+    if (!link.isOurs() && !wanted.has(batch.topic())) { // a released peer sends every topic
+      link.broughtUnwanted(batch);
+      repair.skipped(link, batch.log(), now);
+      sources.second(null, link, batch);
+      return;
+    }
+    boolean isCopy = validation.came(link, batch, new Arrived(), now);
+    if (isCopy) {
+      link.brought(batch.log(), batch.number());
+      sources.second(logs.get(batch.log()), link, batch);
+    }
+  }
+
+  /** Handles a new batch after its signature check. */
+  private final class Arrived implements ValidationPipeline.Arrivals {
+    @Override
+    public void isNew(GossipLink link, Batch batch, LogState log, long now) {
+      link.brought(batch.log(), batch.number());
+      writer.observe(batch.log());
+      boolean begins = log.seen() == 0;
+      if (batch.number() > log.settled() + 1) { // it may be ahead of a backlog
+        long offset = Math.max(repair.resumedAt(log.id()), missing.offset(log.id()));
+        log.resumeAt(batch.number() >= offset ? offset : 1);
+      }
+      boolean asked = repair.came(link, batch.log(), batch.number(), now);
+      if (!asked || begins) { // an answer does not show which link is first
+        log.source().brought(link, now);
+      }
+      if (batch.number() > log.seen() + 1) {
+        repair.suspect(link, batch.log(), begins ? 0 : RepairScheduler.PUSH_TIMEOUT_NANOS, now);
+      }
+    }
+
+    @Override
+    public void isForged(GossipLink link, Batch batch, long now) {
+      repair.gone(link, new LogRange(batch.log(), batch.number(), batch.number()), now);
+      repair.suspect(link, batch.log(), 0, now); // the true one may still be missing
+    }
+  }
+
+  private void announced(GossipLink link, LogRange range, long now) {
+    LogState log = logs.get(range.log());
+    link.has(range);
+    singleCopies.has(link, range.log(), range.to());
+    joinTracker.named(link, range, now);
+    if ((log != null && log.isMuted()) || link.isUnwanted(range.log())) {
+      return;
+    }
+    boolean lacks = !missing.isThere(log, range.log(), range.to());
+    if (log != null && lacks && log.source().link() == link) {
+      log.source().set(null, now); // it tells and does not send: it has to be asked to
+    }
+    if (log != null) {
+      sources.told(log, link, range.to(), now);
+    }
+    if (lacks || log == null || log.settled() < log.seen()) {
+      boolean comes = log != null && log.source().link() != null;
+      repair.suspect(link, range.log(), comes ? RepairScheduler.PUSH_TIMEOUT_NANOS : 0, now);
+    }
+  }
+
+  private void wanted(GossipLink link, LogRange range, boolean follow, long now) {
+    LogState log = logs.get(range.log());
+    link.sender().wants(range, log, follow, now);
+    CachedBatch first = log == null ? null : link.sender().offeredFrom(log, range.from());
+    if (first != null && first.wasWithheldFrom(link) && !first.withheldFrom().contains(link)) {
+      singleCopies.asked(link);
+    }
+    long seen = log == null || log.seen() == 0 ? Long.MAX_VALUE : log.seen();
+    long last = Math.min(range.to(), first == null ? seen : first.number() - 1);
+    Long pending = validation.firstValidating(range.log(), range.from());
+    if (pending != null) { // this one may still come
+      last = Math.min(last, pending - 1);
+    }
+    if (last >= range.from()) {
+      link.hand(new BatchesGoneMessage(List.of(new LogRange(range.log(), range.from(), last))));
+    }
+  }
+}
