@@ -27,6 +27,9 @@ final class Load implements Network.Receiver {
   private static final double CUT_SHARE = 0.2;
   private static final int REST = 20;
 
+  /** Idle nodes are measured for this many times as long: their pings come in waves. */
+  private static final int IDLE = 10;
+
   private final int nodes;
   private final int size;
   private final Map<Long, Payload> underWay = new ConcurrentHashMap<>();
@@ -91,7 +94,7 @@ final class Load implements Network.Receiver {
     TimeUnit.MILLISECONDS.sleep((long) (REST * seconds * 1_000));
     long before = javaNanos();
     long begun = System.nanoTime();
-    TimeUnit.MILLISECONDS.sleep((long) (seconds * 1_000));
+    TimeUnit.MILLISECONDS.sleep((long) (IDLE * seconds * 1_000));
     return Map.of("cpu_percent", 100.0 * (javaNanos() - before) / (System.nanoTime() - begun));
   }
 
