@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.StopPushMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +155,11 @@ final class BatchSender {
   /** Sends a withheld batch for the peer to forward. Returns the total bytes up to its end. */
   long carry(CachedBatch entry, long now) {
     entry.withheldFrom().remove(link);
-    link.stateOf(entry.log().id()).release(entry.number());
+    PeerLogState known = link.stateOf(entry.log().id());
+    known.release(entry.number());
+    if (known.mayAppoint(now)) { // from the author, Stop means: announce this log at once
+      link.hand(new StopPushMessage(List.of(entry.log().id())));
+    }
     send(entry, now);
     control.announceLater(entry.log(), now);
     return window.sent();
@@ -333,7 +338,9 @@ final class BatchSender {
       if (!isLone(entry)) { // a sent batch may be lost; for a lone one the repeats suffice
         control.announceLater(log, now);
       }
-    } else if (isAuthor ? known.mayReport(now) : mode == PeerLogState.Mode.TRIAL) {
+    } else if (isAuthor
+        ? known.mayReport(now)
+        : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now)) {
       control.announce(log, now);
     } else {
       control.announceLater(log, now);

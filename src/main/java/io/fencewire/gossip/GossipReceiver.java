@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchesGoneMessage;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
@@ -64,11 +65,19 @@ final class GossipReceiver {
     } else if (message instanceof WantBatchesMessage want) {
       want.ranges().forEach(range -> wanted(link, range, want.follow(), now));
     } else if (message instanceof StopPushMessage stop) {
-      stop.logs().forEach(link::stop);
+      stop.logs().forEach(log -> stopped(link, log, now));
     } else if (message instanceof BatchesGoneMessage gone) {
       gone.ranges().forEach(range -> repair.gone(link, range, now));
     } else {
       plain.came(link, message);
+    }
+  }
+
+  private void stopped(GossipLink link, LogId id, long now) {
+    link.stop(id);
+    LogState log = logs.get(id);
+    if (log != null && id.author().equals(link.peer())) {
+      log.appointCarrier(now);
     }
   }
 

@@ -31,6 +31,9 @@ final class LogState {
   /** A log of an earlier run of the node began at least so long ago. */
   private static final long OLD_NANOS = 1_000_000_000L;
 
+  /** For this long after its author has said so, we are the carrier of a log. */
+  static final long CARRIER_NANOS = 6_000_000_000L;
+
   private static final BitSet NONE = new BitSet();
 
   private final LogId id;
@@ -59,6 +62,7 @@ final class LogState {
   private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
   private long activeAt;
+  private @Nullable Long carrierUntil;
 
   /**
    * A log that is new here.
@@ -348,6 +352,15 @@ final class LogState {
             runs.descendingMap().entrySet().stream().limit(others))
         .map(run -> new LogRange(id, run.getKey(), run.getValue()))
         .toList();
+  }
+
+  /** The author withholds its next batches from other peers. See {@link SingleCopyScheduler}. */
+  void appointCarrier(long now) {
+    carrierUntil = now + CARRIER_NANOS;
+  }
+
+  boolean isCarrier(long now) {
+    return carrierUntil != null && now - carrierUntil < 0;
   }
 
   private void hold(CachedBatch entry) {

@@ -37,6 +37,7 @@ final class PeerLogState {
   private long skippedPosition = -1;
   private long announcedTo;
   private @Nullable Long reportedAt;
+  private @Nullable Long appointedAt;
 
   // The log's topic as the other end gave it, if this edge node does not want that.
   private @Nullable String unwanted;
@@ -201,6 +202,13 @@ final class PeerLogState {
   boolean mayReport(long now) {
     boolean isDue = !stopped && (reportedAt == null || now - reportedAt >= REPORT_NANOS);
     reportedAt = isDue ? Long.valueOf(now) : reportedAt;
+    return isDue;
+  }
+
+  /** Whether it is time to tell it again that it is the carrier of this log of ours. */
+  boolean mayAppoint(long now) {
+    boolean isDue = appointedAt == null || now - appointedAt >= LogState.CARRIER_NANOS / 2;
+    appointedAt = isDue ? Long.valueOf(now) : appointedAt;
     return isDue;
   }
 

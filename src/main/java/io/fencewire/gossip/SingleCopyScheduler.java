@@ -35,6 +35,9 @@ final class SingleCopyScheduler {
   /** The time for the carrier to forward a batch, besides two round trips. */
   private static final long FORWARD_NANOS = 400_000_000L;
 
+  /** The most that a backlog adds to it, until forwarding is proven. A false alarm copies it all. */
+  private static final long FIRST_FORWARD_MAX_NANOS = 3_000_000_000L;
+
   /** A carrier without progress for this time, plus its RTT and transfer time, is replaced. */
   private static final long STALL_NANOS = 2_000_000_000L;
 
@@ -227,13 +230,19 @@ final class SingleCopyScheduler {
     while (!carried.isEmpty() && link.hasDelivered(carried.element().end)) {
       Withheld next = carried.remove();
       undeliveredBytes -= next.entry.batch().size();
-      next.at = now + FORWARD_NANOS + 2 * link.rttNanos();
+      next.at = now + forwardNanos(link, next.entry);
       delivered.add(next);
     }
     if (!carried.isEmpty() && now - stalledAt(link) >= 0) {
       dropCarrier();
       sendDirectly(link, now);
     }
+  }
+
+  private long forwardNanos(GossipLink link, CachedBatch entry) {
+    boolean isProven = entry.withheldFrom().stream().allMatch(other -> peer(other).isForwardedTo);
+    long backlogNanos = Math.min(FIRST_FORWARD_MAX_NANOS, link.transferNanos(undeliveredBytes));
+    return FORWARD_NANOS + 2 * link.rttNanos() + (isProven ? 0 : backlogNanos);
   }
 
   private long stalledAt(GossipLink link) {

@@ -72,6 +72,9 @@ final class GossipWorld {
   /** How long a message is under way; each direction of a link draws its own. */
   long delayMaxNanos = 50 * MILLI;
 
+  /** Is added to the random delay of each new link. */
+  long delayMinNanos = MILLI;
+
   /** What a link can carry. */
   long nanosPerByte = 8;
 
@@ -242,7 +245,7 @@ final class GossipWorld {
     private final Wire wire;
     private final Node node;
     private final PeerConnection connection;
-    private final long delay = MILLI + random.nextLong(delayMaxNanos);
+    private final long delay = delayMinNanos + random.nextLong(delayMaxNanos);
     private long freeAt = now;
     private long written;
     private long reported;

@@ -66,6 +66,57 @@ class SlowLinkTest {
   }
 
   @Test
+  void aBacklogIsSentOnceAlthoughItIsForwardedLate() {
+    world.nanosPerByte = 20_000;
+    List<Node> peers = Stream.generate(world::node).limit(3).toList();
+    peers.forEach(peer -> world.connect(author, peer));
+    world.delayMinNanos = 700_000_000;
+    for (int i = 0; i < peers.size(); i++) {
+      world.connect(peers.get(i), peers.get((i + 1) % peers.size()));
+    }
+    List<Reader> readers = peers.stream().map(peer -> peer.subscribe(TOPIC)).toList();
+    author.publish("greeting", "the link is measured by this");
+    world.run(5_000);
+    long before = author.count(GossipCounter.PUSHED);
+
+    for (int i = 0; i < 30; i++) {
+      author.publish(TOPIC, " ".repeat(8_000));
+      world.run(25);
+    }
+    world.run(15_000);
+
+    assertThat(readers).allSatisfy(reader -> assertThat(reader.texts).hasSize(30));
+    assertThat(author.count(GossipCounter.PUSHED) - before).as("batches sent").isLessThan(45);
+  }
+
+  @Test
+  void aBacklogIsSentOnceToPeersThatWereFedByTheAuthor() {
+    world.nanosPerByte = 8_000;
+    world.delayMaxNanos = 1;
+    world.delayMinNanos = 10_000_000;
+    List<Node> peers = Stream.generate(world::node).limit(3).toList();
+    for (int i = 0; i < peers.size(); i++) {
+      world.connect(author, peers.get(i));
+      world.connect(peers.get(i), peers.get((i + 1) % peers.size()));
+    }
+    List<Reader> readers = peers.stream().map(peer -> peer.subscribe(TOPIC)).toList();
+    for (int i = 0; i < 3; i++) {
+      author.publish(TOPIC, "each peer gets this from the author, and stops the others");
+      world.run(2_000);
+    }
+    long before = author.count(GossipCounter.PUSHED);
+
+    for (int i = 0; i < 10; i++) {
+      author.publish(TOPIC, " ".repeat(20_000));
+      world.run(25);
+    }
+    world.run(3_000);
+
+    assertThat(readers).allSatisfy(reader -> assertThat(reader.texts).hasSize(13));
+    assertThat(author.count(GossipCounter.PUSHED) - before).as("batches sent").isEqualTo(10);
+  }
+
+  @Test
   void fastLocalLinksWaitForNoCarrier() {
     world.nanosPerByte = 10;
     world.delayMaxNanos = 1_000_000;
