@@ -63,6 +63,8 @@ public final class JsonCommands {
         case "read" -> read(request);
         case "forget" -> forget(request);
         case "readers" -> readers(request);
+        case "deadLetters", "retry", "discard", "seek" ->
+          new JsonReaderCommands(network).execute(command, request);
         case "request" -> request(request);
         case "peers" -> peers(request);
         case "connect" -> connect(request);
@@ -149,12 +151,13 @@ public final class JsonCommands {
 
   private Future<JsonObject> readers(JsonCommandParser request) {
     request.end();
-    return network.readers().map(all -> {
+    return network.readerClient().known().map(all -> {
       JsonArray readers = new JsonArray();
       all.forEach(one -> readers.add(new JsonObject()
           .put("topic", one.topic())
           .put("as", one.name())
           .put("lag", one.lag())
+          .put("deadLetters", one.deadLetters())
           .put("isReading", one.isReading())));
       return new JsonObject().put("readers", readers);
     });

@@ -66,8 +66,6 @@ public final class JsonGateway extends VerticleBase {
     return switch (command) {
       case "subscribe" -> subscribe(body);
       case "continue" -> read(body);
-      case "deadLetters", "retry", "discard", "seek" ->
-        new JsonReaderCommands(network).execute(command, body);
       case "latest" -> tables.read(body);
       case "handle" -> handlers.handle(body);
       case "drain" -> handlers.drain(body);

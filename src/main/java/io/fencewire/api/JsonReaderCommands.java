@@ -75,9 +75,8 @@ final class JsonReaderCommands {
   }
 
   /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
-  Future<JsonObject> execute(String command, Object body) {
+  Future<JsonObject> execute(String command, JsonCommandParser request) {
     return network.call(() -> {
-      JsonCommandParser request = JsonCommandParser.of(body);
       ReaderAdmin reader =
           network.reader(request.text("topic", JsonCommands::topic), request.text("as"));
       return switch (command) {

@@ -225,6 +225,10 @@ public final class PeerNetwork {
     return readers.list();
   }
 
+  ReaderClient readerClient() {
+    return readers;
+  }
+
   /**
    * The gaps that a durable consumer has skipped, oldest first, with adjacent ones merged. The last
    * 10,000 are retained.

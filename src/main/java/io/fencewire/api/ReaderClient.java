@@ -6,6 +6,7 @@ import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.bus.message.ReaderMessage.KnownReaders;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.peer.Gap;
@@ -64,12 +65,16 @@ final class ReaderClient {
   }
 
   Future<List<ReaderStatus>> list() {
+    return known()
+        .map(all -> all.stream()
+            .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
+            .toList());
+  }
+
+  Future<List<KnownReader>> known() {
     return bus.call(() -> ReaderOffsets.of(vertx, bus)
         .call(new ReaderCall("", "", new ReaderCommand.ListReaders()))
-        .map(reply -> ((KnownReaders) reply)
-            .readers().stream()
-                .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
-                .toList()));
+        .map(reply -> ((KnownReaders) reply).readers()));
   }
 
   Future<List<Gap>> skipped(String topic, String name) {

@@ -108,7 +108,7 @@ class JsonGatewayTest {
         .isEqualTo(new JsonObject()
             .put("topic", "orders")
             .put("as", "billing")
-            .put("lag", 2)
+            .put("lag", 2).put("deadLetters", 0)
             .put("isReading", true));
     JsonObject forget = command("forget").put("topic", "orders").put("as", "billing");
     assertThat(ask(forget).getString("error"))

@@ -106,7 +106,7 @@ public sealed interface ReaderMessage extends BusRecord {
    *
    * @param lag how many known messages it has not handled
    */
-  record KnownReader(String topic, String name, long lag, boolean isReading) {}
+  record KnownReader(String topic, String name, long lag, long deadLetters, boolean isReading) {}
 
   /** All named readers that one JVM knows. */
   record KnownReaders(List<KnownReader> readers) implements ReaderMessage {}

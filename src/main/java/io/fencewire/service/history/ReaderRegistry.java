@@ -337,7 +337,11 @@ final class ReaderRegistry implements ReaderOffsets {
         known.add(byTopic
             .computeIfAbsent(key.topic, ends)
             .map(last -> new KnownReader(
-                key.topic, key.name, store.query(state -> state.lag(last)), isRunning(key))));
+                key.topic,
+                key.name,
+                store.query(state -> state.lag(last)),
+                store.withLetters(DeadLetterQueue::size),
+                isRunning(key))));
       }
     });
     return Future.all(known).map(done -> done.list());
