@@ -28,7 +28,7 @@ final class AdminKeys {
       "admin.exposed",
       flag(),
       OFF.exposed(),
-      "whether admin.host may be a non-loopback address; there is no authentication");
+      "whether admin.host may be a non-loopback address; set admin.tokenFile, too");
   static final OptionKey<List<String>> NAMES = OptionKey.of(
       "admin.names",
       OptionType.list(
@@ -36,6 +36,12 @@ final class AdminKeys {
           name -> new HostAddress(name, 1).name()),
       OFF.names(),
       "host names accepted in the Host header, besides localhost and IP addresses");
+  static final OptionKey<String> TOKEN_FILE = new OptionKey<>(
+      "admin.tokenFile",
+      OptionType.fileOrNone(),
+      all -> "",
+      "none",
+      "the file of the token that clients of the admin port must send; created if it is missing");
 
   private AdminKeys() {}
 
@@ -46,13 +52,14 @@ final class AdminKeys {
       throw all.wrong(
           HOST,
           listen.ip(),
-          "the admin port has no authentication, so anyone who reaches it controls this"
-              + " node; use a loopback address, or set admin.exposed = true");
+          "the admin port has no authentication without admin.tokenFile, and no TLS; use a"
+              + " loopback address, or set admin.exposed = true");
     }
-    return new AdminOptions(all.get(ENABLED), listen, all.get(EXPOSED), all.get(NAMES));
+    return new AdminOptions(
+        all.get(ENABLED), listen, all.get(EXPOSED), all.get(NAMES), all.get(TOKEN_FILE));
   }
 
   static List<OptionKey<?>> all() {
-    return List.of(ENABLED, HOST, PORT, EXPOSED, NAMES);
+    return List.of(ENABLED, HOST, PORT, EXPOSED, NAMES, TOKEN_FILE);
   }
 }

@@ -11,20 +11,26 @@ import java.util.Locale;
  * @param listen the listen address; port 0 picks a free one
  * @param exposed whether it may listen on a non-loopback address
  * @param names lower-case host names accepted besides IP addresses and {@code localhost}
+ * @param tokenFile the file of the token that clients must send; empty for none
  */
 public record AdminOptions(
-    boolean enabled, ListenAddress listen, boolean exposed, List<String> names) {
+    boolean enabled, ListenAddress listen, boolean exposed, List<String> names, String tokenFile) {
   /** No admin port. */
   public static final AdminOptions OFF =
-      new AdminOptions(false, new ListenAddress("127.0.0.1", 4180), false, List.of());
+      new AdminOptions(false, new ListenAddress("127.0.0.1", 4180), false, List.of(), "");
 
   /** Puts the names into lower case. */
   public AdminOptions {
     names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
   }
 
+  /** The same with a token. */
+  public AdminOptions withTokenFile(String file) {
+    return new AdminOptions(enabled, listen, exposed, names, file);
+  }
+
   /** An admin port on loopback. */
   public static AdminOptions at(int port) {
-    return new AdminOptions(true, new ListenAddress("127.0.0.1", port), false, List.of());
+    return new AdminOptions(true, new ListenAddress("127.0.0.1", port), false, List.of(), "");
   }
 }

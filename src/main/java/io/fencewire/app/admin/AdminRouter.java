@@ -53,7 +53,7 @@ final class AdminRouter {
   }
 
   /** Builds the router. */
-  Router router() {
+  Router router(TokenGuard tokenGuard) {
     Router router = Router.router(vertx);
     router.route().failureHandler(HttpProblem::answerFailure);
     streams.route(router, rest);
@@ -80,6 +80,7 @@ final class AdminRouter {
           connections.onRequest(routing.request(), System.nanoTime());
           csrfGuard.check(routing);
         })
+        .handler(tokenGuard::check)
         .handler(methods::check)
         .handler(CsrfGuard::checkType);
     return router;

@@ -6,6 +6,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,26 @@ public final class AdminVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    return tokenGuard().compose(this::listen);
+  }
+
+  private Future<TokenGuard> tokenGuard() {
+    String file = options.tokenFile();
+    if (file.isEmpty()) {
+      if (!options.listen().inetAddress().isLoopbackAddress()) {
+        LOG.warn(
+            "the admin port at {} is exposed without a token, so anybody who reaches it controls this node; set admin.tokenFile",
+            options.listen());
+      }
+      return Future.succeededFuture(new TokenGuard(null));
+    }
+    return vertx
+        .executeBlocking(() -> new TokenGuard(AdminTokenFile.readOrCreate(Path.of(file))))
+        .recover(problem -> Future.failedFuture(new IllegalStateException(
+            "can't use " + file + " (admin.tokenFile): " + problem, problem)));
+  }
+
+  private Future<?> listen(TokenGuard tokenGuard) {
     AdminRouter built = new AdminRouter(vertx, options, nodes, configuration, timeout);
     routes = built;
     return vertx
@@ -64,7 +85,7 @@ public final class AdminVerticle extends VerticleBase {
             .setHttp2ClearTextEnabled(false)
             .setMaxWebSocketFrameSize(CsrfGuard.BODY_MAX))
         .connectionHandler(built::opened)
-        .requestHandler(built.router())
+        .requestHandler(built.router(tokenGuard))
         .listen(options.listen().port(), options.listen().ip())
         .recover(problem -> Future.failedFuture(new IllegalStateException(
             "can't listen at " + options.listen() + " (admin.host, admin.port): "

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks cross-site request forgery and DNS rebinding. The port has no authentication, and any web
+ * Blocks cross-site request forgery and DNS rebinding. The port may have no token, and any web
  * page can reach it through a local browser. So the Host header must name this node. A request that
  * changes state must be JSON, which a form can't send, and must not be cross-origin. Other origins
  * can't read responses.

@@ -29,7 +29,8 @@ class CsrfGuardTest {
             true,
             options.listen(),
             false,
-            List.of("Admin.Example.org", "my_node", "web.1.9xk3abc")),
+            List.of("Admin.Example.org", "my_node", "web.1.9xk3abc"),
+            ""),
         List.of("absent"),
         new JsonObject());
     await(vertx.deployVerticle(admin));

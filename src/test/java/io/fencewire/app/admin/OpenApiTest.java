@@ -91,7 +91,7 @@ class OpenApiTest {
   private Set<String> routes() {
     Router router = new AdminRouter(
             vertx, AdminOptions.at(0), List.of("alpha"), new JsonObject(), Duration.ofSeconds(1))
-        .router();
+        .router(new TokenGuard(null));
     Set<String> routes = new TreeSet<>();
     router.getRoutes().stream()
         .filter(route -> route.methods() != null)

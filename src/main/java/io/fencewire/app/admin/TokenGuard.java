@@ -1,0 +1,77 @@
+package io.fencewire.app.admin;
+
+import io.vertx.ext.web.RoutingContext;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requires the admin token on every route but the health checks. It is accepted as a Bearer token,
+ * and from browsers as the Basic password. WebSocket clients often can't set a header, so below
+ * {@code /bus} it may be a query parameter.
+ */
+final class TokenGuard {
+  private static final Set<String> OPEN = Set.of("/health/live", "/health/ready");
+  private static final String PARAMETER = "access_token";
+
+  private final byte @Nullable [] token;
+
+  /** Without a token, every request passes. */
+  TokenGuard(@Nullable String token) {
+    this.token = token == null ? null : token.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Lets a request pass, or fails it with 401. */
+  void check(RoutingContext routing) {
+    if (token == null || OPEN.contains(routing.normalizedPath().replaceFirst("/$", ""))) {
+      routing.next();
+      return;
+    }
+    String given = given(routing);
+    if (given != null && MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), token)) {
+      routing.next();
+      return;
+    }
+    routing
+        .response()
+        .headers()
+        .add(
+            "WWW-Authenticate",
+            List.<String>of("Basic realm=\"Fencewire\"", "Bearer realm=\"Fencewire\""));
+    routing.fail(HttpProblem.of(
+        401,
+        (given == null ? "this port needs a token" : "the token is wrong")
+            + "; send the content of admin.tokenFile as a Bearer token, or as the Basic password"));
+  }
+
+  private static @Nullable String given(RoutingContext routing) {
+    String parameter =
+        routing.normalizedPath().startsWith("/bus/") ? routing.request().getParam(PARAMETER) : null;
+    if (parameter != null) {
+      return parameter.replace(' ', '+').strip(); // of base64 that was pasted unescaped
+    }
+    String header = routing.request().getHeader("Authorization");
+    String[] parts = header == null ? new String[0] : header.strip().split(" +", 2);
+    if (parts.length < 2) {
+      return null;
+    }
+    return switch (parts[0].toLowerCase(Locale.ROOT)) {
+      case "bearer" -> parts[1];
+      case "basic" -> password(parts[1]);
+      default -> null;
+    };
+  }
+
+  private static String password(String base64) {
+    try {
+      String pair = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+      return pair.substring(pair.indexOf(':') + 1).strip();
+    } catch (IllegalArgumentException notBase64) {
+      return "";
+    }
+  }
+}
