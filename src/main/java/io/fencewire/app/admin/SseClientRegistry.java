@@ -90,18 +90,20 @@ final class SseClientRegistry {
    * Opens a stream.
    *
    * @param wants selects the kinds of events for this client
-   * @param onClose called once, when the stream closes
+   * @param onClose called once, when the stream closes or is refused
    * @throws HttpProblem if a client limit is reached
    */
   Client open(RoutingContext routing, Predicate<String> wants, Runnable onClose) {
     String address = routing.request().remoteAddress().hostAddress();
     if (clients.size() >= CLIENTS_MAX) {
       refused++;
+      onClose.run();
       throw HttpProblem.of(
           503, CLIENTS_MAX + " clients are listening to events, which is the limit");
     }
     if (clients.stream().filter(one -> one.address.equals(address)).count() >= ADDRESS_MAX) {
       refused++;
+      onClose.run();
       throw HttpProblem.of(
           503,
           ADDRESS_MAX + " clients at " + address + " are listening to events, which is the limit");
@@ -152,9 +154,9 @@ final class SseClientRegistry {
   }
 
   /** Encodes an event with an id, from which a client can resume. */
-  static Buffer event(String kind, long number, JsonObject json) {
+  static Buffer event(String kind, String id, JsonObject json) {
     return Buffer.buffer(
-        "event: " + kind + "\nid: " + number + "\ndata: " + json.encode() + "\n\n");
+        "event: " + kind + "\nid: " + id + "\ndata: " + json.encode() + "\n\n");
   }
 
   /** Encodes an event without an id. */

@@ -1,5 +1,7 @@
 package io.fencewire.app.admin;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.Message;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots every second, and the messages of a topic.
  */
 final class SseRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(SseRoutes.class);
   private static final String FIGURES = "figures";
   private static final String AFTER = "after";
   private static final Set<String> KINDS = Set.of("connected", "disconnected", "abandoned");
@@ -47,7 +50,10 @@ final class SseRoutes {
     router.get("/api/v1/events").handler(this::events);
     router
         .get("/api/v1/topics/:topic/messages")
-        .handler(routing -> messages(routing, rest.node(routing)));
+        .handler(routing -> messages(routing, rest.node(routing), routing.pathParam("topic")));
+    router
+        .get("/api/v1/messages")
+        .handler(routing -> messages(routing, rest.node(routing), topic(routing.request())));
   }
 
   /** Subscribes to the nodes' events. */
@@ -80,7 +86,7 @@ final class SseRoutes {
     EventHistory.Entry entry =
         history.add(node.name(), ConnectionHistoryReport.of(event), System.currentTimeMillis());
     String kind = entry.json().getString("event");
-    streams.send(kind, SseClientRegistry.event(kind, entry.sequence(), entry.json()));
+    streams.send(kind, SseClientRegistry.event(kind, Long.toString(entry.sequence()), entry.json()));
   }
 
   private void events(RoutingContext routing) {
@@ -96,7 +102,7 @@ final class SseRoutes {
     for (EventHistory.Entry entry :
         known < 0 ? List.<EventHistory.Entry>of() : history.since(known)) {
       client.send(
-          SseClientRegistry.event(entry.json().getString("event"), entry.sequence(), entry.json()));
+          SseClientRegistry.event(entry.json().getString("event"), Long.toString(entry.sequence()), entry.json()));
     }
   }
 
@@ -120,18 +126,37 @@ final class SseRoutes {
     }
   }
 
-  private void messages(RoutingContext routing, NodeClient node) {
-    String topic = routing.pathParam("topic");
-    From from = from(routing.request());
+  /** A path can't carry every name: clients and proxies resolve "." and "..". */
+  private static String topic(HttpServerRequest request) {
+    @Nullable String topic = request.getParam("topic");
+    if (topic == null) {
+      throw HttpProblem.of(400, "topic is missing").with("key", "topic");
+    }
+    return topic;
+  }
+
+  private void messages(RoutingContext routing, NodeClient node, String topic) {
+    From from = resumeFrom(routing.request(), from(routing.request()));
     MessageStream<Buffer> messages =
         from == null ? node.network().subscribe(topic) : node.network().replay(topic, from);
-    SseClientRegistry.Client client = streams.open(routing, kind -> false, messages::cancel);
+    SseClientRegistry.Client client = streams.open(
+        routing, kind -> false, () -> messages.cancel().onFailure(problem -> LOG.warn("can't unsubscribe from '{}'", topic, problem)));
     messages.exceptionHandler(client::fail);
     messages.caughtUpHandler(all -> client.send(
         SseClientRegistry.event("complete", new JsonObject().put("topic", topic)), messages));
     messages.handler(message -> client.send(message(message), messages));
     messages.gapHandler(
         gap -> client.send(SseClientRegistry.event("gap", JsonCommands.gap(topic, gap)), messages));
+  }
+
+  /** An {@code EventSource} reconnects with its first URL, so its last id takes precedence. */
+  private static @Nullable From resumeFrom(HttpServerRequest request, @Nullable From asked) {
+    @Nullable String id = request.getHeader("Last-Event-ID");
+    try {
+      return id == null || id.isBlank() ? asked : From.after(MessageId.parse(id.strip()));
+    } catch (IllegalArgumentException wrong) {
+      throw HttpProblem.of(400, "Last-Event-ID must be the id of a message, not '" + id + "'");
+    }
   }
 
   /** The start of the replay; null for new messages only. */
@@ -160,7 +185,7 @@ final class SseRoutes {
   }
 
   private static Buffer message(Message<Buffer> message) {
-    return SseClientRegistry.event("message", JsonCommands.message(message));
+    return SseClientRegistry.event("message", message.id().toString(), JsonCommands.message(message));
   }
 
   /**
