@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
@@ -112,6 +113,12 @@ record AnycastClient(
         && String.valueOf(failed.getMessage()).endsWith(DrainNotice.HANDED_BACK);
   }
 
+  /** Whether the node is there, but the JSON client that had the job is not. */
+  private static boolean isWorkerGone(Throwable problem) {
+    return failure(problem) == Failure.REFUSED
+        && String.valueOf(problem.getMessage()).endsWith(JsonBus.CLIENT_GONE);
+  }
+
   /** One request, across all its attempts. */
   private final class AnycastRequest {
     private final Service service;
@@ -217,7 +224,7 @@ record AnycastClient(
     }
 
     private void retryOrFail(Throwable problem) {
-      Failure failure = failure(problem);
+      Failure failure = isWorkerGone(problem) ? Failure.PEER_GONE : failure(problem);
       gone += failure == Failure.PEER_GONE ? 1 : 0;
       boolean mayRepeat = switch (failure) {
         case NO_HANDLER, NOT_CONNECTED, NOT_SENT, BUSY, UNSUPPORTED -> true;

@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 final class HandlerLimiter {
   private static final long SOON_NANOS = 100_000_000L;
 
-  private final int permits;
   private final LongSupplier nanoTime;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private int permits;
   private int inUse;
   private long releasedAt;
 
@@ -50,12 +50,17 @@ final class HandlerLimiter {
     Waiting next;
     synchronized (this) {
       releasedAt = nanoTime.getAsLong();
-      next = waiting.poll();
+      next = inUse > permits ? null : waiting.poll();
       inUse -= next == null ? 1 : 0;
     }
     if (next != null) {
       next.work.run();
     }
+  }
+
+  /** Changes the limit. Running requests go on; queued ones start when one of those ends. */
+  synchronized void setPermits(int limit) {
+    permits = limit;
   }
 
   /** Hands back all queued requests. */
@@ -69,7 +74,7 @@ final class HandlerLimiter {
   }
 
   /** The text of a refusal. */
-  String whyFull() {
+  synchronized String whyFull() {
     return "the handler is at its limit of " + permits + " concurrent requests";
   }
 }

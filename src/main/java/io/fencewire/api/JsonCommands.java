@@ -29,7 +29,7 @@ public final class JsonCommands {
   private static final long TIMEOUT_SECONDS_MAX = Duration.ofHours(1).toSeconds();
   private static final long TIMEOUT_SECONDS = 5;
   private static final String COMMANDS =
-      "publish, flush, subscribe, continue, readers, deadLetters, retry, discard, seek,"
+      "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek,"
           + " read, latest, forget, request, handle, drain, peers,"
           + " connect, disconnect or ban";
 
@@ -37,9 +37,6 @@ public final class JsonCommands {
   private static final int READ = 100;
 
   private static final int READ_MAX = 1_000;
-
-  /** A page ends with the message that reaches this many bytes. */
-  private static final long READ_BYTES_MAX = 1024 * 1024;
 
   private final PeerNetwork network;
 
@@ -123,7 +120,8 @@ public final class JsonCommands {
     JsonArray messages = new JsonArray();
     JsonArray gaps = new JsonArray();
     JsonObject page = new JsonObject().put("messages", messages).put("gaps", gaps);
-    long[] bytes = {0};
+    JsonPage size = new JsonPage(most);
+    Runnable full = () -> answer.tryComplete(page.put("isAll", false));
     MessageStream<Buffer> stream = network.replay(topic, from);
     stream
         .exceptionHandler(answer::tryFail)
@@ -134,19 +132,28 @@ public final class JsonCommands {
         })
         .gapHandler(gap -> {
           if (!answer.future().isComplete()) {
-            gaps.add(gap(topic, gap));
+            JsonObject json = gap(topic, gap);
+            // The next page starts after a message, so a page without one takes every gap.
+            if (size.addBytes("", json) || messages.isEmpty()) {
+              gaps.add(json);
+            } else {
+              full.run();
+            }
           }
         })
         .handler(message -> {
           if (!answer.future().isComplete()) {
-            messages.add(message(message));
-            bytes[0] += message.body().length();
-            if (messages.size() == most || bytes[0] >= READ_BYTES_MAX) {
-              answer.tryComplete(page.put("isAll", false));
+            JsonObject json = message(message);
+            boolean fits = size.add(json) || messages.isEmpty();
+            if (fits) {
+              messages.add(json);
+            }
+            if (!fits || size.isFull()) {
+              full.run();
             }
           }
         });
-    return answer.future().onComplete(done -> stream.cancel());
+    return answer.future().eventually(stream::cancel);
   }
 
   private Future<JsonObject> readers(JsonCommandParser request) {

@@ -1,14 +1,12 @@
 package io.fencewire.api;
 
-import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.RuntimeEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.buffer.Buffer;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,27 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the gateway.
  */
 public final class JsonGateway extends VerticleBase {
-  private static final int TOPICS_MAX = 1_024;
-
   private final String node;
-  private final Map<String, MessageStream<Buffer>> streams = new HashMap<>();
-  private final Map<String, Subscription> readers = new HashMap<>();
-  private String id = "";
-
-  @SuppressWarnings("NullAway.Init") // set by start(), before any command arrives
-  private NodeBus bus;
-
-  @SuppressWarnings("NullAway.Init")
-  private PeerNetwork network;
-
-  @SuppressWarnings("NullAway.Init")
-  private JsonCommands commands;
-
-  @SuppressWarnings("NullAway.Init")
-  private JsonTableCommands tables;
-
-  @SuppressWarnings("NullAway.Init")
-  private JsonHandlerCommands handlers;
 
   /** The gateway of the node with this name. */
   public JsonGateway(String node) {
@@ -46,96 +24,99 @@ public final class JsonGateway extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    id = Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
-    bus = new NodeBus(vertx, node);
-    network = PeerNetwork.of(vertx, node);
-    commands = new JsonCommands(network);
-    tables = new JsonTableCommands(network);
-    handlers = new JsonHandlerCommands(vertx, bus, network);
-    return Future.all(handlers.start(), bus.listenInJson(this::onCommand).completion());
+    return new CommandRouter(vertx, node).listen();
   }
 
-  private void onCommand(io.vertx.core.eventbus.Message<Object> message) {
-    Object body = message.body();
-    Object command = body instanceof JsonObject json ? json.getValue("do") : null;
-    answer(String.valueOf(command), body).otherwise(JsonCommands::error).onSuccess(message::reply);
-  }
+  /** Takes each command to the class that holds its state. */
+  private static final class CommandRouter {
+    private final NodeBus bus;
+    private final JsonBus json;
+    private final JsonCommands commands;
+    private final JsonSubscriptionCommands subscriptions;
+    private final JsonConsumerCommands readers;
+    private final JsonTableCommands tables;
+    private final JsonHandlerCommands handlers;
 
-  /** The gateway holds the state of long-lived commands. The others are single calls. */
-  private Future<JsonObject> answer(String command, Object body) {
-    return switch (command) {
-      case "subscribe" -> subscribe(body);
-      case "continue" -> read(body);
-      case "latest" -> tables.read(body);
-      case "handle" -> handlers.handle(body);
-      case "drain" -> handlers.drain(body);
-      default -> commands.execute(body);
-    };
-  }
-
-  /** Replies with the address at which messages arrive. Subscribers of one topic share it. */
-  private Future<JsonObject> subscribe(Object body) {
-    try {
-      JsonCommandParser request = JsonCommandParser.of(body);
-      String topic = request.text("topic", JsonCommands::topic);
-      request.end();
-      if (streams.size() >= TOPICS_MAX && !streams.containsKey(topic)) {
-        throw new IllegalStateException(
-            "can't subscribe to '" + topic + "': the gateway is at its limit of " + TOPICS_MAX
-                + " topics; use the REST interface, or fewer topics");
-      }
-      String address = bus.addresses().jsonTopic(topic) + "." + id;
-      streams.computeIfAbsent(topic, none -> begin(topic, address));
-      return Future.succeededFuture(new JsonObject().put("address", address));
-    } catch (RuntimeException problem) {
-      return Future.failedFuture(problem);
+    private CommandRouter(Vertx vertx, String node) {
+      PeerNetwork network = PeerNetwork.of(vertx, node);
+      this.bus = new NodeBus(vertx, node);
+      this.json = new JsonBus(vertx, bus);
+      this.commands = new JsonCommands(network);
+      this.subscriptions = new JsonSubscriptionCommands(vertx, bus, json, network);
+      this.readers = new JsonConsumerCommands(vertx, bus, json, network);
+      this.tables = new JsonTableCommands(network);
+      this.handlers = new JsonHandlerCommands(vertx, bus, network);
     }
-  }
 
-  /**
-   * Starts a durable consumer. The client acknowledges each message by replying. If the client is
-   * gone, the consumer is cancelled. The client then repeats the command, and all unacknowledged
-   * messages are redelivered.
-   */
-  private Future<JsonObject> read(Object body) {
-    try {
-      JsonCommandParser request = JsonCommandParser.of(body);
-      String topic = request.text("topic", JsonCommands::topic);
-      String name = request.text("as");
-      Reading how = JsonReaderCommands.options(request, (JsonObject) body);
-      request.end();
-      String address = bus.addresses().jsonReader(topic, name);
-      if (readers.size() >= TOPICS_MAX && !readers.containsKey(address)) {
-        throw new IllegalStateException("can't start reader '" + name + "' of '" + topic
-            + "': the gateway is at its limit of " + TOPICS_MAX + " readers");
-      }
-      how.setGapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap)));
-      return end(readers.remove(address))
-          .compose(ended -> network.read(
-              topic,
-              name,
-              how,
-              message -> bus.giveInJson(address, JsonCommands.message(message))
-                  .onFailure(problem -> {
-                    if (NodeBus.isAbsence(problem)) {
-                      end(readers.remove(address));
-                    }
-                  })))
-          .onSuccess(reader -> end(readers.put(address, reader)))
-          .map(reader -> new JsonObject().put("address", address));
-    } catch (RuntimeException problem) {
-      return Future.failedFuture(problem);
+    private Future<?> listen() {
+      return Future.all(
+          bus.listenInJson(json.gateway(bus.jvm()), this::onEnd).completion(),
+          bus.listenInJson(this::onCommand).completion());
     }
-  }
 
-  private static Future<Void> end(@Nullable Subscription reader) {
-    return reader == null ? Future.succeededFuture() : reader.cancel();
-  }
+    private void onCommand(Message<Object> message) {
+      bus.call(() -> execute(message.body(), JsonBus.client(message)))
+          .otherwise(JsonCommands::error)
+          .onSuccess(message::reply);
+    }
 
-  private MessageStream<Buffer> begin(String topic, String address) {
-    return network
-        .subscribe(topic)
-        .handler(message -> bus.announce(address, JsonCommands.message(message)))
-        .gapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap)));
+    private Future<JsonObject> execute(@Nullable Object body, String client) {
+      if (!(body instanceof JsonObject command)) {
+        return commands.execute(body);
+      }
+      JsonCommandParser request = JsonCommandParser.of(command);
+      String verb = String.valueOf(command.getValue("do"));
+      return switch (verb) {
+        case "subscribe" -> Future.succeededFuture(subscriptions.subscribe(request, client));
+        case "continue" -> readers.start(request, command, client);
+        case "latest" -> tables.read(command);
+        case "handle" -> handlers.handle(request, client);
+        case "unsubscribe", "cancel", "drain" -> endEverywhere(verb, request, client);
+        case "release" ->
+          client.equals(JsonBus.NO_CLIENT)
+              ? commands.execute(command)
+              : release(request.text("address"), client);
+        default -> commands.execute(command);
+      };
+    }
+
+    /** Only the WebSocket bridge sends this: a client has left an address. */
+    private Future<JsonObject> release(String address, String client) {
+      handlers.release(address, client);
+      return Future.all(readers.release(address, client), subscriptions.cancel(address))
+          .map(done -> new JsonObject());
+    }
+
+    /** In a cluster, another gateway may have got the command that started it. */
+    private Future<JsonObject> endEverywhere(
+        String verb, JsonCommandParser request, String client) {
+      String topic = request.text("topic", JsonCommands::topic);
+      JsonObject reply = new JsonObject().put("topic", topic);
+      if (verb.equals("cancel") || (verb.equals("unsubscribe") && request.has("as"))) {
+        reply.put("as", request.text("as"));
+      }
+      request.end();
+      return json.askAll(reply.copy().put("do", verb).put("client", client)).map(isFound -> {
+        if (verb.equals("drain") && !isFound) {
+          throw new JsonCommandParser.Fault(
+              "topic", "can't drain '" + topic + "': it has no JSON handler");
+        }
+        return reply;
+      });
+    }
+
+    private void onEnd(Message<Object> message) {
+      JsonObject command = (JsonObject) message.body();
+      String topic = command.getString("topic");
+      bus.call(() -> switch (command.getString("do")) {
+            case "drain" -> handlers.drain(topic);
+            case "cancel" -> readers.cancel(topic, command.getString("as"));
+            default ->
+              subscriptions.unsubscribe(
+                  topic, command.getString("as"), command.getString("client"));
+          })
+          .onSuccess(message::reply)
+          .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage())));
+    }
   }
 }

@@ -22,9 +22,6 @@ final class JsonReaderCommands {
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
 
-  /** A page ends with the dead letter that passes this size. The admin port takes a million bytes. */
-  private static final int PAGE_BYTES = 256 * 1024;
-
   private static final long SECONDS_MAX = Duration.ofDays(365).toSeconds();
   private static final Comparator<MessageId> BY_ID =
       Comparator.comparing(MessageId::log).thenComparingLong(MessageId::number);
@@ -140,16 +137,17 @@ final class JsonReaderCommands {
         .sorted(Comparator.comparing(DeadLetter::id, BY_ID))
         .toList();
     JsonArray page = new JsonArray();
-    long bytes = 0;
-    while (page.size() < Math.min(most, rest.size()) && bytes < PAGE_BYTES) {
-      DeadLetter letter = rest.get(page.size());
+    JsonPage size = new JsonPage(most);
+    for (DeadLetter letter : rest) {
       JsonObject json = JsonCommands.message(letter.message())
           .put("reason", EnumNames.of(letter.reason()))
           .put("cause", letter.cause())
           .put("attempts", letter.attempts())
           .put("isRetrying", letter.isRetrying());
+      if (!size.add(json)) {
+        break;
+      }
       page.add(json);
-      bytes += json.toBuffer().length();
     }
     return new JsonObject().put("deadLetters", page).put("isAll", page.size() == rest.size());
   }

@@ -24,9 +24,6 @@ final class JsonTableCommands {
   private static final int READ = 100;
   private static final int READ_MAX = 1_000;
 
-  /** A page ends with the message that reaches this many bytes. */
-  private static final long READ_BYTES_MAX = 1024 * 1024;
-
   private final PeerNetwork network;
   private final Map<Name, Latest<Buffer>> tables = new HashMap<>();
 
@@ -100,16 +97,16 @@ final class JsonTableCommands {
   private static JsonObject values(Latest<Buffer> table, Iterable<String> keys, int most) {
     JsonObject values = new JsonObject();
     boolean isAll = true;
-    long bytes = 0;
+    JsonPage page = new JsonPage(most);
     for (String key : keys) {
-      if (values.size() == most || bytes >= READ_BYTES_MAX) {
-        isAll = false;
-        break;
-      }
       Message<Buffer> message = table.message(key);
       if (message != null) {
-        bytes += message.body().length();
-        values.put(key, JsonCommands.message(message));
+        JsonObject json = JsonCommands.message(message);
+        if (!page.add(key, json)) {
+          isAll = false;
+          break;
+        }
+        values.put(key, json);
       }
     }
     return new JsonObject()

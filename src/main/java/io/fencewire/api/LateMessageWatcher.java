@@ -109,7 +109,7 @@ final class LateMessageWatcher {
     waiting.clear();
     CursorOptions late = new CursorOptions(-1, List.of(), null, missing);
     return new Subscribe(
-        id, attempt, bus.jvm(), handler.topic(), true, 0, List.of(), 0, null, late, null);
+        id, attempt, bus.jvm(), handler.topic(), true, 0, List.of(), 0, null, late, null, null);
   }
 
   /** The node logs and retries read errors itself. */

@@ -83,6 +83,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   private Consumer<Position> startListener = start -> {};
   private long ageMax = -1;
+  private @Nullable Long credit;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
   private long batch;
@@ -171,7 +172,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         from == null ? 0 : from.last(),
         from == null ? null : from.after(),
         from == null ? null : new CursorOptions(ageMax, List.copyOf(starts.values()), null),
-        begun);
+        begun,
+        credit);
   }
 
   private void take(List<Delivery.Part> parts) {
@@ -294,6 +296,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     ageMax = start.ageMax();
     start.starts().forEach(one -> starts.put(one.log(), one));
     startListener = listener;
+  }
+
+  /** Limits the bytes that are queued while it is paused. Must be called before the stream starts. */
+  void setCredit(long bytes) {
+    credit = bytes;
+    feed.reportAfter(bytes / 4);
   }
 
   /** Sets the offsets to resume from. Must be called before the stream starts. */

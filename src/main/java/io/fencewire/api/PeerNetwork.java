@@ -374,6 +374,11 @@ public final class PeerNetwork {
     return bus.call(() -> requests.handle(topic, atOnce, given(handler, "handler")));
   }
 
+  Future<Subscription> handle(
+      String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
+    return bus.call(() -> requests.handle(topic, limiter, handler));
+  }
+
   /**
    * Opens a bidirectional byte stream of any length to one peer. If the node has several JVMs, call
    * it in the one that is connected to the peer.

@@ -157,7 +157,11 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       throw new IllegalArgumentException(
           "a handler's concurrency must be 1 or more, not " + atOnce);
     }
-    HandlerLimiter limiter = new HandlerLimiter(atOnce, nanoTime);
+    return handle(topic, new HandlerLimiter(atOnce, nanoTime), handler);
+  }
+
+  Future<Subscription> handle(
+      String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
     if (!TopicMessage.isInternal(topic)) {
       return new HandlerRegistration(
               vertx, bus, topic, limiter, message -> answer(message, limiter, handler))

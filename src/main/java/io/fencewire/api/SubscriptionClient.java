@@ -65,6 +65,7 @@ final class SubscriptionClient {
   private long sequence;
   private long consumed;
   private long reported;
+  private long reportBytes = REPORT_BYTES;
   private boolean begun;
   private boolean asking;
   private boolean isToAttach;
@@ -209,9 +210,14 @@ final class SubscriptionClient {
     consumed += bytes;
   }
 
+  /** Reports consumption in smaller steps, for a subscription with a small credit. */
+  void reportAfter(long bytes) {
+    reportBytes = bytes;
+  }
+
   /** Reports consumption to the instance, which may then send more. */
   void grantCredit() {
-    if (consumed - reported >= REPORT_BYTES) {
+    if (consumed - reported >= reportBytes) {
       report();
     }
   }

@@ -52,6 +52,7 @@ final class TableSubscription {
             0,
             null,
             new CursorOptions(-1, List.of(), state.get()),
+            null,
             null),
         this::take,
         environment.nanoTime());

@@ -144,6 +144,20 @@ public record BusAddresses(String node) {
     return json() + ".continue." + topic + "." + name;
   }
 
+  /** The same without ambiguity, for a reader whose usual address belongs to another one. */
+  public String jsonReaderEscaped(String topic, String name) {
+    return json() + ".reader." + escaped(topic) + "." + escaped(name);
+  }
+
+  /** The JSON consumer of a named subscription. */
+  public String jsonSubscription(String topic, String name) {
+    return json() + ".subscription." + escaped(topic) + "." + escaped(name);
+  }
+
+  private static String escaped(String part) {
+    return part.replace("%", "%25").replace(".", "%2E");
+  }
+
   private String prefix() {
     return "fencewire." + node + ".";
   }

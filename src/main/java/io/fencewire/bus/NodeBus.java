@@ -54,9 +54,6 @@ public final class NodeBus {
   /** No request waits longer. */
   private static final long HANDLE_MILLIS_MAX = 3_600_000;
 
-  /** The acknowledgement timeout of a JSON reader; after it the message is redelivered. */
-  private static final long DONE_MILLIS = 600_000;
-
   private static final long KNOCK_MILLIS = 1_000;
 
   /** A JVM that hangs has left the cluster by then. */
@@ -162,17 +159,6 @@ public final class NodeBus {
   /** Publishes a message at a JSON address. */
   public void announce(String address, JsonObject message) {
     vertx.eventBus().publish(address, message);
-  }
-
-  /** Sends a message to a JSON consumer; fails unless that acknowledges it. */
-  public Future<Void> giveInJson(String address, JsonObject message) {
-    return vertx
-        .eventBus()
-        .request(address, message, new DeliveryOptions().setSendTimeout(DONE_MILLIS))
-        .compose(answer -> answer.body() instanceof JsonObject json && json.isEmpty()
-            ? Future.succeededFuture()
-            : Future.failedFuture("the reader did not acknowledge the message with {}; it replied: "
-                + answer.body()));
   }
 
   /**

@@ -14,7 +14,9 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,38 @@ class JsonGatewayTest {
     assertThat(Base64.getDecoder().decode(message.getString("body"))).isEqualTo(bytes);
     assertThat(message.getString("text")).as("no UTF-8").isNull();
     assertThat(message.getString("author")).isEqualTo(nodes.alphaId().toString());
+  }
+
+  @Test
+  void aNamedSubscriptionPausesUntilItsMessagesAreAcknowledged() throws Exception {
+    BlockingQueue<Message<JsonObject>> given = new LinkedBlockingQueue<>();
+    JsonObject subscribe = command("subscribe").put("topic", "prices").put("as", "board");
+    String address = ask(subscribe).getString("address");
+    for (int i = 0; i < 100; i++) {
+      ask(command("publish").put("topic", "prices").put("text", "" + i));
+    }
+    nodes.vertx.eventBus().localConsumer(address, given::add);
+    given.poll(10, TimeUnit.SECONDS).reply(null);
+
+    List<Message<JsonObject>> window = new ArrayList<>();
+    while (window.size() < 64) {
+      window.add(given.poll(10, TimeUnit.SECONDS));
+    }
+    ask(command("peers"));
+    assertThat(given).isEmpty();
+    window.forEach(message -> message.reply(null));
+    assertThat(text(given.poll(10, TimeUnit.SECONDS).body())).isEqualTo("65");
+  }
+
+  @Test
+  void unsubscribeEndsASubscription() throws Exception {
+    subscribe("alpha");
+    ask(command("unsubscribe").put("topic", "prices"));
+    ask(command("publish").put("topic", "prices").put("text", "missed"));
+    ask(command("subscribe").put("topic", "prices"));
+    ask(command("publish").put("topic", "prices").put("text", "heard"));
+
+    assertThat(text(next())).isEqualTo("heard");
   }
 
   @Test
@@ -108,7 +142,8 @@ class JsonGatewayTest {
         .isEqualTo(new JsonObject()
             .put("topic", "orders")
             .put("as", "billing")
-            .put("lag", 2).put("deadLetters", 0)
+            .put("lag", 2)
+            .put("deadLetters", 0)
             .put("isReading", true));
     JsonObject forget = command("forget").put("topic", "orders").put("as", "billing");
     assertThat(ask(forget).getString("error"))

@@ -699,7 +699,18 @@ final class GossipWorld {
       var places = List.copyOf(positions.values());
       node.turn(() -> node.gossip.subscribe(
           new Subscribe(
-              number, which, "", topic, all, now - begun, places, newest, after, cursor, null),
+              number,
+              which,
+              "",
+              topic,
+              all,
+              now - begun,
+              places,
+              newest,
+              after,
+              cursor,
+              null,
+              null),
           now));
     }
 

@@ -33,6 +33,7 @@ public sealed interface GossipCommand extends BusRecord {
    * @param after replays only the messages after this one; null for all
    * @param since when it began, by the receiver's nanosecond clock; null from a JVM of a release.
    *     An age leaves out this command's transit time, and loses the messages that overtake it
+   * @param credit how many bytes it may be sent ahead; null for the default
    */
   record Subscribe(
       long id,
@@ -45,7 +46,8 @@ public sealed interface GossipCommand extends BusRecord {
       long newest,
       @Nullable MessageId after,
       @Nullable CursorOptions cursor,
-      @Nullable Long since)
+      @Nullable Long since,
+      @Nullable Long credit)
       implements GossipCommand {
     /** When it began, by the clock that reads {@code now}. */
     public long begunAt(long now) {
@@ -66,7 +68,8 @@ public sealed interface GossipCommand extends BusRecord {
           newest,
           after,
           cursor,
-          reading - elapsed);
+          reading - elapsed,
+          credit);
     }
   }
 

@@ -4,11 +4,12 @@ import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /** The deliveries to one subscriber in one event-loop task, and its backpressure. */
 public final class DeliveryQueue {
-  /** Bytes that it may have been given and not taken. */
+  /** Bytes that it may have been given and not taken, unless it asks for less. */
   public static final long CREDIT = 1024 * 1024;
 
   private final Subscribe asked;
@@ -26,7 +27,7 @@ public final class DeliveryQueue {
 
   /** Whether the subscriber may be given more. */
   public boolean hasCredit() {
-    return given - taken < CREDIT;
+    return given - taken < Objects.requireNonNullElse(asked.credit(), CREDIT);
   }
 
   /** The subscriber has taken this many bytes, in all. */

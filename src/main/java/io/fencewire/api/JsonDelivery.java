@@ -1,0 +1,83 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.util.function.LongSupplier;
+
+/**
+ * Delivers messages to the JSON consumer at one address. A message that a bridge hands back is sent
+ * again. So is the first one while there is no consumer yet: a client may learn the address from
+ * the reply to its command.
+ */
+final class JsonDelivery {
+  /** The default timeout of a consumer's reply. */
+  static final long TIMEOUT_MILLIS = 600_000;
+
+  private static final long REGISTER_NANOS = 10_000_000_000L;
+  private static final long RETRY_MILLIS = 50;
+
+  private final Vertx vertx;
+  private final JsonBus json;
+  private final String address;
+  private final long timeoutMillis;
+  private final LongSupplier nanoTime;
+  private final long startedAt;
+  private boolean hasConsumer;
+  private boolean isStopped;
+
+  JsonDelivery(Vertx vertx, JsonBus json, String address, long timeoutMillis) {
+    this.vertx = vertx;
+    this.json = json;
+    this.address = address;
+    this.timeoutMillis = timeoutMillis;
+    this.nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    this.startedAt = nanoTime.getAsLong();
+  }
+
+  /** Completes with the consumer's reply. */
+  Future<Object> deliver(JsonObject message) {
+    Promise<Object> reply = Promise.promise();
+    attempt(message, nanoTime.getAsLong(), reply);
+    return reply.future();
+  }
+
+  private void attempt(JsonObject message, long since, Promise<Object> reply) {
+    if (isStopped) {
+      reply.fail("the consumer of " + address + " was cancelled");
+      return;
+    }
+    json.deliver(address, message, timeoutMillis).onComplete(result -> {
+      hasConsumer |= result.succeeded() || !NodeBus.isAbsence(result.cause());
+      if (result.failed() && mayRetry(result.cause(), since)) {
+        vertx.setTimer(RETRY_MILLIS, due -> attempt(message, since, reply));
+      } else {
+        reply.handle(result);
+      }
+    });
+  }
+
+  private boolean mayRetry(Throwable problem, long since) {
+    long now = nanoTime.getAsLong();
+    if (NodeBus.isAbsence(problem)) {
+      return !hasConsumer && now - startedAt < REGISTER_NANOS;
+    }
+    int code = JsonBus.code(problem);
+    boolean isHandedBack =
+        code == JsonBus.GONE || code == NodeBus.BUSY || NodeBus.isDiscarded(problem);
+    return isHandedBack && (now - since) / 1_000_000 < timeoutMillis;
+  }
+
+  boolean isStopped() {
+    return isStopped;
+  }
+
+  /** Sends nothing more. */
+  void stop() {
+    isStopped = true;
+  }
+}

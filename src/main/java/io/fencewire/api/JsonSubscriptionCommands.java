@@ -1,0 +1,125 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.MessageId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The commands {@code subscribe} and {@code unsubscribe} of the JSON gateway. */
+final class JsonSubscriptionCommands {
+  private static final int TOPICS_MAX = 1_024;
+  private static final int NAMED_MAX = 16_384;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final JsonBus json;
+  private final PeerNetwork network;
+  private final String id;
+  private final Map<String, MessageStream<Buffer>> shared = new HashMap<>();
+  private final Map<String, JsonSubscription> named = new HashMap<>(); // by address
+
+  /** The subscribers of a topic get a message at about the same time, and share its strings. */
+  private final Map<MessageId, JsonObject> recent = new BoundedMap<>(8);
+
+  /** The shared subscriptions that were requested on the event bus. No WebSocket client ends them. */
+  private final Set<String> ofBus = new HashSet<>();
+
+  JsonSubscriptionCommands(Vertx vertx, NodeBus bus, JsonBus json, PeerNetwork network) {
+    this.vertx = vertx;
+    this.bus = bus;
+    this.json = json;
+    this.network = network;
+    this.id = Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
+  }
+
+  /** Replies with the address at which messages arrive. */
+  JsonObject subscribe(JsonCommandParser request, String client) {
+    String topic = request.text("topic", JsonCommands::topic);
+    String name = request.has("as") ? request.text("as", JsonSubscriptionCommands::name) : null;
+    request.end();
+    return new JsonObject()
+        .put("address", name == null ? share(topic, client) : start(topic, name));
+  }
+
+  static String name(String text) {
+    if (text.isEmpty() || text.length() > 255) {
+      throw new IllegalArgumentException("a name has 1 to 255 characters, not " + text.length());
+    }
+    return text;
+  }
+
+  private String share(String topic, String client) {
+    if (shared.size() >= TOPICS_MAX && !shared.containsKey(topic)) {
+      throw new IllegalStateException("can't subscribe to '" + topic
+          + "': the gateway is at its limit of " + TOPICS_MAX + " topics; unsubscribe from others");
+    }
+    String address = bus.addresses().jsonTopic(topic) + "." + id;
+    shared.computeIfAbsent(
+        topic,
+        none -> network
+            .subscribe(topic)
+            .handler(message -> bus.announce(address, toJson(message)))
+            .gapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap))));
+    if (client.equals(JsonBus.NO_CLIENT)) {
+      ofBus.add(topic);
+    }
+    return address;
+  }
+
+  private JsonObject toJson(Message<Buffer> message) {
+    return recent.computeIfAbsent(message.id(), id -> JsonCommands.message(message));
+  }
+
+  /** One that runs is replaced: its client has reconnected, and won't acknowledge old messages. */
+  private String start(String topic, String name) {
+    String address = bus.addresses().jsonSubscription(topic, name);
+    cancel(address).onFailure(bus.reporter());
+    if (named.size() >= NAMED_MAX) {
+      throw new IllegalStateException("can't subscribe to '" + topic
+          + "': the gateway is at its limit of " + NAMED_MAX + " named subscriptions");
+    }
+    JsonDelivery delivery = new JsonDelivery(vertx, json, address, JsonDelivery.TIMEOUT_MILLIS);
+    named.put(address, new JsonSubscription(network, topic, this::toJson, delivery, problem -> {
+      if (!delivery.isStopped()) {
+        cancel(address).onFailure(bus.reporter());
+        String error = "the subscription has ended: "
+            + (NodeBus.isTimeout(problem)
+                ? "a message was not taken for ten minutes"
+                : problem.getMessage());
+        bus.announce(address, new JsonObject().put("topic", topic).put("error", error));
+      }
+    }));
+    return address;
+  }
+
+  /** Ends a subscription of this gateway. Completes with whether there was one. */
+  Future<Boolean> unsubscribe(String topic, @Nullable String name, String client) {
+    if (name != null) {
+      return cancel(bus.addresses().jsonSubscription(topic, name));
+    }
+    if (!client.equals(JsonBus.NO_CLIENT) && ofBus.contains(topic)) {
+      return Future.succeededFuture(false);
+    }
+    ofBus.remove(topic);
+    MessageStream<Buffer> stream = shared.remove(topic);
+    return stream == null ? Future.succeededFuture(false) : stream.cancel().map(true);
+  }
+
+  /** Ends the named subscription at this address. Completes with whether there was one. */
+  Future<Boolean> cancel(String address) {
+    JsonSubscription subscription = named.remove(address);
+    return subscription == null
+        ? Future.succeededFuture(false)
+        : subscription.cancel().map(true);
+  }
+}

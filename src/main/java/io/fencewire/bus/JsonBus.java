@@ -1,0 +1,94 @@
+package io.fencewire.bus;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/** The bus calls between a node's JSON gateways, their consumers, and the WebSocket bridge. */
+public final class JsonBus {
+  /** The documented size limit of a JSON message, after encoding. */
+  public static final int BYTES_MAX = 1_000_000;
+
+  /** The failure code of a message whose client has disconnected after it was sent. */
+  public static final int GONE = 502;
+
+  /** The text of that failure. A caller on another node recognises it. */
+  public static final String CLIENT_GONE = "the worker disconnected before it replied";
+
+  /** The owner of what is started without a client id: it lasts until it is cancelled. */
+  public static final String NO_CLIENT = "";
+
+  private static final String CLIENT_HEADER = "fencewire-client";
+
+  /** Longer than any command takes: a request or a drain ends within an hour. */
+  private static final long COMMAND_MILLIS = 3_700_000;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+
+  /** The JSON side of this node's bus. */
+  public JsonBus(Vertx vertx, NodeBus bus) {
+    this.vertx = vertx;
+    this.bus = bus;
+  }
+
+  /** Sends a client's command to the gateway in this JVM, or else to another one. */
+  public Future<JsonObject> command(@Nullable Object body, String client) {
+    DeliveryOptions options =
+        new DeliveryOptions().setSendTimeout(COMMAND_MILLIS).addHeader(CLIENT_HEADER, client);
+    String address = bus.addresses().json();
+    return bus.call(() -> vertx
+            .eventBus()
+            .<JsonObject>request(address, body, new DeliveryOptions(options).setLocalOnly(true)))
+        .recover(problem -> vertx.isClustered() && NodeBus.isAbsence(problem)
+            ? vertx.eventBus().request(address, body, options)
+            : Future.failedFuture(problem))
+        .map(Message::body);
+  }
+
+  /** The client that has sent this command. */
+  public static String client(Message<?> command) {
+    @Nullable String client = command.headers().get(CLIENT_HEADER);
+    return client == null ? NO_CLIENT : client;
+  }
+
+  /** Where the gateway of one JVM takes the commands that go to all gateways. */
+  public String gateway(String jvm) {
+    return bus.addresses().work(jvm) + ".gateway";
+  }
+
+  /** Sends a command to the gateway of each JVM. Completes with whether any replied true. */
+  public Future<Boolean> askAll(JsonObject command) {
+    return Future.all(bus.members().stream().map(jvm -> ask(jvm, command)).toList())
+        .map(replies -> replies.list().contains(true));
+  }
+
+  private Future<Boolean> ask(String jvm, JsonObject command) {
+    DeliveryOptions options =
+        new DeliveryOptions().setSendTimeout(COMMAND_MILLIS).setLocalOnly(jvm.equals(bus.jvm()));
+    return vertx
+        .eventBus()
+        .<Boolean>request(gateway(jvm), command, options)
+        .map(Message::body)
+        .recover(problem -> NodeBus.isAbsence(problem)
+            ? Future.succeededFuture(false)
+            : Future.failedFuture(problem));
+  }
+
+  /** Sends a message to a JSON consumer. Completes with the body of its reply. */
+  public Future<Object> deliver(String address, JsonObject message, long timeoutMillis) {
+    return vertx
+        .eventBus()
+        .request(address, message, new DeliveryOptions().setSendTimeout(timeoutMillis))
+        .map(Message::body);
+  }
+
+  /** The code with which a consumer has failed a message; -1 for other failures. */
+  public static int code(Throwable problem) {
+    return problem instanceof ReplyException reply ? reply.failureCode() : -1;
+  }
+}
