@@ -35,6 +35,10 @@ final class HouseRules {
    * is a decision about the architecture, so it is named here.
    */
   private static final Set<String> NAMED_SHELLS = Set.of(
+      "io.fencewire.app.admin.BridgeConsumers",
+      "io.fencewire.app.admin.BridgeReplies",
+      "io.fencewire.app.admin.BridgeSession",
+      "io.fencewire.app.admin.BridgeSubscription",
       "io.fencewire.server.PeerSocket",
       "io.fencewire.server.SocketProvider",
       "io.fencewire.server.TcpSocketProvider",
@@ -183,6 +187,7 @@ final class HouseRules {
           "AnycastClient Asking Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
+              + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
@@ -191,7 +196,7 @@ final class HouseRules {
               + " ValidatorRegistration Work"),
       room(
           "bus",
-          "BusCodec JobRegistry JsonCodec JsonMapper NodeBus PendingRemoteCalls"
+          "BusCodec JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " SingleTimer TimerSet VertxInternals WorkerSelector"),

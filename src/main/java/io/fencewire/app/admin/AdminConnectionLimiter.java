@@ -67,9 +67,7 @@ final class AdminConnectionLimiter {
 
     /** Whether the client is waiting for the server, rather than the other way round. */
     private boolean isServed() {
-      return request != null
-          && (WebSocketBridge.isOpen(request)
-              || (request.isEnded() && !request.response().ended()));
+      return request != null && request.isEnded() && !request.response().ended();
     }
   }
 
@@ -102,11 +100,9 @@ final class AdminConnectionLimiter {
     }
   }
 
-  /** The number of WebSocket clients, including upgrades in progress. */
-  int webSocketCount() {
-    return (int) clients.values().stream()
-        .filter(client -> client.request != null && WebSocketBridge.isOpen(client.request))
-        .count();
+  /** A connection has become a WebSocket. Those have their own limits. */
+  void upgraded(HttpConnection connection) {
+    clients.remove(connection);
   }
 
   /** The number of connections. */
@@ -143,7 +139,7 @@ final class AdminConnectionLimiter {
     var unused = channel(connection).close(); // the close handler reports the result
   }
 
-  private static ChannelHandlerContext channel(HttpConnection connection) {
+  static ChannelHandlerContext channel(HttpConnection connection) {
     return ((ConnectionBase) connection).channelHandlerContext();
   }
 }

@@ -7,22 +7,41 @@ import java.util.Map;
 record AdminMetrics(
     AdminConnectionLimiter connections,
     SseClientRegistry streams,
+    WebSocketBridge bridge,
     RestRoutes rest,
     EventHistory history) {
   /** The current values, in the same form as a role's. */
   RoleStats read() {
     return new RoleStats(
         Map.of(
-            "connections", (long) connections.size(),
-            "streams", (long) streams.size(),
-            "requests", (long) rest.inFlight(),
-            "history", (long) history.size()),
+            "connections",
+            (long) connections.size() + bridge.size(),
+            "websockets",
+            (long) bridge.size(),
+            "websocket_addresses",
+            (long) bridge.addressCount(),
+            "websocket_bytes",
+            bridge.bytes(),
+            "streams",
+            (long) streams.size(),
+            "requests",
+            (long) rest.inFlight(),
+            "history",
+            (long) history.size()),
         Map.of(
-            "connections_closed", connections.closedCount(),
-            "streams_opened", streams.openedCount(),
-            "streams_refused", streams.refusedCount(),
-            "streams_dropped", streams.droppedCount(),
-            "requests_refused", rest.refusedCount(),
-            "history_forgotten", history.forgotten()));
+            "connections_closed",
+            connections.closedCount(),
+            "streams_opened",
+            streams.openedCount(),
+            "streams_refused",
+            streams.refusedCount(),
+            "streams_dropped",
+            streams.droppedCount(),
+            "websockets_dropped",
+            bridge.droppedCount(),
+            "requests_refused",
+            rest.refusedCount(),
+            "history_forgotten",
+            history.forgotten()));
   }
 }

@@ -36,7 +36,8 @@ final class AdminRouter {
       AdminOptions options,
       List<String> nodes,
       JsonObject configuration,
-      Duration timeout) {
+      Duration timeout,
+      BridgeMemory memory) {
     this.vertx = vertx;
     this.connections = new AdminConnectionLimiter(timeout.toNanos());
     this.csrfGuard = new CsrfGuard(Set.copyOf(options.names()));
@@ -46,10 +47,10 @@ final class AdminRouter {
     this.streams = new SseRoutes(views, history, clients);
     this.rest = new RestRoutes(
         views, new ConnectionHistoryReport(history), configuration, VersionInfo.json());
-    this.own = new AdminMetrics(connections, clients, rest, history);
+    this.bus = new WebSocketBridge(vertx, nodes, connections, timeout.toNanos(), memory);
+    this.own = new AdminMetrics(connections, clients, bus, rest, history);
     this.health = new HealthEndpoints(vertx, views);
     this.metrics = new MetricsEndpoint(views, own);
-    this.bus = new WebSocketBridge(vertx, nodes, connections);
   }
 
   /** Builds the router. */
@@ -78,7 +79,7 @@ final class AdminRouter {
         .order(-1) // before all others
         .handler(routing -> {
           connections.onRequest(routing.request(), System.nanoTime());
-          csrfGuard.check(routing);
+          csrfGuard.check(routing, tokenGuard.isInUrl(routing));
         })
         .handler(tokenGuard::check)
         .handler(methods::check)
@@ -96,13 +97,18 @@ final class AdminRouter {
     streams.listen();
     vertx.setPeriodic(SECOND_MILLIS, second -> {
       connections.closeTimedOut(System.nanoTime());
+      bus.closeTimedOut(System.nanoTime());
       streams.everySecond();
     });
-    vertx.setPeriodic(KEEP_ALIVE_MILLIS, due -> clients.keepAlive());
+    vertx.setPeriodic(KEEP_ALIVE_MILLIS, due -> {
+      clients.keepAlive();
+      bus.keepAlive();
+    });
   }
 
   /** Ends all streams. */
   Future<?> close() {
+    bus.close();
     metrics.close();
     return streams.close();
   }

@@ -27,6 +27,7 @@ public final class AdminVerticle extends VerticleBase {
   private final List<String> nodes;
   private final JsonObject configuration;
   private final Duration timeout;
+  private final long heapBytes;
   private @Nullable HttpServer server;
   private @Nullable AdminRouter routes;
 
@@ -42,6 +43,17 @@ public final class AdminVerticle extends VerticleBase {
   /** With a custom timeout for slow clients. */
   AdminVerticle(
       AdminOptions options, List<String> nodes, JsonObject configuration, Duration timeout) {
+    this(options, nodes, configuration, timeout, Runtime.getRuntime().maxMemory());
+  }
+
+  /** Also with the memory limits of a heap of this size. */
+  AdminVerticle(
+      AdminOptions options,
+      List<String> nodes,
+      JsonObject configuration,
+      Duration timeout,
+      long heapBytes) {
+    this.heapBytes = heapBytes;
     this.options = options;
     this.nodes = List.copyOf(nodes);
     this.configuration = SecretMasker.of(configuration);
@@ -78,12 +90,15 @@ public final class AdminVerticle extends VerticleBase {
   }
 
   private Future<?> listen(TokenGuard tokenGuard) {
-    AdminRouter built = new AdminRouter(vertx, options, nodes, configuration, timeout);
+    AdminRouter built = new AdminRouter(
+        vertx, options, nodes, configuration, timeout, BridgeMemory.forHeap(heapBytes));
     routes = built;
     return vertx
         .createHttpServer(new HttpServerOptions()
             .setHttp2ClearTextEnabled(false)
-            .setMaxWebSocketFrameSize(CsrfGuard.BODY_MAX))
+            .setPerFrameWebSocketCompressionSupported(false) // it would evade the size limits
+            .setPerMessageWebSocketCompressionSupported(false)
+            .setMaxWebSocketFrameSize(BridgeSocket.MESSAGE_BYTES_MAX))
         .connectionHandler(built::opened)
         .requestHandler(built.router(tokenGuard))
         .listen(options.listen().port(), options.listen().ip())

@@ -26,8 +26,12 @@ record CsrfGuard(Set<String> names) {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src"
           + " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  /** Lets a request pass, or fails it. */
-  void check(RoutingContext routing) {
+  /**
+   * Lets a request pass, or fails it.
+   *
+   * @param mayCrossOrigins whether it proves that its page knows the token
+   */
+  void check(RoutingContext routing, boolean mayCrossOrigins) {
     routing
         .response()
         .putHeader("Content-Security-Policy", POLICY)
@@ -35,7 +39,14 @@ record CsrfGuard(Set<String> names) {
         .putHeader("Referrer-Policy", "no-referrer")
         .putHeader("Cross-Origin-Resource-Policy", "same-origin")
         .putHeader("Cache-Control", "no-store");
-    HttpProblem problem = fault(routing.request());
+    String origin = routing.request().getHeader("Origin");
+    if (mayCrossOrigins && origin != null) {
+      routing
+          .response()
+          .putHeader("Access-Control-Allow-Origin", origin)
+          .putHeader("Access-Control-Allow-Credentials", "true");
+    }
+    HttpProblem problem = fault(routing.request(), mayCrossOrigins);
     if (problem == null) {
       routing.next();
     } else {
@@ -43,7 +54,7 @@ record CsrfGuard(Set<String> names) {
     }
   }
 
-  private @Nullable HttpProblem fault(HttpServerRequest request) {
+  private @Nullable HttpProblem fault(HttpServerRequest request, boolean mayCrossOrigins) {
     HostAndPort authority = request.authority();
     if (authority == null || !isAllowedHost(authority.host())) {
       return HttpProblem.of(
@@ -51,7 +62,7 @@ record CsrfGuard(Set<String> names) {
           "the Host header must be an IP address, localhost or one of admin.names, not '"
               + (authority == null ? "" : authority.host()) + "'");
     }
-    if (isRead(request) && request.getHeader("Upgrade") == null) {
+    if (mayCrossOrigins || (isRead(request) && request.getHeader("Upgrade") == null)) {
       return null;
     }
     String origin = request.getHeader("Origin");

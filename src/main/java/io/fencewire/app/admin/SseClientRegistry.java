@@ -155,8 +155,7 @@ final class SseClientRegistry {
 
   /** Encodes an event with an id, from which a client can resume. */
   static Buffer event(String kind, String id, JsonObject json) {
-    return Buffer.buffer(
-        "event: " + kind + "\nid: " + id + "\ndata: " + json.encode() + "\n\n");
+    return Buffer.buffer("event: " + kind + "\nid: " + id + "\ndata: " + json.encode() + "\n\n");
   }
 
   /** Encodes an event without an id. */

@@ -1,7 +1,5 @@
 package io.fencewire.app.admin;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.Message;
@@ -22,6 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The routes for server-sent events: resumable connection events of all nodes, optional metrics
@@ -86,7 +86,8 @@ final class SseRoutes {
     EventHistory.Entry entry =
         history.add(node.name(), ConnectionHistoryReport.of(event), System.currentTimeMillis());
     String kind = entry.json().getString("event");
-    streams.send(kind, SseClientRegistry.event(kind, Long.toString(entry.sequence()), entry.json()));
+    streams.send(
+        kind, SseClientRegistry.event(kind, Long.toString(entry.sequence()), entry.json()));
   }
 
   private void events(RoutingContext routing) {
@@ -101,8 +102,8 @@ final class SseRoutes {
         routing, kind -> KINDS.contains(kind) || (wanted && kind.equals(FIGURES)), () -> {});
     for (EventHistory.Entry entry :
         known < 0 ? List.<EventHistory.Entry>of() : history.since(known)) {
-      client.send(
-          SseClientRegistry.event(entry.json().getString("event"), Long.toString(entry.sequence()), entry.json()));
+      client.send(SseClientRegistry.event(
+          entry.json().getString("event"), Long.toString(entry.sequence()), entry.json()));
     }
   }
 
@@ -140,7 +141,11 @@ final class SseRoutes {
     MessageStream<Buffer> messages =
         from == null ? node.network().subscribe(topic) : node.network().replay(topic, from);
     SseClientRegistry.Client client = streams.open(
-        routing, kind -> false, () -> messages.cancel().onFailure(problem -> LOG.warn("can't unsubscribe from '{}'", topic, problem)));
+        routing,
+        kind -> false,
+        () -> messages
+            .cancel()
+            .onFailure(problem -> LOG.warn("can't unsubscribe from '{}'", topic, problem)));
     messages.exceptionHandler(client::fail);
     messages.caughtUpHandler(all -> client.send(
         SseClientRegistry.event("complete", new JsonObject().put("topic", topic)), messages));
@@ -185,7 +190,8 @@ final class SseRoutes {
   }
 
   private static Buffer message(Message<Buffer> message) {
-    return SseClientRegistry.event("message", message.id().toString(), JsonCommands.message(message));
+    return SseClientRegistry.event(
+        "message", message.id().toString(), JsonCommands.message(message));
   }
 
   /**

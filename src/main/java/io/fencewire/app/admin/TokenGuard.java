@@ -32,7 +32,7 @@ final class TokenGuard {
       return;
     }
     String given = given(routing);
-    if (given != null && MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), token)) {
+    if (isRight(given)) {
       routing.next();
       return;
     }
@@ -48,9 +48,23 @@ final class TokenGuard {
             + "; send the content of admin.tokenFile as a Bearer token, or as the Basic password"));
   }
 
+  /** Whether the request has the right token in its URL. No browser adds that by itself. */
+  boolean isInUrl(RoutingContext routing) {
+    return token != null && parameter(routing) != null && isRight(given(routing));
+  }
+
+  private boolean isRight(@Nullable String given) {
+    return given != null && MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), token);
+  }
+
+  private static @Nullable String parameter(RoutingContext routing) {
+    return routing.normalizedPath().startsWith("/bus/")
+        ? routing.request().getParam(PARAMETER)
+        : null;
+  }
+
   private static @Nullable String given(RoutingContext routing) {
-    String parameter =
-        routing.normalizedPath().startsWith("/bus/") ? routing.request().getParam(PARAMETER) : null;
+    String parameter = parameter(routing);
     if (parameter != null) {
       return parameter.replace(' ', '+').strip(); // of base64 that was pasted unescaped
     }

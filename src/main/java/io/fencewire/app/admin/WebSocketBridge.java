@@ -1,54 +1,178 @@
 package io.fencewire.app.admin;
 
+import io.netty.channel.Channel;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.ext.bridge.PermittedOptions;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.sockjs.SockJSBridgeOptions;
-import io.vertx.ext.web.handler.sockjs.SockJSHandler;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
 
-/** Bridges the event bus to a WebSocket for other languages. Only JSON addresses are exposed. */
-record WebSocketBridge(Vertx vertx, List<String> nodes, AdminConnectionLimiter connections) {
+/**
+ * Bridges the JSON addresses of the event bus to WebSockets, for other languages. It admits the
+ * clients, and keeps them within their shared memory. Use it from one context.
+ */
+final class WebSocketBridge {
   /** The client limit; further ones are refused. */
   static final int CLIENTS_MAX = 64;
 
-  private static final String PATH = "/bus/websocket";
+  private final Vertx vertx;
+  private final List<BridgeConsumers> nodes;
+  private final AdminConnectionLimiter connections;
+  private final long timeoutNanos;
+  private final BridgeMemory memory;
+  private final Map<BridgeSession, Channel> sessions = new LinkedHashMap<>();
+  private int slots;
+  private long dropped;
 
-  /**
-   * In effect disables the library's ping timeout; {@link AdminConnectionLimiter} handles timeouts.
-   */
-  private static final long SILENCE_MILLIS = 24 * 3_600_000L;
-
-  /** Whether this request is an open or pending WebSocket. */
-  static boolean isOpen(HttpServerRequest request) {
-    return PATH.equals(request.path()) && request.response().getStatusCode() < 400;
-  }
-
-  private void check(RoutingContext routing) {
-    if (routing.request().getHeader("Upgrade") == null) {
-      routing.response().putHeader("Upgrade", "websocket");
-      routing.fail(HttpProblem.of(
-          426, "this is the address of a WebSocket; docs/JSON.md says how to use it"));
-    } else if (connections.webSocketCount() > CLIENTS_MAX) { // the count includes this client
-      routing.fail(HttpProblem.of(
-          503, CLIENTS_MAX + " WebSocket clients are connected, which is the limit"));
-    } else {
-      routing.next();
-    }
+  /** The timeout applies to a client that sends but does not read, and to a close. */
+  WebSocketBridge(
+      Vertx vertx,
+      List<String> nodes,
+      AdminConnectionLimiter connections,
+      long timeoutNanos,
+      BridgeMemory memory) {
+    this.vertx = vertx;
+    this.nodes = nodes.stream().map(node -> new BridgeConsumers(vertx, node)).toList();
+    this.connections = connections;
+    this.timeoutNanos = timeoutNanos;
+    this.memory = memory;
   }
 
   void route(Router router) {
-    SockJSBridgeOptions options = new SockJSBridgeOptions().setPingTimeout(SILENCE_MILLIS);
-    for (String node : nodes) {
-      String json = Pattern.quote("fencewire." + node + ".json");
-      options
-          .addInboundPermitted(new PermittedOptions().setAddressRegex(json))
-          .addOutboundPermitted(new PermittedOptions().setAddressRegex(json + "\\..+"));
+    router.get("/bus/websocket").handler(routing -> upgrade(routing, BridgeFraming.BINARY));
+    router.get("/bus/text").handler(routing -> upgrade(routing, BridgeFraming.TEXT));
+    router
+        .get("/bus/:server/:session/websocket")
+        .handler(routing -> upgrade(routing, BridgeFraming.SOCKJS));
+    router
+        .get("/bus/info")
+        .handler(routing -> HttpResponder.send(
+            routing,
+            HttpResponder.JSON,
+            JsonObject.of("websocket", true, "cookie_needed", false).toBuffer()));
+  }
+
+  private void upgrade(RoutingContext routing, BridgeFraming framing) {
+    if (!routing.request().canUpgradeToWebSocket()) {
+      routing.response().putHeader("Upgrade", "websocket");
+      throw HttpProblem.of(
+          426, "this is the address of a WebSocket; docs/JSON.md says how to use it");
     }
-    router.get(PATH).handler(this::check); // HttpMethodGuard refuses the other SockJS paths
-    router.route("/bus*").subRouter(SockJSHandler.create(vertx).bridge(options));
+    if (slots >= CLIENTS_MAX) {
+      throw HttpProblem.of(
+          503, CLIENTS_MAX + " WebSocket clients are connected, which is the limit");
+    }
+    HttpConnection connection = routing.request().connection();
+    Channel channel = AdminConnectionLimiter.channel(connection).channel();
+    slots++;
+    routing.request().toWebSocket().onComplete(upgraded -> {
+      if (upgraded.succeeded()) {
+        connections.upgraded(connection);
+        opened(upgraded.result(), framing, channel);
+      } else {
+        slots--;
+        routing.fail(
+            HttpProblem.of(400, "the upgrade has failed: " + upgraded.cause().getMessage()));
+      }
+    });
+  }
+
+  /** The channel reports every close. Vert.x's handlers don't, while the socket is paused. */
+  private void opened(ServerWebSocket webSocket, BridgeFraming framing, Channel channel) {
+    BridgeSocket socket = new BridgeSocket(webSocket, framing, memory.output());
+    BridgeSession session =
+        new BridgeSession(nodes, socket, memory, this::limitOutput, this::pumpAll);
+    sessions.put(session, channel);
+    session.start();
+    var context = vertx.getOrCreateContext();
+    var unused = channel
+        .closeFuture()
+        .addListener(closed -> context.runOnContext(turn -> {
+          slots--;
+          sessions.remove(session);
+          socket.end();
+        }));
+  }
+
+  private void pumpAll() {
+    List.copyOf(sessions.keySet()).forEach(session -> session.commands().pump());
+  }
+
+  /** If the output piles up, the client that has had the most for the longest is closed. */
+  private void limitOutput() {
+    if (memory.output().isExceeded()) {
+      long now = System.nanoTime();
+      sessions.keySet().stream()
+          .map(BridgeSession::socket)
+          .max(Comparator.comparingDouble(
+              socket -> socket.queuedBytes() * (1.0 + socket.stalledNanos(now))))
+          .ifPresent(socket -> drop(
+              socket,
+              BridgeSocket.TRY_AGAIN_LATER,
+              "the client reads too slowly: " + socket.queuedBytes() + " bytes are queued for it"));
+    }
+  }
+
+  private void drop(BridgeSocket socket, short code, String reason) {
+    dropped++;
+    socket.close(code, reason);
+  }
+
+  /** To be called every second. */
+  void closeTimedOut(long now) {
+    Map.copyOf(sessions).forEach((session, channel) -> {
+      if (session.socket().stalledNanos(now) < timeoutNanos) {
+        return;
+      }
+      if (session.isEnded()) {
+        cut(channel);
+      } else if (session.commands().isPaused()) { // each end waits for the other to read
+        drop(
+            session.socket(),
+            BridgeSocket.POLICY_VIOLATION,
+            "the client sends commands, but reads no replies");
+      }
+    });
+  }
+
+  void keepAlive() {
+    List.copyOf(sessions.keySet()).forEach(session -> session.socket().keepAlive());
+  }
+
+  /** Closes all sockets. A client that does not read must not hold up the shutdown. */
+  void close() {
+    Map.copyOf(sessions).forEach((session, channel) -> {
+      session.socket().close(BridgeSocket.GOING_AWAY, "the node is stopping");
+      cut(channel);
+    });
+  }
+
+  private static void cut(Channel channel) {
+    var unused = channel.flush().pipeline().firstContext().close(); // the close future reports it
+  }
+
+  /** The number of clients. */
+  int size() {
+    return slots;
+  }
+
+  /** The number of addresses that clients consume or claim, without those of topics. */
+  int addressCount() {
+    return nodes.stream().mapToInt(BridgeConsumers::size).sum();
+  }
+
+  /** The bytes that all clients hold. */
+  long bytes() {
+    return memory.used();
+  }
+
+  /** How many clients were closed because they did not read. */
+  long droppedCount() {
+    return dropped;
   }
 }

@@ -90,7 +90,12 @@ class OpenApiTest {
 
   private Set<String> routes() {
     Router router = new AdminRouter(
-            vertx, AdminOptions.at(0), List.of("alpha"), new JsonObject(), Duration.ofSeconds(1))
+            vertx,
+            AdminOptions.at(0),
+            List.of("alpha"),
+            new JsonObject(),
+            Duration.ofSeconds(1),
+            BridgeMemory.forHeap(0))
         .router(new TokenGuard(null));
     Set<String> routes = new TreeSet<>();
     router.getRoutes().stream()

@@ -44,15 +44,19 @@ class SseResumeTest {
     String path = "/api/v1/topics/prices/messages?from=start";
     assertThat(http.events(path, Map.of()).nextId()).isEqualTo(first);
 
-    assertThat(http.events(path, Map.of("Last-Event-ID", first)).next().getString("text")).isEqualTo("2");
-    assertThat(http.ask(HttpMethod.GET, path, Map.of("Last-Event-ID", "7"), "").status()).isEqualTo(400);
+    assertThat(http.events(path, Map.of("Last-Event-ID", first)).next().getString("text"))
+        .isEqualTo("2");
+    assertThat(http.ask(HttpMethod.GET, path, Map.of("Last-Event-ID", "7"), "").status())
+        .isEqualTo(400);
   }
 
   @Test
   void aTopicThatNoPathCanNameIsAParameter() {
     publish("..", "up");
 
-    assertThat(http.events("/api/v1/messages?topic=..&from=start", Map.of()).next().getString("text")).isEqualTo("up");
+    assertThat(
+            http.events("/api/v1/messages?topic=..&from=start", Map.of()).next().getString("text"))
+        .isEqualTo("up");
     assertThat(http.get("/api/v1/messages").json().getString("key")).isEqualTo("topic");
   }
 }

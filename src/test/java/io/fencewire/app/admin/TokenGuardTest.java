@@ -11,6 +11,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,6 +70,21 @@ class TokenGuardTest {
     assertThat(status("GET", "/", "Basic !")).isEqualTo(401);
     assertThat(status("GET", "/bus/websocket?access_token=" + TOKEN, "")).isEqualTo(426);
     assertThat(status("GET", "/api/v1/version?access_token=" + TOKEN, "")).isEqualTo(401);
+  }
+
+  @Test
+  void aPageOfAnotherOriginGetsAWebSocketOnlyWithTheTokenInItsUrl() throws IOException {
+    open(Files.writeString(folder.resolve("token"), TOKEN));
+    WebSocketClient sockets = vertx.createWebSocketClient();
+    WebSocketConnectOptions page =
+        new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port);
+    page.addHeader("Origin", "https://example.org").addHeader("Authorization", "Bearer " + TOKEN);
+
+    assertThat(failure(sockets.connect(page.setURI("/bus/text?access_token=wrong"))))
+        .hasMessageContaining("403");
+    assertThat(await(sockets.connect(page.setURI("/bus/text?access_token=" + TOKEN)))
+            .isClosed())
+        .isFalse();
   }
 
   @Test

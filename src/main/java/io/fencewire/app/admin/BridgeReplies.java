@@ -1,0 +1,105 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.protocol.wire.DrainNotice;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.eventbus.Message;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The messages that wait for one client's reply: jobs, validations, and those of readers. */
+final class BridgeReplies {
+  /** When the budget is used up, messages of this age make room. No job takes longer. */
+  private static final long STALE_NANOS = Duration.ofHours(1).toNanos();
+
+  private final ByteBudget.Share budget;
+  private final Map<String, Pending> byReplyAddress = new LinkedHashMap<>();
+  private final Map<String, Integer> counts = new HashMap<>();
+  private final Map<String, Promise<Void>> drains = new HashMap<>();
+
+  private static final class Pending {
+    private final Message<Object> message;
+    private final int bytes;
+    private final long since;
+    private boolean isWritten;
+
+    private Pending(Message<Object> message, int bytes, long since) {
+      this.message = message;
+      this.bytes = bytes;
+      this.since = since;
+    }
+  }
+
+  BridgeReplies(ByteBudget jobs) {
+    this.budget = jobs.share();
+  }
+
+  /** Adds a message. The result is to be run when the socket has taken it. */
+  Runnable add(String replyAddress, Message<Object> message, int bytes, long now) {
+    Pending pending = new Pending(message, bytes + BridgeMemory.OVERHEAD, now);
+    byReplyAddress.put(replyAddress, pending);
+    budget.add(pending.bytes);
+    counts.merge(message.address(), 1, Integer::sum);
+    return () -> pending.isWritten = true;
+  }
+
+  /** Removes the message with this reply address; null if there is none. */
+  @Nullable
+  Message<Object> take(String replyAddress) {
+    Pending pending = byReplyAddress.remove(replyAddress);
+    if (pending == null) {
+      return null;
+    }
+    budget.add(-pending.bytes);
+    String address = pending.message.address();
+    if (counts.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1) == null) {
+      Promise<Void> drain = drains.remove(address);
+      if (drain != null) {
+        drain.complete();
+      }
+    }
+    return pending.message;
+  }
+
+  boolean hasRoom(long now) {
+    while (!budget.hasRoom()) {
+      Map.Entry<String, Pending> oldest = byReplyAddress.entrySet().iterator().next();
+      if (now - oldest.getValue().since < STALE_NANOS) {
+        return false;
+      }
+      fail(oldest.getKey(), oldest.getValue());
+    }
+    return true;
+  }
+
+  int count(String address) {
+    return counts.getOrDefault(address, 0);
+  }
+
+  /** Completes when no message from this address waits any more. */
+  Future<Void> whenAnswered(String address) {
+    return count(address) == 0
+        ? Future.succeededFuture()
+        : drains.computeIfAbsent(address, none -> Promise.promise()).future();
+  }
+
+  /** The client is gone. A message that it was never sent is safe to give to another. */
+  void failAll() {
+    List.copyOf(byReplyAddress.entrySet()).forEach(entry -> fail(entry.getKey(), entry.getValue()));
+  }
+
+  private void fail(String replyAddress, Pending pending) {
+    take(replyAddress);
+    if (pending.isWritten) {
+      pending.message.fail(JsonBus.GONE, JsonBus.CLIENT_GONE);
+    } else {
+      pending.message.fail(NodeBus.BUSY, DrainNotice.HANDED_BACK);
+    }
+  }
+}

@@ -1,0 +1,301 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.bus.JsonBus;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One WebSocket client, which speaks the protocol of Vert.x's event-bus bridges. Whatever it holds
+ * ends with its socket. Use it from one context.
+ */
+final class BridgeSession {
+  private static final int ADDRESSES_MAX = 4_096;
+  private static final int ADDRESS_LENGTH_MAX = 2_048;
+  private static final Set<String> PAGES = Set.of("read", "latest", "deadLetters", "readers");
+  private static final Runnable NOTHING = () -> {};
+
+  private final String id = UUID.randomUUID().toString();
+  private final List<BridgeConsumers> nodes;
+  private final BridgeSocket socket;
+  private final BridgeCommandQueue commands;
+  private final BridgeReplies replies;
+  private final Runnable onOutput;
+  private final Map<String, BridgeSubscription> subscriptions = new HashMap<>();
+
+  /** The other addresses that it has registered at, or claimed. */
+  private final Map<String, BridgeConsumers> addresses = new HashMap<>();
+
+  private long subscriptionCount;
+
+  /**
+   * Creates a session that has not started.
+   *
+   * @param onOutput is called after a message was queued
+   * @param onFinished is called after a command has finished
+   */
+  BridgeSession(
+      List<BridgeConsumers> nodes,
+      BridgeSocket socket,
+      BridgeMemory memory,
+      Runnable onOutput,
+      Runnable onFinished) {
+    this.nodes = nodes;
+    this.socket = socket;
+    this.commands = new BridgeCommandQueue(socket, memory.commands(), onFinished);
+    this.replies = new BridgeReplies(memory.jobs());
+    this.onOutput = onOutput;
+  }
+
+  void start() {
+    socket.start(this::received, commands::pump, this::ended);
+  }
+
+  // From the client.
+
+  private void received(String message) {
+    try {
+      for (String text : socket.framing().decode(message)) {
+        if (Json.decodeValue(text) instanceof JsonObject frame) {
+          received(frame, text.length());
+        } else {
+          error("invalid_json", "a message is a JSON object");
+        }
+      }
+    } catch (DecodeException invalid) {
+      error("invalid_json", "the message is not valid JSON");
+    }
+  }
+
+  private void received(JsonObject frame, int bytes) {
+    Object type = frame.getValue("type");
+    if (isEnded() || "ping".equals(type)) {
+      return;
+    }
+    String replyAddress = frame.getValue("replyAddress") == null
+        ? null
+        : String.valueOf(frame.getValue("replyAddress"));
+    if (type == null) {
+      error("missing_type", null);
+    } else if (!(frame.getValue("address") instanceof String address)) {
+      error("missing_address", null);
+    } else if (address.length() > ADDRESS_LENGTH_MAX
+        || (replyAddress != null && replyAddress.length() > ADDRESS_LENGTH_MAX)) {
+      error(
+          "max_address_length_reached",
+          "an address has at most " + ADDRESS_LENGTH_MAX + " characters");
+    } else {
+      switch (String.valueOf(type)) {
+        case "send", "publish" -> sent(address, frame.getValue("body"), replyAddress, bytes);
+        case "register" -> register(address);
+        case "unregister" -> unregister(address);
+        default -> error("invalid_type", null);
+      }
+    }
+  }
+
+  private @Nullable BridgeConsumers nodeOf(String address) {
+    return nodes.stream()
+        .filter(node -> address.startsWith(node.bus().addresses().json() + "."))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void register(String address) {
+    BridgeConsumers node = nodeOf(address);
+    String topic = node == null ? null : BridgeSubscription.topicOf(node.bus(), address);
+    boolean isNew = !addresses.containsKey(address) && !subscriptions.containsKey(address);
+    if (node == null) {
+      error("access_denied", null);
+    } else if (isNew && addresses.size() + subscriptions.size() >= ADDRESSES_MAX) {
+      error(
+          "max_handlers_reached",
+          "can't register at " + address + ": a client has at most " + ADDRESSES_MAX
+              + " addresses");
+    } else if (topic == null) {
+      addresses.put(address, node);
+      node.register(address, this);
+    } else {
+      subscriptions.compute(
+          address,
+          (same, old) -> old != null && !old.isStopped()
+              ? old
+              : new BridgeSubscription(node, this, address, topic, id + "-" + ++subscriptionCount));
+    }
+  }
+
+  private void unregister(String address) {
+    BridgeSubscription subscription = subscriptions.remove(address);
+    BridgeConsumers node = nodeOf(address);
+    if (subscription != null) {
+      subscription.stop();
+    } else if (node == null) {
+      error("access_denied", null);
+    } else if (!node.unregister(address, this)) {
+      addresses.remove(address);
+    }
+  }
+
+  private void sent(
+      String address, @Nullable Object body, @Nullable String replyAddress, int bytes) {
+    Message<Object> answered = replies.take(address);
+    if (answered != null) {
+      answered.reply(body instanceof Number number ? number.toString() : body);
+      return;
+    }
+    for (BridgeConsumers node : nodes) {
+      if (address.equals(node.bus().addresses().json())) {
+        JsonObject command = body instanceof JsonObject json ? json : new JsonObject();
+        String verb = String.valueOf(command.getValue("do"));
+        commands.add(
+            () -> execute(node, verb, command, body)
+                .onComplete(
+                    reply -> replied(replyAddress, reply),
+                    problem -> failed(replyAddress, problem)),
+            bytes,
+            PAGES.contains(verb));
+        return;
+      }
+    }
+    error("access_denied", null);
+  }
+
+  private Future<JsonObject> execute(
+      BridgeConsumers node, String verb, JsonObject command, @Nullable Object body) {
+    String topic = String.valueOf(command.getValue("topic"));
+    String jobs = node.bus().addresses().jsonHandler(topic);
+    if (verb.equals("drain") && node.hasOtherWorker(jobs, this)) {
+      node.drain(jobs, this);
+      return replies.whenAnswered(jobs).map(done -> JsonObject.of("topic", topic));
+    }
+    if (verb.equals("unsubscribe") && !command.containsKey("as")) {
+      subscriptions.values().stream()
+          .filter(one -> one.isFor(node, topic))
+          .forEach(BridgeSubscription::stop);
+    }
+    return node.json().command(body, id).andThen(reply -> {
+      if (reply.succeeded() && reply.result().getValue("address") instanceof String address) {
+        started(node, address, reply.result());
+      }
+    });
+  }
+
+  /** The gateway has started a subscription, a reader or a handler at this address. */
+  private void started(BridgeConsumers node, String address, JsonObject reply) {
+    if (BridgeSubscription.topicOf(node.bus(), address) == null) {
+      if (!isEnded()) {
+        addresses.put(address, node);
+      }
+      node.claim(address, this, reply.getInteger("atOnce"));
+    } else if (subscriptions.containsKey(address)) {
+      register(address); // it may have unsubscribed
+    }
+  }
+
+  // To the client.
+
+  private void replied(@Nullable String replyAddress, JsonObject reply) {
+    if (replyAddress != null) {
+      Buffer frame = envelope(replyAddress, reply).toBuffer();
+      String error =
+          "the reply has " + frame.length() + " bytes, and the limit is " + JsonBus.BYTES_MAX;
+      send(
+          frame.length() <= JsonBus.BYTES_MAX
+              ? frame
+              : envelope(replyAddress, JsonObject.of("error", error, "key", "")).toBuffer(),
+          NOTHING);
+    }
+  }
+
+  private void failed(@Nullable String replyAddress, Throwable problem) {
+    send(
+        JsonObject.of("type", "err", "address", replyAddress)
+            .put("failureCode", JsonBus.code(problem))
+            .put(
+                "failureType",
+                problem instanceof ReplyException reply ? reply.failureType().name() : "ERROR")
+            .put("message", problem.getMessage())
+            .toBuffer(),
+        NOTHING);
+  }
+
+  /** Sends a bus message, and keeps it if it waits for a reply. */
+  void deliver(Message<Object> message) {
+    String replyAddress = message.replyAddress();
+    JsonObject envelope = envelope(message.address(), message.body());
+    if (replyAddress == null) {
+      send(envelope.toBuffer(), NOTHING);
+    } else {
+      Buffer frame = envelope.put("replyAddress", replyAddress).toBuffer();
+      send(frame, replies.add(replyAddress, message, frame.length(), System.nanoTime()));
+    }
+  }
+
+  /** Sends a subscription's message. The gateway holds it too, and the next ones. */
+  void forward(String address, Object body, Runnable onWritten) {
+    socket.send(envelope(address, body).toBuffer(), 3, onWritten);
+    onOutput.run();
+  }
+
+  /** Sends a protocol error, with one of the codes that Vert.x's bridges use. */
+  void error(String code, @Nullable String message) {
+    JsonObject error = JsonObject.of("type", "err", "body", code);
+    send((message == null ? error : error.put("message", message)).toBuffer(), NOTHING);
+  }
+
+  private static JsonObject envelope(String address, Object body) {
+    return JsonObject.of("type", "rec", "address", address, "body", body);
+  }
+
+  private void send(Buffer frame, Runnable onWritten) {
+    socket.send(frame, 1, onWritten);
+    onOutput.run();
+  }
+
+  // State.
+
+  String id() {
+    return id;
+  }
+
+  BridgeSocket socket() {
+    return socket;
+  }
+
+  BridgeCommandQueue commands() {
+    return commands;
+  }
+
+  /** How many messages from this address wait for its reply. */
+  int unanswered(String address) {
+    return replies.count(address);
+  }
+
+  boolean hasRoomForJobs() {
+    return replies.hasRoom(System.nanoTime());
+  }
+
+  boolean isEnded() {
+    return socket.isEnded();
+  }
+
+  /** Commands that it has sent still run: it may have published, and closed without waiting. */
+  private void ended() {
+    subscriptions.values().forEach(BridgeSubscription::stop);
+    subscriptions.clear();
+    addresses.forEach((address, node) -> node.unregister(address, this));
+    addresses.clear();
+    replies.failAll();
+    commands.pump();
+  }
+}

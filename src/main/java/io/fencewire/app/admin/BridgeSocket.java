@@ -1,0 +1,204 @@
+package io.fencewire.app.admin;
+
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.http.WebSocketFrame;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client's WebSocket, with its output queue. Use it from one context. */
+final class BridgeSocket {
+  /** The limit of an incoming message: the largest body fits, however its text is escaped. */
+  static final int MESSAGE_BYTES_MAX = 1024 * 1024;
+
+  // Close codes of RFC 6455.
+  static final short GOING_AWAY = 1001;
+  static final short POLICY_VIOLATION = 1008;
+  static final short TOO_BIG = 1009;
+  static final short TRY_AGAIN_LATER = 1013;
+
+  private static final int WRITING_BYTES_MAX = 64 * 1024;
+  private static final String TOO_BIG_REASON =
+      "a message has at most " + MESSAGE_BYTES_MAX + " bytes";
+  private static final Logger LOG = LoggerFactory.getLogger(BridgeSocket.class);
+
+  private final ServerWebSocket socket;
+  private final BridgeFraming framing;
+  private final ByteBudget.Share queued;
+  private final ArrayDeque<Outgoing> queue = new ArrayDeque<>();
+  private final Handler<Throwable> onError = this::failed;
+  private Runnable onDrain = () -> {};
+  private Runnable onEnd = () -> {};
+  private Buffer incoming = Buffer.buffer();
+  private long progressAt = System.nanoTime();
+  private long writingBytes;
+  private boolean isFlushing;
+  private boolean isEnded;
+
+  private record Outgoing(Buffer json, long cost, Runnable onWritten) {}
+
+  BridgeSocket(ServerWebSocket socket, BridgeFraming framing, ByteBudget output) {
+    this.socket = socket;
+    this.framing = framing;
+    this.queued = output.share();
+  }
+
+  /**
+   * Starts to read.
+   *
+   * @param drained is called when queued messages have left
+   * @param ended is called once, when either end closes
+   */
+  void start(Consumer<String> onMessage, Runnable drained, Runnable ended) {
+    onDrain = drained;
+    onEnd = ended;
+    socket.exceptionHandler(onError);
+    socket.closeHandler(closed -> end());
+    socket.frameHandler(frame -> received(frame, onMessage));
+    if (framing == BridgeFraming.SOCKJS) {
+      socket.writeFinalTextFrame("o").onFailure(onError);
+    }
+  }
+
+  private void received(WebSocketFrame frame, Consumer<String> onMessage) {
+    if (isEnded || !(frame.isText() || frame.isBinary() || frame.isContinuation())) {
+      return;
+    }
+    Buffer part = frame.binaryData();
+    if (incoming.length() + part.length() > MESSAGE_BYTES_MAX) {
+      close(TOO_BIG, TOO_BIG_REASON);
+    } else if (frame.isFinal()) {
+      String message = incoming.appendBuffer(part).toString();
+      incoming = Buffer.buffer();
+      onMessage.accept(message);
+    } else {
+      incoming.appendBuffer(part);
+    }
+  }
+
+  /**
+   * Queues a message. {@code onWritten} runs when the kernel has all of it.
+   *
+   * @param copies how many times its size the node holds until then
+   */
+  void send(Buffer json, int copies, Runnable onWritten) {
+    if (!isEnded) {
+      progressAt = queuedBytes() == 0 ? System.nanoTime() : progressAt;
+      long cost = (long) copies * (json.length() + BridgeMemory.OVERHEAD);
+      queue.add(new Outgoing(json, cost, onWritten));
+      queued.add(cost);
+      flush();
+    }
+  }
+
+  /** Vert.x's write queue counts frames, not bytes. So this counts them until the kernel has them. */
+  private void flush() {
+    if (isFlushing) {
+      return;
+    }
+    isFlushing = true;
+    while (!queue.isEmpty() && isWritable()) {
+      Outgoing next = queue.remove();
+      writingBytes += next.json.length();
+      Future.all(framing.encode(next.json).stream().map(socket::writeFrame).toList())
+          .onComplete(done -> written(next), this::failed);
+    }
+    isFlushing = false;
+  }
+
+  private void written(Outgoing message) {
+    if (!isEnded) {
+      writingBytes -= message.json.length();
+      queued.add(-message.cost);
+      progressAt = System.nanoTime();
+      message.onWritten.run();
+      flush();
+      onDrain.run();
+    }
+  }
+
+  private boolean isWritable() {
+    return !isEnded && !socket.isClosed() && writingBytes < WRITING_BYTES_MAX;
+  }
+
+  /** Keeps proxies from timing out, and lets TCP notice a client that is gone. No pong is needed. */
+  void keepAlive() {
+    if (isWritable() && queuedBytes() == 0) {
+      (framing == BridgeFraming.SOCKJS
+              ? socket.writeFinalTextFrame("h")
+              : socket.writePing(Buffer.buffer()))
+          .onFailure(onError);
+    }
+  }
+
+  void setReading(boolean isReading) {
+    if (isReading || isEnded) {
+      socket.resume();
+    } else {
+      socket.pause();
+    }
+  }
+
+  BridgeFraming framing() {
+    return framing;
+  }
+
+  long queuedBytes() {
+    return queued.bytes();
+  }
+
+  /** For how long it has taken nothing of its queue; after a close, the time since then. */
+  long stalledNanos(long now) {
+    return queuedBytes() == 0 && !isEnded ? 0 : now - progressAt;
+  }
+
+  boolean isEnded() {
+    return isEnded;
+  }
+
+  /** Drops the queue, and closes with a reason of at most 123 bytes. */
+  void close(short code, String reason) {
+    if (isEnded) {
+      return;
+    }
+    if (code != GOING_AWAY) {
+      LOG.warn("closing the WebSocket of {}: {}", socket.remoteAddress(), reason);
+    }
+    end();
+    if (!socket.isClosed()) {
+      if (framing == BridgeFraming.SOCKJS) {
+        socket.writeFinalTextFrame("c[" + code + ",\"" + reason + "\"]").onFailure(onError);
+      }
+      socket.resume();
+      socket.close(code, reason).onFailure(onError);
+    }
+  }
+
+  private void failed(Throwable problem) {
+    if (problem instanceof CorruptedWebSocketFrameException invalid) {
+      WebSocketCloseStatus status = invalid.closeStatus();
+      close((short) status.code(), status.code() == TOO_BIG ? TOO_BIG_REASON : status.reasonText());
+    } else if (!isEnded) {
+      LOG.debug("the WebSocket of {} has failed", socket.remoteAddress(), problem);
+      end();
+    }
+  }
+
+  /** The connection is gone, or is about to go. */
+  void end() {
+    if (!isEnded) {
+      isEnded = true;
+      progressAt = System.nanoTime();
+      queue.clear();
+      queued.clear();
+      incoming = Buffer.buffer();
+      onEnd.run();
+    }
+  }
+}

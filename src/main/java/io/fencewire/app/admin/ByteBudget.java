@@ -1,0 +1,45 @@
+package io.fencewire.app.admin;
+
+/** A number of bytes that clients share. Each may take half, and any one item if it has none. */
+final class ByteBudget {
+  private final long limit;
+  private long used;
+
+  ByteBudget(long limit) {
+    this.limit = limit;
+  }
+
+  /** One client's part. */
+  final class Share {
+    private long own;
+
+    boolean hasRoom() {
+      return own == 0 || (used < limit && own < limit / 2);
+    }
+
+    void add(long bytes) {
+      own += bytes;
+      used += bytes;
+    }
+
+    void clear() {
+      add(-own);
+    }
+
+    long bytes() {
+      return own;
+    }
+  }
+
+  Share share() {
+    return new Share();
+  }
+
+  boolean isExceeded() {
+    return used > limit;
+  }
+
+  long used() {
+    return used;
+  }
+}

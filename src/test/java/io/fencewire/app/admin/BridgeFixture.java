@@ -1,0 +1,73 @@
+package io.fencewire.app.admin;
+
+import static io.fencewire.Ear.await;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.options.AdminOptions;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+
+/** A node with a cache of 2 MiB, and an admin port with the limits of a small heap. */
+final class BridgeFixture implements AutoCloseable {
+  final Vertx vertx = Vertx.vertx();
+  final PeerNetwork network = await(Fencewire.start(
+          vertx, new FencewireOptions().setName("alpha").set("gossip.journal", "2MiB")))
+      .network();
+  final WebSocketClient clients = BridgeClient.factory(vertx);
+  final int port;
+  final String deployment;
+  private final Http http;
+
+  BridgeFixture(Duration timeout) {
+    AdminVerticle admin = new AdminVerticle(
+        AdminOptions.at(0), List.of("alpha"), new JsonObject(), timeout, 64 << 20);
+    deployment = await(vertx.deployVerticle(admin));
+    port = admin.port();
+    http = new Http(vertx, port);
+  }
+
+  BridgeClient connect() {
+    return new BridgeClient(clients, port);
+  }
+
+  void publish(String topic, String text) {
+    await(network.publish(topic, Buffer.buffer(text)));
+  }
+
+  long gauge(String part, String name) {
+    return http.get("/api/v1/figures")
+        .json()
+        .getJsonObject(part)
+        .getJsonObject("gauges")
+        .getLong(name);
+  }
+
+  void awaitGauge(String part, String name, long value) {
+    Patience.until(
+        () -> gauge(part, name) == value,
+        () -> name + " is " + gauge(part, name) + ", not " + value);
+  }
+
+  void awaitCounter(String name, long value) {
+    Patience.until(
+        () -> http.get("/api/v1/figures")
+                .json()
+                .getJsonObject("admin")
+                .getJsonObject("counters")
+                .getLong(name)
+            == value,
+        () -> name + " is not " + value);
+  }
+
+  @Override
+  public void close() {
+    await(vertx.close());
+  }
+}
