@@ -72,6 +72,11 @@ final class AdminClient {
         .build();
   }
 
+  /** Encodes a path segment or a query value. In a path, a plus sign is not a space. */
+  static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+
   /** Sends a GET request. */
   JsonObject get(String path) throws IOException {
     return result(ask(request(path).GET().build(), ANSWER_MAX, ""));
@@ -79,7 +84,7 @@ final class AdminClient {
 
   /** Gets the report on a peer or a connection. */
   JsonObject explain(String who) throws IOException {
-    return get("/peers/" + URLEncoder.encode(who, UTF_8) + "/explain");
+    return get("/peers/" + encode(who) + "/explain");
   }
 
   /** Gets a response as unparsed text. */
@@ -125,7 +130,7 @@ final class AdminClient {
   private JsonObject event(String kind, String data) throws IOException {
     JsonObject event = new JsonObject(data);
     if (kind.equals("failed")) {
-      throw new IOException(target + ": " + event.getString("error"));
+      throw new IOException(target + ": " + TerminalFormat.line(event.getString("error", "failed")));
     }
     return event;
   }
@@ -151,7 +156,7 @@ final class AdminClient {
   private HttpRequest.Builder request(String path) throws IOException {
     String which = node == null
         ? ""
-        : (path.contains("?") ? "&" : "?") + "node=" + URLEncoder.encode(node, UTF_8);
+        : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
     return HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
   }
 

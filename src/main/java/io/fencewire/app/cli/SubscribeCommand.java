@@ -1,11 +1,8 @@
 package io.fencewire.app.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,12 +57,11 @@ public final class SubscribeCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--once needs --from-start or --last: otherwise there is nothing to replay");
     }
-    String from = fromStart ? "?from=start" : last == null ? "" : "?last=" + last;
     PrintWriter out = admin.line().getOut();
     admin
         .client()
         .events(
-            "/topics/" + URLEncoder.encode(topic, UTF_8) + "/messages" + from, (kind, event) -> {
+            path(), (kind, event) -> {
               if (kind.equals("message")) {
                 out.println(admin.json() ? event.encode() : line(event));
               } else if (kind.equals("gap")) {
@@ -75,6 +71,14 @@ public final class SubscribeCommand implements Callable<Integer> {
               return !out.checkError() && !(once && kind.equals("complete"));
             });
     return 0;
+  }
+
+  /** A path can't carry every name. Plain names use it, because older nodes have no other route. */
+  private String path() {
+    String from = fromStart ? "from=start" : last == null ? "" : "last=" + last;
+    return topic.matches("\\w[\\w.-]*")
+        ? "/topics/" + topic + "/messages" + (from.isEmpty() ? "" : "?" + from)
+        : "/messages?topic=" + AdminClient.encode(topic) + (from.isEmpty() ? "" : "&" + from);
   }
 
   private static String line(JsonObject message) {
