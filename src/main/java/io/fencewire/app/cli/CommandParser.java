@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import java.util.function.Consumer;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
@@ -103,7 +104,14 @@ public final class CommandParser implements Callable<Integer> {
 
   /** Runs a subcommand, or passes a validated start to the launcher. */
   public static int run(String[] args, Surroundings around, ToIntFunction<Launch> launcher) {
+    return run(args, around, launcher, command -> {});
+  }
+
+  /** The same, and tells the listener which command is about to run. */
+  static int run(
+      String[] args, Surroundings around, ToIntFunction<Launch> launcher, Consumer<Object> listener) {
     return commandLine(around, launcher)
+        .setExecutionStrategy(parsed -> execute(parsed, around, listener))
         .setOut(TerminalInfo.writer(System.out, around.properties()))
         .setErr(TerminalInfo.writer(System.err, around.properties()))
         .execute(args);
@@ -130,13 +138,13 @@ public final class CommandParser implements Callable<Integer> {
     return line.setOptionsCaseInsensitive(true)
         .setExpandAtFiles(false) // "@alice" is one, too
         .setAllowSubcommandsAsOptionParameters(true)
-        .setExecutionStrategy(parsed -> execute(parsed, around))
+        .setExecutionStrategy(parsed -> execute(parsed, around, command -> {}))
         .setParameterExceptionHandler(CommandParser::usageError)
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
   }
 
   /** Rejects undecodable arguments and mistyped options, then runs the command. */
-  private static int execute(ParseResult parsed, Surroundings around) {
+  private static int execute(ParseResult parsed, Surroundings around, Consumer<Object> listener) {
     ParseResult last = parsed;
     while (last.hasSubcommand()) {
       last = last.subcommand();
@@ -160,6 +168,7 @@ public final class CommandParser implements Callable<Integer> {
             command, "Unknown option: '" + text + "'; to pass it as text, put it after --");
       }
     }
+    listener.accept(command.getCommand());
     return new CommandLine.RunLast().execute(parsed);
   }
 

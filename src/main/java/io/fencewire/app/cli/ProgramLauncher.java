@@ -73,11 +73,12 @@ public abstract class ProgramLauncher extends VertxApplication implements VertxA
     OutputBuffer log = OutputBuffer.ofErrors();
     OutputBuffer output = OutputBuffer.ofOutput();
     Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle(mainClass));
+    OutputFailureHandler handler = new OutputFailureHandler(output, ProgramLauncher::say);
     int code = CommandParser.run(
-        args, around, launch -> factory.apply(new Arguments(launch, log)).start());
+        args, around, launch -> factory.apply(new Arguments(launch, log)).start(), handler::watch);
     if (code != RUNS) {
       output.drain();
-      System.exit(code);
+      handler.exit(code);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.app.launcher;
 
+import java.util.concurrent.CompletableFuture;
 import io.vertx.core.Context;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -40,6 +41,7 @@ public final class OutputBuffer extends OutputStream {
   private final boolean blocking;
   private final Thread writer = new Thread(this::writeLoop);
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
+  private final CompletableFuture<IOException> failure = new CompletableFuture<>();
   private int bytes;
 
   /** When the reader last made progress, or the buffer last became non-empty. */
@@ -99,6 +101,11 @@ public final class OutputBuffer extends OutputStream {
   /** The number of dropped lines. */
   public synchronized long lost() {
     return lost;
+  }
+
+  /** Completes with the first write error, on the writer thread. */
+  public CompletableFuture<IOException> failure() {
+    return failure;
   }
 
   @Override
@@ -193,7 +200,8 @@ public final class OutputBuffer extends OutputStream {
     try {
       reader.write(piece);
       return true;
-    } catch (IOException nobody) { // the pipe is closed, or the disk is full
+    } catch (IOException problem) { // the pipe is closed, or the disk is full
+      failure.complete(problem);
       return false;
     }
   }
