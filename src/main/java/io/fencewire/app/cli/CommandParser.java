@@ -1,5 +1,10 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.CommandSuggester;
+import java.util.ArrayList;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
@@ -50,24 +55,26 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "",
       "Exit codes: 0 success, 1 failure, 2 usage error, 130 or 143 ended by a signal."
     },
-    synopsisSubcommandLabel = "COMMAND",
+    customSynopsis = {"fencewire COMMAND [ARGUMENTS]", "       fencewire [OPTIONS] [VERTICLE]"},
+    commandListHeading = "%nCommands ('fencewire COMMAND --help' describes one):%n",
+    parameterListHeading = "%nTo start a node:%n",
     versionProvider = CommandParser.Version.class,
     subcommands = {
-      DevnetCommand.class,
-      KeygenCommand.class,
-      ConfigCommand.class,
-      PeersCommand.class,
       PublishCommand.class,
       SubscribeCommand.class,
+      RequestCommand.class,
+      PeersCommand.class,
       ConnectCommand.class,
       DisconnectCommand.class,
       BanCommand.class,
-      RequestCommand.class,
-      SendFileCommand.class,
-      ReceiveCommand.class,
       LogCommand.class,
       RecordCommand.class,
       ReplayCommand.class,
+      SendFileCommand.class,
+      ReceiveCommand.class,
+      ConfigCommand.class,
+      KeygenCommand.class,
+      DevnetCommand.class,
       AutoComplete.GenerateCompletion.class,
       CommandLine.HelpCommand.class
     })
@@ -130,6 +137,7 @@ public final class CommandParser implements Callable<Integer> {
         new CommandFactory(around, CommandLine.defaultFactory()));
     ArgumentConverters.register(line);
     launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
+    listCommandsFirst(line.getCommandSpec().usageMessage());
     for (String speaking : List.of("publish", "request")) {
       Objects.requireNonNull(line.getSubcommands().get(speaking))
           .setPosixClusteredShortOptionsAllowed(false)
@@ -141,6 +149,27 @@ public final class CommandParser implements Callable<Integer> {
         .setExecutionStrategy(parsed -> execute(parsed, around, command -> {}))
         .setParameterExceptionHandler(CommandParser::usageError)
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
+  }
+
+  private static void listCommandsFirst(UsageMessageSpec usage) {
+    List<String> commands = List.of(
+        UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+    List<String> sections = new ArrayList<>(usage.sectionKeys());
+    sections.removeAll(commands);
+    sections.addAll(sections.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1, commands);
+    usage.sectionKeys(sections);
+    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandParser::commandList);
+  }
+
+  /** The first sentence of each command, so that the list fits a screen. */
+  private static String commandList(Help help) {
+    Map<String, String> rows = new LinkedHashMap<>();
+    help.subcommands().forEach((name, command) -> {
+      UsageMessageSpec usage = command.commandSpec().usageMessage();
+      String[] text = usage.header().length > 0 ? usage.header() : usage.description();
+      rows.put(name, text[0].split("(?<=\\.) ", 2)[0]);
+    });
+    return help.createTextTable(rows).toString();
   }
 
   /** Rejects undecodable arguments and mistyped options, then runs the command. */
@@ -221,17 +250,32 @@ public final class CommandParser implements Callable<Integer> {
     }
     String message = String.valueOf(problem.getMessage()).replaceFirst("^Error: ", "");
     if (problem instanceof UnmatchedArgumentException unmatched) {
-      if (!unmatched.isUnknownOption()
-          && problem.getCommandLine().getCommand() instanceof CommandParser start
-          && start.verticle != null
-          && !start.verticle.contains(".")) { // a class would have a package
-        message = "there is no command '" + start.verticle + "'"
-            + InvisibleCharacters.hint(start.verticle);
+      String word = mistypedCommand(unmatched);
+      if (word != null) {
+        message = "there is no command '" + word + "'"
+            + CommandSuggester.hint(word, problem.getCommandLine().getCommandSpec())
+            + InvisibleCharacters.hint(word);
       }
       String command = problem.getCommandLine().getCommandSpec().qualifiedName();
       message += "; see '" + command + " --help'";
     }
     return message;
+  }
+
+  /** The word in the place of a command, unless it may be a verticle's class. */
+  private static @Nullable String mistypedCommand(UnmatchedArgumentException unmatched) {
+    CommandLine line = unmatched.getCommandLine();
+    if (line.getCommand() instanceof CommandParser start) {
+      String word = start.verticle;
+      if (word == null || word.contains(".")) { // a class would have a package
+        return null;
+      }
+      boolean isNear = !CommandSuggester.hint(word, line.getCommandSpec()).isEmpty();
+      return isNear || !unmatched.isUnknownOption() ? word : null;
+    }
+    return line.getSubcommands().isEmpty() || unmatched.isUnknownOption()
+        ? null
+        : unmatched.getUnmatched().get(0);
   }
 
   /** A command that finds an argument wrong throws an {@link IllegalArgumentException}. */

@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import java.nio.file.Files;
 import io.fencewire.server.flight.ConnectionTimeline;
 import io.fencewire.server.flight.EntryFormatter;
 import io.fencewire.server.flight.FlightEntry;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     description = "Prints the timeline of each connection in a flight record, and checks the "
-        + "invariants. To replay messages, use 'fencewire subscribe'.",
+        + "invariants. To replay messages, use 'fencewire subscribe TOPIC --from-start'.",
     footer = {
       "",
       "Exit codes: 0 no invariant is broken, 1 one is, 2 the file is unreadable or "
@@ -94,7 +95,10 @@ public final class ReplayCommand implements Callable<Integer> {
     try {
       return FlightFile.read(file);
     } catch (IOException unreadable) {
-      throw new IllegalArgumentException(String.valueOf(unreadable.getMessage()), unreadable);
+      String hint = Files.isRegularFile(file)
+          ? ""
+          : "; this command reads a flight record. To replay a topic, use 'fencewire subscribe TOPIC --from-start'";
+      throw new IllegalArgumentException(unreadable.getMessage() + hint, unreadable);
     }
   }
 

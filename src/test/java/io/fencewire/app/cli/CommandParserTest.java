@@ -205,7 +205,7 @@ class CommandParserTest {
   @Test
   void aMistypedCommandIsNamedAndNotItsArguments() {
     assertThat(execute("pubish", "prices", "42")).isEqualTo(2);
-    assertThat(err.toString()).startsWith("fencewire: there is no command 'pubish'; see ");
+    assertThat(err.toString()).startsWith("fencewire: there is no command 'pubish' (did");
   }
 
   @Test

@@ -1,0 +1,50 @@
+package io.fencewire.app.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How a user finds the right command. */
+class CommandHelpTest {
+  @Test
+  void theHelpBeginsWithTheCommands() {
+    String help = CommandRun.of(Map.of(), "--help").out();
+
+    assertThat(help.lines().limit(12)).anyMatch(line -> line.startsWith("  publish "));
+    assertThat(help).containsSubsequence("  devnet ", "-cluster-port", "Exit codes");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pubish, publish",
+    "pubilsh prices 42, publish",
+    "subscibe --from-start prices, subscribe",
+    "sub prices, subscribe",
+    "PEERS, peers",
+    "peer --json, peers",
+    "sendfile a b, send-file",
+  })
+  void aMistypedCommandGetsASuggestion(String line, String meant) {
+    CommandRun run = CommandRun.of(Map.of(), line.split(" "));
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("did you mean '" + meant + "'?").hasLineCount(1);
+  }
+
+  @Test
+  void aWordThatIsLikeNoCommandGetsNone() {
+    assertThat(CommandRun.of(Map.of(), "frobnicate", "x").err())
+        .startsWith("fencewire: there is no command 'frobnicate'; see ");
+  }
+
+  @Test
+  void replayOfATopicPointsToSubscribe() {
+    CommandRun run = CommandRun.of(Map.of(), "replay", "orders");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("there is no file orders", "subscribe TOPIC --from-start");
+  }
+}
