@@ -51,17 +51,20 @@ final class AdminClient {
 
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
   private static final int DONE = 200;
+  private static final int UNAUTHORIZED = 401;
 
   /** Bad request, content too large, misdirected request: the caller's mistakes. */
   private static final Set<Integer> ASKED_WRONGLY = Set.of(400, 413, 421);
 
   private final DialTarget target;
   private final @Nullable String node;
+  private final @Nullable AdminToken token;
   private final Duration timeout;
   private final HttpClient http;
 
   /** A null {@code node} means the first node at this address. */
-  AdminClient(DialTarget target, @Nullable String node, Duration timeout) {
+  AdminClient(DialTarget target, @Nullable String node, @Nullable AdminToken token, Duration timeout) {
+    this.token = token;
     this.target = target;
     this.node = node;
     this.timeout = timeout;
@@ -157,7 +160,8 @@ final class AdminClient {
     String which = node == null
         ? ""
         : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
-    return HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
+    return token == null ? request : request.header("Authorization", token.header());
   }
 
   /**
@@ -229,6 +233,12 @@ final class AdminClient {
     JsonObject json = answer.json();
     if (json != null && answer.status == DONE) {
       return json;
+    }
+    if (answer.status == UNAUTHORIZED) {
+      throw new IOException(
+          token == null
+              ? target + " needs a token; name the node's admin.tokenFile with " + AdminToken.OPTION + " or " + AdminToken.VARIABLE
+              : target + " refused the token in " + token.origin() + "; use the node's admin.tokenFile, and restart the node if that has changed");
     }
     if (json == null || !(json.getValue("detail") instanceof String detail)) {
       throw new IOException("the server at " + target + " is not a node's admin port: HTTP status "

@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import java.nio.file.Path;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -35,6 +36,12 @@ final class AdminPortMixin {
   private @Nullable DialTarget target;
 
   @Option(
+      names = AdminToken.OPTION,
+      paramLabel = "FILE",
+      description = "The node's admin.tokenFile, if it has one. Default: " + AdminToken.VARIABLE + ".")
+  private @Nullable Path tokenFile;
+
+  @Option(
       names = "--node",
       paramLabel = "NAME",
       description = "The node to use, if the port serves several. Default: the first.")
@@ -50,7 +57,7 @@ final class AdminPortMixin {
   @Option(names = "--json", description = "Print the admin port's JSON response.")
   private boolean json;
 
-  /** The environment gives the address if {@code --admin} is missing. */
+  /** The environment gives the address and the token file, unless options do. */
   AdminPortMixin(Map<String, String> environment) {
     this.environment = environment;
   }
@@ -69,7 +76,7 @@ final class AdminPortMixin {
     if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException("--timeout must be 100ms to 1h");
     }
-    return new AdminClient(target(), node, timeout.plus(grace));
+    return new AdminClient(target(), node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
   }
 
   /** The request timeout. */
@@ -89,7 +96,7 @@ final class AdminPortMixin {
 
   /** Which of the options that lead to a running node were given. */
   List<String> given() {
-    return given("--admin", "--node", "--timeout");
+    return given("--admin", AdminToken.OPTION, "--node", "--timeout");
   }
 
   /** Which of these options were given. */

@@ -226,6 +226,10 @@ public final class CommandParser implements Callable<Integer> {
   }
 
   private static int usageError(ParameterException problem, String[] args) {
+    if (Arrays.stream(args).takeWhile(arg -> !arg.equals("--")).anyMatch(arg -> arg.matches("(?is)--token(=.*)?"))) {
+      // The parser's own message would print the token.
+      return usageError(problem.getCommandLine(), "there is no option --token; use " + AdminToken.OPTION + " FILE");
+    }
     String message = Arrays.stream(args)
         .filter(InvisibleCharacters::areLost)
         .findFirst()

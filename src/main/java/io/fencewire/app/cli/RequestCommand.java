@@ -133,7 +133,7 @@ public final class RequestCommand implements Callable<Integer> {
       if (second == null) {
         throw new IllegalArgumentException("Missing required parameter: 'TOPIC'");
       }
-      mustBeLeftOut("an ADDRESS", "--bootstrap", "--admin", "--node");
+      mustBeLeftOut("an ADDRESS", "--bootstrap", "--admin", AdminToken.OPTION, "--node");
       DialTarget address = DialTarget.parse(first);
       print(askFromHere(address, null, second, request(third)));
       return 0;
@@ -145,7 +145,7 @@ public final class RequestCommand implements Callable<Integer> {
       mustBeLeftOut("--peer without --bootstrap", "--key", "--network-name", "--transport");
       print(askByRunningNode(peer, first, request(second)));
     } else {
-      mustBeLeftOut("--bootstrap", "--admin", "--node");
+      mustBeLeftOut("--bootstrap", "--admin", AdminToken.OPTION, "--node");
       print(askFromHere(bootstrap, PeerId.parse(peer), first, request(second)));
     }
     return 0;
@@ -161,7 +161,7 @@ public final class RequestCommand implements Callable<Integer> {
       mustBeLeftOut("--topic without --bootstrap", "--key", "--network-name", "--transport");
       return askByRunningNode(null, wanted, request);
     }
-    mustBeLeftOut("--bootstrap", "--admin", "--node");
+    mustBeLeftOut("--bootstrap", "--admin", AdminToken.OPTION, "--node");
     Asking asking = new Asking().setPatience(admin.timeout());
     return fromHere(bootstrap, (own, there) -> own.request(wanted, request, asking));
   }

@@ -1,0 +1,72 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.app.admin.AdminTokenFile;
+import io.fencewire.options.NodeSettings;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The token that a command sends to the admin port, and where it came from. */
+final class AdminToken {
+  /** The option that names the file. */
+  static final String OPTION = "--token-file";
+
+  /** The environment variable of {@code admin.tokenFile}. */
+  static final String VARIABLE = "FENCEWIRE_ADMIN_TOKEN_FILE";
+
+  private final String secret;
+  private final String origin;
+
+  private AdminToken(String secret, String origin) {
+    this.secret = secret;
+    this.origin = origin;
+  }
+
+  /**
+   * Reads the file of the option, else that of the environment. Null if neither names one.
+   *
+   * @throws IllegalArgumentException if the file has no token
+   */
+  static @Nullable AdminToken find(@Nullable Path option, Map<String, String> environment) {
+    if (option != null) {
+      return read(option, OPTION);
+    }
+    String value = environment.get(VARIABLE);
+    String file = value == null
+        ? ""
+        : NodeSettings.read(new JsonObject(), Map.of(VARIABLE, value)).admin().tokenFile();
+    return file.isEmpty() ? null : read(Path.of(file), VARIABLE);
+  }
+
+  private static AdminToken read(Path file, String source) {
+    String origin = file + " (" + source + ")";
+    try {
+      return new AdminToken(AdminTokenFile.read(file), origin);
+    } catch (AccessDeniedException denied) {
+      throw new IllegalArgumentException(
+          "can't read " + origin + ": permission denied; run the command as the node's user", denied);
+    } catch (IOException problem) {
+      // A name that is no file is not printed: it may be the token itself.
+      throw new IllegalArgumentException(
+          Files.exists(file)
+              ? "can't use " + origin + ": " + problem.getMessage()
+              : source + " names no file" + (file.isAbsolute() ? "" : " in " + Path.of("").toAbsolutePath())
+                  + "; it takes the path of the node's admin.tokenFile, which the node creates when it opens the port",
+          problem);
+    }
+  }
+
+  /** The value of the {@code Authorization} header. */
+  String header() {
+    return "Bearer " + secret;
+  }
+
+  /** The file and what named it; never the token. */
+  String origin() {
+    return origin;
+  }
+}

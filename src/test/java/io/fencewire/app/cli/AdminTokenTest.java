@@ -1,0 +1,81 @@
+package io.fencewire.app.cli;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.TwoNodes;
+import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.options.AdminOptions;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands at an admin port that requires a token. */
+@Timeout(60)
+class AdminTokenTest {
+  private static final String VARIABLE = "FENCEWIRE_ADMIN_TOKEN_FILE";
+  private static final String WRONG = "a-wrong-token-0123456789";
+
+  @TempDir
+  private Path folder;
+
+  @AutoClose
+  private final TwoNodes nodes = new TwoNodes();
+
+  private String file = "";
+  private String admin = "";
+
+  @BeforeEach
+  void open() {
+    file = folder.resolve("admin.token").toString();
+    AdminVerticle port =
+        new AdminVerticle(AdminOptions.at(0).withTokenFile(file), List.of("alpha"), new JsonObject());
+    await(nodes.vertx.deployVerticle(port));
+    admin = "--admin=127.0.0.1:" + port.port();
+  }
+
+  @Test
+  void everyKindOfRequestCarriesTheToken() {
+    for (String line : List.of("peers", "publish a b", "log io.fencewire inherit", "subscribe a --last 1 --once")) {
+      String[] args = (line + " " + admin).split(" ");
+      CommandRun refused = CommandRun.of(Map.of(VARIABLE, ""), args);
+
+      assertThat(refused.code()).as(line).isEqualTo(1);
+      assertThat(refused.err()).contains("needs a token", "--token-file", VARIABLE);
+      assertThat(CommandRun.of(Map.of(VARIABLE, file), args).code()).as(line).isZero();
+    }
+  }
+
+  @Test
+  void theOptionOverridesTheEnvironmentAndAWrongTokenIsNamedByItsFile() throws IOException {
+    Path wrong = Files.writeString(folder.resolve("other"), WRONG + "\r\n");
+    Map<String, String> environment = Map.of(VARIABLE, wrong.toString());
+
+    assertThat(CommandRun.of(environment, "peers", admin, "--token-file", file).code()).isZero();
+    assertThat(CommandRun.of(environment, "peers", admin).err())
+        .contains("refused the token in " + wrong + " (" + VARIABLE + ")")
+        .doesNotContain(WRONG);
+  }
+
+  @Test
+  void aTokenInThePlaceOfItsFileIsNotPrinted() throws IOException {
+    Path twoWords = Files.writeString(folder.resolve("other"), "Bearer " + WRONG);
+    for (CommandRun run : List.of(
+        CommandRun.of(Map.of(), "peers", admin, "--token-file", WRONG),
+        CommandRun.of(Map.of(), "peers", admin, "--token-file", twoWords.toString()),
+        CommandRun.of(Map.of(), "peers", admin, "--token", WRONG),
+        CommandRun.of(Map.of(), "publish", admin, "a", "--token=" + WRONG),
+        CommandRun.of(Map.of(VARIABLE, WRONG), "peers", admin))) {
+      assertThat(run.code()).as(run.err()).isEqualTo(2);
+      assertThat(run.err()).containsAnyOf("--token-file", VARIABLE).doesNotContain(WRONG);
+    }
+  }
+}
