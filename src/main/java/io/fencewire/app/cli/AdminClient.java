@@ -2,6 +2,8 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.vertx.core.json.JsonArray;
+import java.util.HashSet;
 import io.fencewire.options.QuantityFormatter;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
@@ -83,6 +85,34 @@ final class AdminClient {
   /** Sends a GET request. */
   JsonObject get(String path) throws IOException {
     return result(ask(request(path).GET().build(), ANSWER_MAX, ""));
+  }
+
+  /**
+   * Gets all pages of a list, as one response.
+   *
+   * @param path a path with a query
+   * @param list the field that has the entries
+   * @param key the field of an entry after which the next page starts
+   */
+  JsonObject getAll(String path, String list, String key) throws IOException {
+    JsonArray all = new JsonArray();
+    Set<String> cursors = new HashSet<>();
+    JsonObject page = get(path);
+    while (true) {
+      JsonArray entries = page.getJsonArray(list);
+      if (entries == null || !(page.getValue("isAll") instanceof Boolean isAll)) {
+        throw new IOException(target + " runs an older version, which has no such list; upgrade the node");
+      }
+      all.addAll(entries);
+      if (isAll) {
+        return page.put(list, all);
+      }
+      String after = entries.isEmpty() ? null : entries.getJsonObject(entries.size() - 1).getString(key);
+      if (after == null || !cursors.add(after)) {
+        throw new IOException(target + " sent an incomplete list, and no next page");
+      }
+      page = get(path + "&after=" + encode(after));
+    }
   }
 
   /** Gets the report on a peer or a connection. */

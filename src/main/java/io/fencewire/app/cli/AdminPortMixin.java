@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import picocli.CommandLine.ScopeType;
 import java.nio.file.Path;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
@@ -29,32 +30,32 @@ final class AdminPortMixin {
   private @Nullable CommandSpec spec;
 
   @Option(
-      names = "--admin",
+      names = "--admin", scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT",
       description = "The node's admin port. Default: FENCEWIRE_ADMIN_HOST and "
           + "FENCEWIRE_ADMIN_PORT, else 127.0.0.1:4180.")
   private @Nullable DialTarget target;
 
   @Option(
-      names = AdminToken.OPTION,
+      names = AdminToken.OPTION, scope = ScopeType.INHERIT,
       paramLabel = "FILE",
       description = "The node's admin.tokenFile, if it has one. Default: " + AdminToken.VARIABLE + ".")
   private @Nullable Path tokenFile;
 
   @Option(
-      names = "--node",
+      names = "--node", scope = ScopeType.INHERIT,
       paramLabel = "NAME",
       description = "The node to use, if the port serves several. Default: the first.")
   private @Nullable String node;
 
   @Option(
-      names = "--timeout",
+      names = "--timeout", scope = ScopeType.INHERIT,
       paramLabel = "TIME",
       defaultValue = "30s",
       description = "The request timeout. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ZERO;
 
-  @Option(names = "--json", description = "Print the admin port's JSON response.")
+  @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the admin port's JSON response.")
   private boolean json;
 
   /** The environment gives the address and the token file, unless options do. */
@@ -86,7 +87,7 @@ final class AdminPortMixin {
 
   /** Prints a response as JSON or as text. */
   void print(JsonObject answer, Function<JsonObject, String> forPeople) {
-    line().getOut().println(json ? answer.encodePrettily() : forPeople.apply(answer));
+    line().getOut().println(json ? TerminalFormat.json(answer.encodePrettily()) : forPeople.apply(answer));
   }
 
   /** Whether {@code --json} was given. */

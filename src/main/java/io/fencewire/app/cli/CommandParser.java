@@ -63,6 +63,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       PublishCommand.class,
       SubscribeCommand.class,
       RequestCommand.class,
+      TopicsCommand.class,
+      ReadersCommand.class,
+      TablesCommand.class,
       PeersCommand.class,
       ConnectCommand.class,
       DisconnectCommand.class,
@@ -289,7 +292,7 @@ public final class CommandParser implements Callable<Integer> {
     }
     String why =
         problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;
-    command.getErr().println("fencewire " + command.getCommandName() + " failed: " + why);
+    command.getErr().println(command.getCommandSpec().qualifiedName() + " failed: " + why);
     command.getErr().flush();
     return CommandLine.ExitCode.SOFTWARE;
   }
@@ -298,16 +301,24 @@ public final class CommandParser implements Callable<Integer> {
   private record CommandFactory(Surroundings around, CommandLine.IFactory others)
       implements CommandLine.IFactory {
     /** The commands that talk to a running node. */
-    private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.of(
-        PeersCommand.class, PeersCommand::new,
-        PublishCommand.class, PublishCommand::new,
-        SubscribeCommand.class, SubscribeCommand::new,
-        RequestCommand.class, RequestCommand::new,
-        ConnectCommand.class, ConnectCommand::new,
-        DisconnectCommand.class, DisconnectCommand::new,
-        BanCommand.class, BanCommand::new,
-        LogCommand.class, LogCommand::new,
-        RecordCommand.class, RecordCommand::new);
+    private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.ofEntries(
+ entry(TopicsCommand.class, TopicsCommand::new),
+ entry(ReadersCommand.class, ReadersCommand::new),
+ entry(TablesCommand.class, TablesCommand::new),
+        entry(PeersCommand.class, PeersCommand::new),
+        entry(PublishCommand.class, PublishCommand::new),
+        entry(SubscribeCommand.class, SubscribeCommand::new),
+        entry(RequestCommand.class, RequestCommand::new),
+        entry(ConnectCommand.class, ConnectCommand::new),
+        entry(DisconnectCommand.class, DisconnectCommand::new),
+        entry(BanCommand.class, BanCommand::new),
+        entry(LogCommand.class, LogCommand::new),
+        entry(RecordCommand.class, RecordCommand::new));
+
+    private static Map.Entry<Class<?>, Function<AdminPortMixin, ?>> entry(
+        Class<?> type, Function<AdminPortMixin, ?> constructor) {
+      return Map.entry(type, constructor);
+    }
 
     @Override
     public <K> K create(Class<K> type) throws Exception {

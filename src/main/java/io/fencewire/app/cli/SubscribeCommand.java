@@ -63,7 +63,7 @@ public final class SubscribeCommand implements Callable<Integer> {
         .events(
             path(), (kind, event) -> {
               if (kind.equals("message")) {
-                out.println(admin.json() ? event.encode() : line(event));
+                out.println(admin.json() ? TerminalFormat.json(event.encode()) : line(event));
               } else if (kind.equals("gap")) {
                 gap(event, out);
               }
@@ -88,7 +88,7 @@ public final class SubscribeCommand implements Callable<Integer> {
 
   private void gap(JsonObject gap, PrintWriter out) {
     if (admin.json()) {
-      out.println(gap.encode());
+      out.println(TerminalFormat.json(gap.encode()));
     } else {
       admin
           .line()

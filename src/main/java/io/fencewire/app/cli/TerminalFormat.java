@@ -1,5 +1,8 @@
 package io.fencewire.app.cli;
 
+import java.util.Arrays;
+import io.fencewire.common.InvisibleCharacters;
+import java.util.regex.Matcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +14,15 @@ import java.util.stream.Collectors;
 final class TerminalFormat {
   /** Control and format characters, which could forge a line or reverse the text direction. */
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+");
+
+  /** Those that a JSON encoder leaves as they are. */
+  private static final Pattern UNPRINTABLE_IN_JSON = Pattern.compile("[\\x7f-\\x9f\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+  /** The first and last code points of the main blocks that take two columns: CJK and emoji. */
+  private static final int[] WIDE = {
+    0x1100, 0x115f, 0x2e80, 0xa4cf, 0xac00, 0xd7a3, 0xf900, 0xfaff, 0xfe30, 0xfe6f, 0xff00, 0xff60,
+    0xffe0, 0xffe6, 0x1f300, 0x1faff, 0x20000, 0x3fffd
+  };
 
   private static final String GAP = "  ";
 
@@ -28,18 +40,31 @@ final class TerminalFormat {
         .collect(Collectors.joining(System.lineSeparator()));
   }
 
+  /** A name or a value. It is quoted and escaped if it has invisible characters, or is empty. */
+  static String escaped(String text) {
+    return text.isEmpty() ? "''" : InvisibleCharacters.shown(text);
+  }
+
+  /** The same JSON value, with control and format characters escaped. */
+  static String json(String encoded) {
+    return UNPRINTABLE_IN_JSON.matcher(encoded).replaceAll(found -> Matcher.quoteReplacement(
+        found.group().chars().mapToObj(unit -> String.format(Locale.ROOT, "\\u%04x", unit)).collect(Collectors.joining())));
+  }
+
   /** Aligns rows of equal length in columns. The first row is the header. */
   static String table(List<List<String>> rows) {
     List<List<String>> clean = rows.stream()
         .map(row -> row.stream().map(TerminalFormat::line).toList())
         .toList();
+    int[] widths = new int[clean.get(0).size()];
+    Arrays.setAll(widths, column -> clean.stream().mapToInt(row -> width(row.get(column))).max().orElse(0));
     List<String> lines = new ArrayList<>();
     for (List<String> row : clean) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < row.size(); column++) {
         String cell = row.get(column);
         line.append(cell)
-            .append(" ".repeat(width(clean, column) - cell.length()))
+            .append(" ".repeat(widths[column] - width(cell)))
             .append(GAP);
       }
       lines.add(line.toString().stripTrailing());
@@ -73,7 +98,21 @@ final class TerminalFormat {
         : String.format(Locale.ROOT, "%.1fGiB", count / (double) (1 << 30));
   }
 
-  private static int width(List<List<String>> rows, int column) {
-    return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
+  /** The number of terminal columns. */
+  private static int width(String text) {
+    return text.codePoints().map(TerminalFormat::width).sum();
+  }
+
+  private static int width(int codePoint) {
+    int type = Character.getType(codePoint);
+    if (type == Character.NON_SPACING_MARK || type == Character.ENCLOSING_MARK) {
+      return 0;
+    }
+    for (int i = 0; i < WIDE.length; i += 2) {
+      if (codePoint >= WIDE[i] && codePoint <= WIDE[i + 1]) {
+        return 2;
+      }
+    }
+    return 1;
   }
 }

@@ -1,0 +1,42 @@
+package io.fencewire.app.cli;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Formats a list of the admin port as a table. Every cell is escaped. */
+final class ListFormatter {
+  /** The cell of a value that is unknown or not set. */
+  static final String NONE = "-";
+
+  private ListFormatter() {}
+
+  /** One row for each entry, or the sentence for an empty list. */
+  static String table(
+      JsonArray entries, String ifEmpty, List<String> head, Function<JsonObject, List<String>> row) {
+    if (entries.isEmpty()) {
+      return ifEmpty;
+    }
+    List<List<String>> rows = new ArrayList<>(List.of(head));
+    entries.forEach(entry ->
+        rows.add(row.apply((JsonObject) entry).stream().map(TerminalFormat::escaped).toList()));
+    return TerminalFormat.table(rows);
+  }
+
+  /** The cell of a field. A flag is yes or no. */
+  static String cell(JsonObject entry, String field) {
+    Object value = entry.getValue(field);
+    if (value instanceof Boolean flag) {
+      return flag ? "yes" : "no";
+    }
+    return value == null ? NONE : value.toString();
+  }
+
+  /** The cell of a size. */
+  static String bytes(@Nullable Long count) {
+    return count == null ? NONE : TerminalFormat.bytes(count);
+  }
+}
