@@ -3,6 +3,8 @@
 #   mvn -q -DskipTests package && docker build -t fencewire:0.1.0 -f deploy/Dockerfile .
 #   docker run --rm -p 4130:4130 -e FENCEWIRE_LISTEN_HOST=0.0.0.0 -v alpha:/var/lib/fencewire fencewire:0.1.0
 #
+# The admin port is closed. deploy/README.md says how to open it with a token.
+#
 # deploy/compose/compose.yaml starts three of them as one node, deploy/kubernetes as many as wanted.
 #
 # ContainersTest reads the instructions, and checks that Maven makes the copied file and that the

@@ -61,7 +61,8 @@ for i in {1..8}; do
   ((i > 1)) || bootstrap=
   cat >"n$i.json" <<END
 {"node": "n$i", "key": "n$i.key", "listen": {"host": "${any:-$net$i}"},
- "peers": {"bootstrap": [$bootstrap], "book": "n$i-peers.json"}, "admin": {"enabled": true, "port": 418$i}}
+ "peers": {"bootstrap": [$bootstrap], "book": "n$i-peers.json"},
+ "admin": {"enabled": true, "port": 418$i, "tokenFile": "n$i.token"}}
 END
   ip netns exec "${machine[i]}" java "${small[@]}" -jar "$jar" -conf "n$i.json" >"n$i.log" 2>&1 &
   pids[i]=$!
@@ -72,7 +73,7 @@ count() {
   local i peers enough=0
   for i in "$@"; do
     peers=$(ip netns exec "${machine[i]}" java "${small[@]}" -jar "$jar" peers \
-      --admin "127.0.0.1:418$i" | grep -ci live || true)
+      --admin "127.0.0.1:418$i" --token-file "n$i.token" | grep -ci live || true)
     printf ' %s' "$peers"
     ((peers >= 3)) || enough=1
   done

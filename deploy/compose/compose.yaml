@@ -14,6 +14,8 @@ x-environment: &environment
   FENCEWIRE_NODE: alpha
   FENCEWIRE_KEY: /etc/fencewire/node.key
   FENCEWIRE_LISTEN_HOST: 0.0.0.0
+  # Protects the admin port, if you open it: see deploy/README.md.
+  FENCEWIRE_ADMIN_TOKEN_FILE: /var/lib/fencewire/admin.token
 
 # The address book and the start number are in /var/lib/fencewire, a volume that the image declares.
 x-files: &files

@@ -1,8 +1,9 @@
 # A hub in one container. Edit hub.json first; docs/PERSISTENCE.md explains it.
 #
 #   mvn -q -DskipTests package && docker compose -f deploy/hub/compose.yaml up --build -d
+#   docker compose -f deploy/hub/compose.yaml exec hub java -jar /opt/fencewire/fencewire.jar topics --token-file admin.token
 #
-# The volume holds the key, the address book and the messages. It needs 12 GiB.
+# The volume holds the key, the admin token, the address book and the messages. It needs 12 GiB.
 name: fencewire-hub
 
 services:

@@ -2,6 +2,7 @@
 #
 #   kubectl create configmap fencewire-hub --from-file=deploy/hub/hub.json
 #   kubectl apply -f deploy/hub/kubernetes.yaml
+#   kubectl exec fencewire-hub-0 -- java -jar /opt/fencewire/fencewire.jar topics --token-file admin.token
 #
 # Needs the image of deploy/Dockerfile as fencewire:0.1.0, and a default storage class.
 apiVersion: v1

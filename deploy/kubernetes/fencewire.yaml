@@ -25,6 +25,7 @@ data:
       "key": "/run/fencewire/node.key",
       "network": { "name": "fencewire" },
       "listen": { "host": "0.0.0.0", "port": 4130 },
+      "admin": { "enabled": false, "tokenFile": "/var/lib/fencewire/admin.token" },
       "peers": { "bootstrap": [], "book": "/var/lib/fencewire/book.json" }
     }
   # The same as deploy/bus.json.

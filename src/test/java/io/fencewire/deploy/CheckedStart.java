@@ -55,6 +55,11 @@ record CheckedStart(Launch launch) {
     return new VertxOptions(launch.options()).getEventBusOptions();
   }
 
+  /** Fails if its admin port would open without a token, or could not create the file. */
+  void assertAdminToken() {
+    assertThat(launch.admin().tokenFile()).matches("(/var/lib/fencewire/)?[\\w-]+\\.token");
+  }
+
   /** Fails if it could not leave loopback without being asked for by name. */
   void assertSecureElsewhere() {
     assertThat(launch.guard()).isNotNull();

@@ -134,6 +134,7 @@ class ContainersTest {
       CheckedStart start = CheckedStart.of(texts(service, "entrypoint"), environment, name, folder);
 
       start.assertSecureElsewhere();
+ start.assertAdminToken();
       assertThat(start.launch().node().node()).isEqualTo("alpha");
     }
   }

@@ -82,8 +82,11 @@ class HubFilesTest {
 
   private NodeOptions hub(List<String> command) throws IOException {
     Files.copy(HUB.resolve("hub.json"), folder.resolve("hub.json"));
-    NodeOptions hub =
-        CheckedStart.of(command, Map.of(), "(nothing)", folder).launch().node();
+    CheckedStart start = CheckedStart.of(command, Map.of(), "(nothing)", folder);
+    start.assertAdminToken();
+    assertThat(start.launch().admin().enabled()).isTrue();
+    assertThat(start.launch().admin().exposed()).isFalse();
+    NodeOptions hub = start.launch().node();
     assertThat(hub.server().listen().ip()).isEqualTo("0.0.0.0");
     assertThat(hub.server().inboundMax()).isGreaterThanOrEqualTo(1_000);
     assertThat(hub.key()).isRelative();
