@@ -699,6 +699,18 @@ public final class Latest<T> {
     }
 
     @Override
+    public int keys() {
+      return Latest.this.size();
+    }
+
+    @Override
+    public long bytes() {
+      synchronized (Latest.this) {
+        return replica.table().bytes();
+      }
+    }
+
+    @Override
     public boolean takeChanged() {
       synchronized (Latest.this) {
         boolean wasChanged = isChanged;

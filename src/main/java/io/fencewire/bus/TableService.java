@@ -27,6 +27,12 @@ public interface TableService extends Shareable {
     /** Whether it has loaded its file. Saving it before that would lose the file's values. */
     boolean isLoaded();
 
+    /** How many keys have a value. */
+    int keys();
+
+    /** The size of the batches that it holds. */
+    long bytes();
+
     /** Whether it has changed since the last call. */
     boolean takeChanged();
 

@@ -19,6 +19,7 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerCommand.Write;
+import io.fencewire.bus.message.StoreMessage.ListTopics;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AskStatus;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -424,6 +425,14 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     if (record instanceof RoleQuestion.AskTopics) {
       return new RoleAnswer.TopicsAnswer(
           gossip.topics().delivered(), gossip.topics().others());
+    }
+    if (record instanceof ListTopics query) {
+      JournalOptions disk = journal == null ? null : journal.options();
+      adapter
+          .addDiskSizes(new TopicLister(gossip, options.journalBytes(), disk).list(query))
+          .onSuccess(page -> NodeBus.answer(message, page))
+          .onFailure(problem -> message.fail(0, "can't read the index: " + problem));
+      return null;
     }
     if (record instanceof RoleQuestion.AskHeard) {
       linger.awaitBriefly().onSuccess(isOver -> {

@@ -2,6 +2,8 @@ package io.fencewire.gossip;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.StoreMessage.TopicPage;
+import io.fencewire.bus.message.StoreMessage.TopicSummary;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -24,6 +26,7 @@ import io.fencewire.storage.replica.ReplicationPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -51,6 +54,7 @@ final class ReplicationAdapter implements ReplicationPort {
   private final LongSupplier wallMillis;
   private final Consumer<Runnable> turns;
   private Future<?> saved = Future.succeededFuture();
+  private Future<?> measured = Future.succeededFuture();
 
   /** Each callback is handed to {@code turns}, which runs it in a later turn of gossip. */
   ReplicationAdapter(
@@ -116,6 +120,25 @@ final class ReplicationAdapter implements ReplicationPort {
             failures.report("list the topics of stored readers and tables", done.cause());
           }
         }));
+  }
+
+  /** Adds what is on disk to each topic. One page at a time, so that queries use one worker. */
+  Future<TopicPage> addDiskSizes(TopicPage page) {
+    DiskJournal disk = journal;
+    if (disk == null) {
+      return Future.succeededFuture(page);
+    }
+    Future<TopicPage> result = measured.transform(earlier -> vertx.executeBlocking(
+        () -> {
+          List<TopicSummary> topics = new ArrayList<>();
+          for (TopicSummary topic : page.topics()) {
+            topics.add(topic.plus(disk.size(topic.topic())));
+          }
+          return new TopicPage(topics, page.others(), page.sync(), page.isAll());
+        },
+        false));
+    measured = result.mapEmpty();
+    return result;
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.fencewire.app.admin;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -11,11 +13,14 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +37,15 @@ final class RestRoutes {
   private static final String ROOT = "/api/v1";
   private static final String NODE = "node";
   private static final String LINES = "application/x-ndjson";
+  private static final String TOPIC = "topic";
+  private static final String MOST = "most";
+  private static final int TOPICS_PAGE = 1_000;
+  private static final int TOPICS_MAX = 10_000;
+  private static final int DEAD_LETTERS_PAGE = 100;
+  private static final int DEAD_LETTERS_MAX = 1_000;
+  private static final Pattern DOT_TOPIC = Pattern.compile(ROOT + "/topics/((?:\\.|%2[eE]){1,2})");
 
+  private final Map<String, StoreClient> stores = new HashMap<>();
   private final Map<String, NodeClient> nodes;
   private final ConnectionHistoryReport report;
   private final JsonObject configuration;
@@ -65,11 +78,7 @@ final class RestRoutes {
     ofNode(
         router.get(ROOT + "/peers/:peer/explain"),
         (node, routing) -> report.explain(node, routing.pathParam("peer")));
-    ofNode(router.get(ROOT + "/topics"), (node, routing) -> node.topics());
-    ofNode(
-        router.delete(ROOT + "/topics/:topic"),
-        (node, routing) ->
-            node.command("forget", new JsonObject().put("topic", routing.pathParam("topic"))));
+    routeData(router);
     ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);
     ofNode(router.post(ROOT + "/publish"), (node, routing) -> publish(node, body(routing)));
@@ -78,6 +87,77 @@ final class RestRoutes {
     command(router, "/peers/connect", "connect");
     command(router, "/peers/disconnect", "disconnect");
     command(router, "/peers/ban", "ban");
+  }
+
+  private void routeData(Router router) {
+    router.route().order(-2).handler(RestRoutes::rerouteDots); // the guards see the new path
+    ofNode(router.get(ROOT + "/topics"), this::topics);
+    ofNode(
+        router.delete(ROOT + "/topics/:topic"),
+        (node, routing) -> node.command("forget", JsonObject.of(TOPIC, routing.pathParam(TOPIC))));
+    ofNode(
+        router.delete(ROOT + "/topics"),
+        (node, routing) -> node.command("forget", parameters(routing, TOPIC)));
+    ofNode(
+        router.get(ROOT + "/readers"),
+        (node, routing) -> node.command("readers", new JsonObject()));
+    ofNode(router.get(ROOT + "/readers/dead-letters"), RestRoutes::deadLetters);
+    command(router, "/readers/seek", "seek");
+    command(router, "/readers/retry", "retry");
+    command(router, "/readers/discard", "discard");
+    ofNode(router.get(ROOT + "/tables"), (node, routing) -> store(node, routing).tables());
+  }
+
+  /** The router removes the segments "." and "..", so such a topic moves to the query. */
+  private static void rerouteDots(RoutingContext routing) {
+    HttpServerRequest request = routing.request();
+    Matcher dots = DOT_TOPIC.matcher(String.valueOf(request.path()));
+    if (request.method().equals(HttpMethod.DELETE) && dots.matches()) {
+      String query = request.query();
+      routing.reroute(ROOT + "/topics?topic=" + dots.group(1) + (query == null ? "" : "&" + query));
+    } else {
+      routing.next();
+    }
+  }
+
+  private Future<JsonObject> topics(NodeClient node, RoutingContext routing) {
+    return store(node, routing)
+        .topics(routing.request().getParam("after", ""), most(routing, TOPICS_PAGE, TOPICS_MAX));
+  }
+
+  private StoreClient store(NodeClient node, RoutingContext routing) {
+    return stores.computeIfAbsent(node.name(), name -> new StoreClient(routing.vertx(), name));
+  }
+
+  private static Future<JsonObject> deadLetters(NodeClient node, RoutingContext routing) {
+    return node.command(
+        "deadLetters",
+        parameters(routing, TOPIC, "as", "after")
+            .put(MOST, most(routing, DEAD_LETTERS_PAGE, DEAD_LETTERS_MAX)));
+  }
+
+  /** Those of these query parameters that are given. */
+  private static JsonObject parameters(RoutingContext routing, String... names) {
+    JsonObject given = new JsonObject();
+    for (String name : names) {
+      String value = routing.request().getParam(name);
+      if (value != null) {
+        given.put(name, value);
+      }
+    }
+    return given;
+  }
+
+  /** The size of a page. */
+  private static int most(RoutingContext routing, int usual, int max) {
+    String text = routing.request().getParam(MOST, String.valueOf(usual));
+    int most = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (most < 1 || most > max) {
+      throw HttpProblem.of(
+              400, "most must be a whole number from 1 to " + max + ", not '" + text + "'")
+          .with("key", MOST);
+    }
+    return most;
   }
 
   /** Adds the route for the metrics of the nodes and the admin port. */

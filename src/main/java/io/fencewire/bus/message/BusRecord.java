@@ -17,4 +17,5 @@ public sealed interface BusRecord
         DirectMessage,
         HistoryMessage,
         SyncMessage,
+        StoreMessage,
         Undecodable {}

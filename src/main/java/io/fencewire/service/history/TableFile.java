@@ -34,10 +34,11 @@ final class TableFile {
 
   private TableFile() {}
 
-  /** A table, and the network that its file names, if any. */
-  record Content(Saved table, @Nullable Bytes network) {}
+  /** A table, and the network and the table name that its file has, if any. */
+  record Content(Saved table, @Nullable Bytes network, @Nullable String name) {}
 
-  static byte[] encode(Saved table, Bytes network) {
+  /** An empty name is not written. */
+  static byte[] encode(Saved table, Bytes network, String name) {
     ByteWriter out = StateFileCodec.begin(HEAD);
     StateFileCodec.writeOffsets(out, List.of()); // so a released node replays the topic
     out.u32(table.batches().size());
@@ -69,6 +70,9 @@ final class TableFile {
         .u64(coverage.coveredAt())
         .u32(coverage.staleKeys().size());
     coverage.staleKeys().forEach(key -> writeKey(out, key));
+    if (!name.isEmpty()) {
+      writeKey(out, name);
+    }
     return StateFileCodec.finish(out);
   }
 
@@ -86,7 +90,8 @@ final class TableFile {
       if (in.remaining() <= NETWORK_SIZE) {
         return new Content(
             new Saved(batches, null),
-            in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"));
+            in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"),
+            null);
       }
       Bytes network = in.bytes(in.u8("length"), "network");
       Coverage coverage = new Coverage(
@@ -99,7 +104,7 @@ final class TableFile {
           in.u64("horizon"),
           in.u64("time"),
           readKeys(in));
-      return new Content(new Saved(batches, coverage), network.size() == 0 ? null : network);
+      return new Content(new Saved(batches, coverage), network.size() == 0 ? null : network, in.remaining() == 0 ? null : readKey(in));
     } catch (WireException | IllegalArgumentException damaged) {
       return null;
     }

@@ -2,17 +2,22 @@ package io.fencewire.service.history;
 
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
+import io.fencewire.bus.message.StoreMessage.TableList;
+import io.fencewire.bus.message.StoreMessage.TableSummary;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TableName;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.service.history.TableStore.StoredTable;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionClass;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -141,6 +146,40 @@ final class TableRegistry implements TableService {
   /** The topics of the table files. Blocks. */
   Set<String> storedTopics() throws IOException {
     return store == null ? Set.of() : store.topics();
+  }
+
+  /** The open, configured and stored tables. Blocks. */
+  TableList list() throws IOException {
+    List<StoredTable> files = new ArrayList<>(store == null ? List.of() : store.list());
+    Map<Key, Holder> open;
+    synchronized (this) {
+      open = new LinkedHashMap<>(holders);
+    }
+    Set<Key> configured = new LinkedHashSet<>();
+    options.rules().tables().forEach(spec -> configured.add(new Key(spec.topic(), spec.name())));
+    Set<Key> known = new LinkedHashSet<>(open.keySet());
+    known.addAll(configured);
+    List<TableSummary> tables = new ArrayList<>();
+    for (Key key : known) {
+      List<StoredTable> own =
+          files.stream().filter(file -> file.isOf(key.topic, key.name)).toList();
+      files.removeAll(own);
+      Holder holder = open.get(key);
+      Holder loaded = holder != null && holder.isLoaded() ? holder : null;
+      tables.add(new TableSummary(
+          key.topic,
+          key.name,
+          loaded == null ? null : (long) loaded.keys(),
+          loaded == null ? own.stream().mapToLong(StoredTable::bytes).sum() : loaded.bytes(),
+          holder != null,
+          loaded != null && loaded.isComplete(),
+          configured.contains(key)));
+    }
+    files.forEach(file -> tables.add(
+        new TableSummary(file.topic(), file.name(), null, file.bytes(), false, false, false)));
+    tables.sort(Comparator.comparing(TableSummary::topic)
+        .thenComparing(table -> Objects.requireNonNullElse(table.name(), "")));
+    return new TableList(tables);
   }
 
   private boolean isOpen(String topic) {

@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +31,21 @@ final class TableStore {
   // Files with another network's messages. A mistyped network.name must not overwrite them.
   private final Set<String> foreign = new HashSet<>();
 
-  // The topics of the files; null until they are first asked for.
-  private @Nullable Set<String> topics;
+  // The files with batches, by file name; null until they are first asked for.
+  private @Nullable Map<String, StoredTable> stored;
+
+  /**
+   * A table file that is not empty.
+   *
+   * @param name null if the file does not have it
+   * @param bytes of its batches
+   */
+  record StoredTable(String file, String topic, @Nullable String name, long bytes) {
+    /** Whether it is a file of the table with this topic and name. */
+    boolean isOf(String otherTopic, String otherName) {
+      return topic.equals(otherTopic) && file.startsWith(stem(otherTopic, otherName));
+    }
+  }
 
   TableStore(StorageDirectory disk, NetworkBatchFilter network) {
     this.disk = disk;
@@ -37,10 +53,14 @@ final class TableStore {
   }
 
   private String fileName(String topic, String name) {
-    String stem = hash((topic + "\0" + name).getBytes(StandardCharsets.UTF_8));
+    String stem = stem(topic, name);
     String usual = stem + TableFile.ENDING;
     String own = stem + "-" + hash(network.id().toArray()) + TableFile.ENDING;
     return foreign.contains(usual) || disk.has(own) ? own : usual;
+  }
+
+  private static String stem(String topic, String name) {
+    return hash((topic + "\0" + name).getBytes(StandardCharsets.UTF_8));
   }
 
   private static String hash(byte[] bytes) {
@@ -77,28 +97,48 @@ final class TableStore {
    * size.
    */
   synchronized int save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
-    byte[] content = TableFile.encode(snapshot.get(), network.id());
-    disk.replace(fileName(topic, name), content);
-    if (topics != null) {
-      topics.add(topic);
+    Saved table = snapshot.get();
+    byte[] content = TableFile.encode(table, network.id(), name);
+    String file = fileName(topic, name);
+    disk.replace(file, content);
+    if (stored != null) {
+      stored.compute(file, (same, old) -> summary(file, table, name));
     }
     return content.length;
   }
 
   /** The topics of the saved tables. The file of an empty table names none. */
-  synchronized Set<String> topics() throws IOException {
-    if (topics == null) {
-      Set<String> found = new HashSet<>();
+  Set<String> topics() throws IOException {
+    return list().stream().map(StoredTable::topic).collect(Collectors.toSet());
+  }
+
+  /** The saved tables that are not empty. Only the first call reads the files. */
+  synchronized List<StoredTable> list() throws IOException {
+    if (stored == null) {
+      Map<String, StoredTable> found = new TreeMap<>();
       for (String file : disk.names()) {
-        TableFile.Content content =
-            NAME.matcher(file).matches() ? TableFile.decode(disk.readAll(file)) : null;
-        if (content != null && !content.table().batches().isEmpty()) {
-          found.add(content.table().batches().get(0).batch().topic());
+        TableFile.Content content = NAME.matcher(file).matches() && file.endsWith(TableFile.ENDING)
+            ? TableFile.decode(disk.readAll(file))
+            : null;
+        if (content != null) {
+          found.compute(file, (same, none) -> summary(file, content.table(), content.name()));
         }
       }
-      topics = found;
+      stored = found;
     }
-    return Set.copyOf(topics);
+    return List.copyOf(stored.values());
+  }
+
+  private static @Nullable StoredTable summary(String file, Saved table, @Nullable String name) {
+    if (table.batches().isEmpty()) {
+      return null;
+    }
+    String topic = table.batches().get(0).batch().topic();
+    return new StoredTable(
+        file,
+        topic,
+        file.startsWith(stem(topic, "")) ? "" : name,
+        table.batches().stream().mapToLong(kept -> kept.batch().size()).sum());
   }
 
   /** Deletes the tables of a topic, and damaged files, which may hold its messages. */
@@ -114,8 +154,8 @@ final class TableStore {
       }
     }
     disk.fsyncDirectory();
-    if (topics != null) {
-      topics.remove(topic);
+    if (stored != null) {
+      stored.values().removeIf(table -> table.topic.equals(topic));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -319,6 +320,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   @Override
   public RangeSet storedMessages(LogId log) {
     return index.messages(log, true);
+  }
+
+  /** What is stored of a topic, or waits for the disk. Blocks. */
+  public TopicSize size(String topic) throws IOException {
+    return new TopicSizeReader(store).read(topic);
   }
 
   @Override

@@ -22,6 +22,8 @@ final class LogLocations {
       @Nullable SegmentBatchRange extent,
       @Nullable QueuedRecord queued) {}
 
+  private static final long[] NO_SUMS = {};
+
   final LogId id;
   final String topic;
 
@@ -35,6 +37,10 @@ final class LogLocations {
 
   @Nullable
   RangeSet replicated;
+
+  /** The cache of {@link TopicSizeReader}. The array is replaced, never changed. */
+  @SuppressWarnings("VolatileArray")
+  volatile long[] byteSums = NO_SUMS;
 
   // Sorted by first batch. They may overlap, so a search starts earlier by the longest one.
   private final ExtentList extents = new ExtentList();

@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -131,6 +132,33 @@ public final class LocalStore {
     return topics.values().stream()
         .flatMap(topic -> topic.logs.values().stream())
         .toList();
+  }
+
+  /** The topics of which a batch is in memory or on disk. */
+  public List<String> storedTopics() {
+    return topics.values().stream()
+        .filter(topic -> topic.logs.values().stream().anyMatch(log -> !log.stored.isEmpty()))
+        .map(topic -> topic.name)
+        .toList();
+  }
+
+  /** The size of a topic's batches that are only in memory. */
+  public TopicSize sizeInMemory(String name) {
+    long now = port.wallMillis();
+    TopicSize size = TopicSize.EMPTY;
+    for (LogIndex log : logs(name)) {
+      RangeSet numbers = log.stored.minus(log.onDisk);
+      for (long number = numbers.next(0);
+          number != RangeSet.NONE;
+          number = numbers.next(number + 1)) {
+        StoredBatch held = inMemory(log.id, number);
+        if (held != null) {
+          long time = now - held.age();
+          size = size.plus(new TopicSize(held.batch().count(), held.batch().size(), time, time));
+        }
+      }
+    }
+    return size;
   }
 
   /** Finds or creates a log. */

@@ -112,6 +112,13 @@ final class PullScheduler {
     return incomplete.stream().mapToLong(log -> log.missingFrom(store.floor(log) + 1));
   }
 
+  /** The same for the logs of one topic. */
+  LongStream missing(TopicIndex topic) {
+    return topic.logs.values().stream()
+        .filter(incomplete::contains)
+        .mapToLong(log -> log.missingFrom(store.floor(log) + 1));
+  }
+
   private SourceQueue queue(LogIndex.Listing listing) {
     return sources.computeIfAbsent(listing.replica(), none -> new SourceQueue());
   }

@@ -414,4 +414,15 @@ public final class ReplicationEngine {
   public SyncStatus status() {
     return status.ofNode();
   }
+
+  /** The status of each of these topics. */
+  public Map<String, SyncStatus> status(List<String> names) {
+    SyncStatus known = status.ofReplicas();
+    Map<String, SyncStatus> all = new LinkedHashMap<>();
+    for (String name : names) {
+      TopicIndex topic = store.findTopic(name);
+      all.put(name, topic == null ? known : status.ofTopic(topic, known));
+    }
+    return all;
+  }
 }

@@ -46,6 +46,20 @@ final class StatusMonitor {
     return new SyncStatus(state(known), known.replicas(), (long) Math.max(background, demanded));
   }
 
+  /** The status of one topic, given that {@link #ofReplicas of the replicas}. */
+  SyncStatus ofTopic(TopicIndex topic, SyncStatus known) {
+    double background = node.pulls().missing(topic).asDoubleStream().sum();
+    double demanded =
+        topic.cursors.stream().mapToLong(StoreCursor::missingBatches).asDoubleStream().sum();
+    boolean isFetching = background > 0 || topic.cursors.stream().anyMatch(StoreCursor::isFetching);
+    return new SyncStatus(
+        known.state() == SyncStatus.State.IN_SYNC && isFetching
+            ? SyncStatus.State.SYNCING
+            : known.state(),
+        known.replicas(),
+        (long) Math.max(background, demanded));
+  }
+
   private SyncStatus.State state(SyncStatus known) {
     return known.state() == SyncStatus.State.IN_SYNC
             && (cursors.stream().anyMatch(StoreCursor::isFetching)
