@@ -16,6 +16,7 @@ import io.fencewire.bus.message.HistoryMessage.Forget;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.bus.message.StoreMessage.ListTables;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -226,6 +227,11 @@ public final class HistoryVerticle extends VerticleBase {
           .executeBlocking(this::storedTopics, false)
           .onSuccess(topics -> NodeBus.answer(message, topics))
           .onFailure(problem -> message.fail(0, problem.toString()));
+    } else if (record instanceof ListTables) {
+      vertx
+          .executeBlocking(tables::list, false)
+          .onSuccess(list -> NodeBus.answer(message, list))
+          .onFailure(problem -> message.fail(0, "can't read the tables: " + problem));
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
     } else if (record instanceof Provides offer
