@@ -1,0 +1,110 @@
+package io.fencewire.app.cli;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
+import io.fencewire.api.Reading;
+import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.options.AdminOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code readers} and the other lists, at a node with a folder. */
+class ReadersCommandTest {
+  private static final String TOPIC = "a b/c+d%";
+  private static final String READER = "billing";
+
+  private final Vertx vertx = Vertx.vertx();
+  private final AdminVerticle admin =
+      new AdminVerticle(AdminOptions.at(0), List.of("shop"), new JsonObject());
+
+  @TempDir
+  private Path folder;
+
+  @AfterEach
+  void close() {
+    await(vertx.close());
+  }
+
+  @Test
+  void anOperatorFindsDeadLettersHandlesThemAndMovesTheReader() {
+    Node node = start();
+    String one = done("publish", TOPIC, "one");
+    String two = done("publish", TOPIC, "two");
+    AtomicBoolean isFixed = new AtomicBoolean();
+    node.network()
+        .read(
+            TOPIC,
+            READER,
+            new Reading().setMaxAttempts(1),
+            order -> isFixed.get() ? Future.succeededFuture() : Future.failedFuture("no paper"));
+    awaitDeadLetters(2);
+
+    assertThat(done("topics")).containsPattern("\\Q" + TOPIC + "\\E +2 +\\d+B ");
+    assertThat(done("tables")).containsPattern("stock +- +0 ");
+    assertThat(done("readers", "dead-letters", TOPIC, READER))
+        .hasLineCount(3)
+        .containsSubsequence(one, "failed", "no paper", "one", two);
+    assertThat(run("readers", "dead-letters", TOPIC, "biling").code()).isNotZero();
+    assertThat(run("readers", "seek", TOPIC, "biling", "end").code()).isNotZero();
+    assertThat(run("readers", "seek", TOPIC, READER, "soon").err()).contains("start, end");
+
+    isFixed.set(true);
+    assertThat(done("readers", "discard", TOPIC, READER, one)).isEqualTo("1 dead letter discarded");
+    assertThat(done("readers", "retry", TOPIC, READER, "--all"))
+        .isEqualTo("1 dead letter will be retried");
+    awaitDeadLetters(0);
+
+    isFixed.set(false);
+    assertThat(done("readers", "seek", TOPIC, READER, "start")).startsWith("moved reader billing");
+    awaitDeadLetters(2);
+  }
+
+  private Node start() {
+    await(vertx.deployVerticle(admin));
+    return await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .setName("shop")
+            .setListen("127.0.0.1", 0)
+            .setKeyFile(folder.resolve("key").toString())
+            .set("gossip.folder", folder.resolve("messages").toString())
+            .set("gossip.latest", JsonArray.of(JsonObject.of("topic", "stock", "key", "sku")))));
+  }
+
+  private void awaitDeadLetters(int count) {
+    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    String readers = done("readers");
+    while (!readers.matches("(?s).*" + READER + " +0 +" + count + " +yes")) {
+      assertThat(end - System.nanoTime()).as(readers).isPositive();
+      readers = done("readers");
+    }
+  }
+
+  private String done(String... args) {
+    CommandRun run = run(args);
+    assertThat(run.code()).as(run.err()).isZero();
+    return run.out().strip();
+  }
+
+  private CommandRun run(String... args) {
+    return CommandRun.of(
+        Map.of(),
+        Stream.concat(Stream.of(args), Stream.of("--admin=127.0.0.1:" + admin.port()))
+            .toArray(String[]::new));
+  }
+}
