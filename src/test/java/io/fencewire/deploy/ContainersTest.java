@@ -134,7 +134,7 @@ class ContainersTest {
       CheckedStart start = CheckedStart.of(texts(service, "entrypoint"), environment, name, folder);
 
       start.assertSecureElsewhere();
- start.assertAdminToken();
+      start.assertAdminToken();
       assertThat(start.launch().node().node()).isEqualTo("alpha");
     }
   }

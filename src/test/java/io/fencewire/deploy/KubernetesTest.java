@@ -172,7 +172,7 @@ class KubernetesTest {
     command.addAll(texts(node, "args"));
     CheckedStart start = CheckedStart.of(command, Map.of(), "$(POD_IP)", folder);
     start.assertSecureElsewhere();
- start.assertAdminToken();
+    start.assertAdminToken();
     assertThat(command).contains("-cluster-port=5800");
     int peers = start.launch().node().server().listen().port();
     assertThat(list(node, "ports"))

@@ -50,7 +50,7 @@ class SystemdTest {
     CheckedStart start = CheckedStart.of(command, environment, "(nothing)", folder);
 
     start.assertSecureElsewhere();
- start.assertAdminToken();
+    start.assertAdminToken();
     assertThat(start.launch().node().key()).isEqualTo(Path.of("/etc/fencewire/node.key"));
     assertThat(command).contains("-cluster-host=127.0.0.1", "-cluster-port=5800");
   }

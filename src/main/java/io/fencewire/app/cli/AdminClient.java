@@ -2,14 +2,13 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.vertx.core.json.JsonArray;
-import java.util.HashSet;
 import io.fencewire.options.QuantityFormatter;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -30,6 +29,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -65,7 +65,8 @@ final class AdminClient {
   private final HttpClient http;
 
   /** A null {@code node} means the first node at this address. */
-  AdminClient(DialTarget target, @Nullable String node, @Nullable AdminToken token, Duration timeout) {
+  AdminClient(
+      DialTarget target, @Nullable String node, @Nullable AdminToken token, Duration timeout) {
     this.token = token;
     this.target = target;
     this.node = node;
@@ -101,13 +102,15 @@ final class AdminClient {
     while (true) {
       JsonArray entries = page.getJsonArray(list);
       if (entries == null || !(page.getValue("isAll") instanceof Boolean isAll)) {
-        throw new IOException(target + " runs an older version, which has no such list; upgrade the node");
+        throw new IOException(
+            target + " runs an older version, which has no such list; upgrade the node");
       }
       all.addAll(entries);
       if (isAll) {
         return page.put(list, all);
       }
-      String after = entries.isEmpty() ? null : entries.getJsonObject(entries.size() - 1).getString(key);
+      String after =
+          entries.isEmpty() ? null : entries.getJsonObject(entries.size() - 1).getString(key);
       if (after == null || !cursors.add(after)) {
         throw new IOException(target + " sent an incomplete list, and no next page");
       }
@@ -163,7 +166,8 @@ final class AdminClient {
   private JsonObject event(String kind, String data) throws IOException {
     JsonObject event = new JsonObject(data);
     if (kind.equals("failed")) {
-      throw new IOException(target + ": " + TerminalFormat.line(event.getString("error", "failed")));
+      throw new IOException(
+          target + ": " + TerminalFormat.line(event.getString("error", "failed")));
     }
     return event;
   }
@@ -187,10 +191,9 @@ final class AdminClient {
   }
 
   private HttpRequest.Builder request(String path) throws IOException {
-    String which = node == null
-        ? ""
-        : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
+    String which = node == null ? "" : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
     return token == null ? request : request.header("Authorization", token.header());
   }
 
@@ -267,8 +270,10 @@ final class AdminClient {
     if (answer.status == UNAUTHORIZED) {
       throw new IOException(
           token == null
-              ? target + " needs a token; name the node's admin.tokenFile with " + AdminToken.OPTION + " or " + AdminToken.VARIABLE
-              : target + " refused the token in " + token.origin() + "; use the node's admin.tokenFile, and restart the node if that has changed");
+              ? target + " needs a token; name the node's admin.tokenFile with " + AdminToken.OPTION
+                  + " or " + AdminToken.VARIABLE
+              : target + " refused the token in " + token.origin()
+                  + "; use the node's admin.tokenFile, and restart the node if that has changed");
     }
     if (json == null || !(json.getValue("detail") instanceof String detail)) {
       throw new IOException("the server at " + target + " is not a node's admin port: HTTP status "

@@ -1,11 +1,10 @@
 package io.fencewire.app.cli;
 
-import picocli.CommandLine.ScopeType;
-import java.nio.file.Path;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** Options shared by the commands that use a running node: its address and the output format. */
@@ -30,32 +30,40 @@ final class AdminPortMixin {
   private @Nullable CommandSpec spec;
 
   @Option(
-      names = "--admin", scope = ScopeType.INHERIT,
+      names = "--admin",
+      scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT",
       description = "The node's admin port. Default: FENCEWIRE_ADMIN_HOST and "
           + "FENCEWIRE_ADMIN_PORT, else 127.0.0.1:4180.")
   private @Nullable DialTarget target;
 
   @Option(
-      names = AdminToken.OPTION, scope = ScopeType.INHERIT,
+      names = AdminToken.OPTION,
+      scope = ScopeType.INHERIT,
       paramLabel = "FILE",
-      description = "The node's admin.tokenFile, if it has one. Default: " + AdminToken.VARIABLE + ".")
+      description =
+          "The node's admin.tokenFile, if it has one. Default: " + AdminToken.VARIABLE + ".")
   private @Nullable Path tokenFile;
 
   @Option(
-      names = "--node", scope = ScopeType.INHERIT,
+      names = "--node",
+      scope = ScopeType.INHERIT,
       paramLabel = "NAME",
       description = "The node to use, if the port serves several. Default: the first.")
   private @Nullable String node;
 
   @Option(
-      names = "--timeout", scope = ScopeType.INHERIT,
+      names = "--timeout",
+      scope = ScopeType.INHERIT,
       paramLabel = "TIME",
       defaultValue = "30s",
       description = "The request timeout. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ZERO;
 
-  @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the admin port's JSON response.")
+  @Option(
+      names = "--json",
+      scope = ScopeType.INHERIT,
+      description = "Print the admin port's JSON response.")
   private boolean json;
 
   /** The environment gives the address and the token file, unless options do. */
@@ -77,7 +85,8 @@ final class AdminPortMixin {
     if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException("--timeout must be 100ms to 1h");
     }
-    return new AdminClient(target(), node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
+    return new AdminClient(
+        target(), node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
   }
 
   /** The request timeout. */
@@ -87,7 +96,9 @@ final class AdminPortMixin {
 
   /** Prints a response as JSON or as text. */
   void print(JsonObject answer, Function<JsonObject, String> forPeople) {
-    line().getOut().println(json ? TerminalFormat.json(answer.encodePrettily()) : forPeople.apply(answer));
+    line()
+        .getOut()
+        .println(json ? TerminalFormat.json(answer.encodePrettily()) : forPeople.apply(answer));
   }
 
   /** Whether {@code --json} was given. */

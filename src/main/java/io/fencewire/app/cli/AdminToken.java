@@ -48,13 +48,15 @@ final class AdminToken {
       return new AdminToken(AdminTokenFile.read(file), origin);
     } catch (AccessDeniedException denied) {
       throw new IllegalArgumentException(
-          "can't read " + origin + ": permission denied; run the command as the node's user", denied);
+          "can't read " + origin + ": permission denied; run the command as the node's user",
+          denied);
     } catch (IOException problem) {
       // A name that is no file is not printed: it may be the token itself.
       throw new IllegalArgumentException(
           Files.exists(file)
               ? "can't use " + origin + ": " + problem.getMessage()
-              : source + " names no file" + (file.isAbsolute() ? "" : " in " + Path.of("").toAbsolutePath())
+              : source + " names no file"
+                  + (file.isAbsolute() ? "" : " in " + Path.of("").toAbsolutePath())
                   + "; it takes the path of the node's admin.tokenFile, which the node creates when it opens the port",
           problem);
     }

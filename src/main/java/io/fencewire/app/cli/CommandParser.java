@@ -1,11 +1,6 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.app.launcher.CommandSuggester;
-import java.util.ArrayList;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.UsageMessageSpec;
-import java.util.LinkedHashMap;
-import java.util.function.Consumer;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
@@ -15,11 +10,14 @@ import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
 import io.vertx.launcher.application.impl.VertxApplicationCommand;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
@@ -27,9 +25,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -119,7 +119,10 @@ public final class CommandParser implements Callable<Integer> {
 
   /** The same, and tells the listener which command is about to run. */
   static int run(
-      String[] args, Surroundings around, ToIntFunction<Launch> launcher, Consumer<Object> listener) {
+      String[] args,
+      Surroundings around,
+      ToIntFunction<Launch> launcher,
+      Consumer<Object> listener) {
     return commandLine(around, launcher)
         .setExecutionStrategy(parsed -> execute(parsed, around, listener))
         .setOut(TerminalInfo.writer(System.out, around.properties()))
@@ -156,7 +159,8 @@ public final class CommandParser implements Callable<Integer> {
 
   private static void listCommandsFirst(UsageMessageSpec usage) {
     List<String> commands = List.of(
-        UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+        UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
+        UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
     List<String> sections = new ArrayList<>(usage.sectionKeys());
     sections.removeAll(commands);
     sections.addAll(sections.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1, commands);
@@ -229,9 +233,13 @@ public final class CommandParser implements Callable<Integer> {
   }
 
   private static int usageError(ParameterException problem, String[] args) {
-    if (Arrays.stream(args).takeWhile(arg -> !arg.equals("--")).anyMatch(arg -> arg.matches("(?is)--token(=.*)?"))) {
+    if (Arrays.stream(args)
+        .takeWhile(arg -> !arg.equals("--"))
+        .anyMatch(arg -> arg.matches("(?is)--token(=.*)?"))) {
       // The parser's own message would print the token.
-      return usageError(problem.getCommandLine(), "there is no option --token; use " + AdminToken.OPTION + " FILE");
+      return usageError(
+          problem.getCommandLine(),
+          "there is no option --token; use " + AdminToken.OPTION + " FILE");
     }
     String message = Arrays.stream(args)
         .filter(InvisibleCharacters::areLost)
@@ -302,9 +310,9 @@ public final class CommandParser implements Callable<Integer> {
       implements CommandLine.IFactory {
     /** The commands that talk to a running node. */
     private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.ofEntries(
- entry(TopicsCommand.class, TopicsCommand::new),
- entry(ReadersCommand.class, ReadersCommand::new),
- entry(TablesCommand.class, TablesCommand::new),
+        entry(TopicsCommand.class, TopicsCommand::new),
+        entry(ReadersCommand.class, ReadersCommand::new),
+        entry(TablesCommand.class, TablesCommand::new),
         entry(PeersCommand.class, PeersCommand::new),
         entry(PublishCommand.class, PublishCommand::new),
         entry(SubscribeCommand.class, SubscribeCommand::new),

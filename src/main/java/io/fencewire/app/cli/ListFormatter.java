@@ -16,13 +16,16 @@ final class ListFormatter {
 
   /** One row for each entry, or the sentence for an empty list. */
   static String table(
-      JsonArray entries, String ifEmpty, List<String> head, Function<JsonObject, List<String>> row) {
+      JsonArray entries,
+      String ifEmpty,
+      List<String> head,
+      Function<JsonObject, List<String>> row) {
     if (entries.isEmpty()) {
       return ifEmpty;
     }
     List<List<String>> rows = new ArrayList<>(List.of(head));
-    entries.forEach(entry ->
-        rows.add(row.apply((JsonObject) entry).stream().map(TerminalFormat::escaped).toList()));
+    entries.forEach(entry -> rows.add(
+        row.apply((JsonObject) entry).stream().map(TerminalFormat::escaped).toList()));
     return TerminalFormat.table(rows);
   }
 

@@ -6,19 +6,21 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code fencewire readers}: lists and moves durable readers, and handles their dead letters. */
 @Command(
     name = "readers",
-    description = "Lists and moves durable readers, and handles their dead letters. Without a COMMAND it lists the readers of a running node, with their lag.",
+    description =
+        "Lists and moves durable readers, and handles their dead letters. Without a COMMAND it lists the readers of a running node, with their lag.",
     mixinStandardHelpOptions = true)
 public final class ReadersCommand implements Callable<Integer> {
-  private static final List<String> HEAD = List.of("TOPIC", "READER", "LAG", "DEAD-LETTERS", "READING");
+  private static final List<String> HEAD =
+      List.of("TOPIC", "READER", "LAG", "DEAD-LETTERS", "READING");
   private static final List<String> LETTER_HEAD =
       List.of("ID", "TIME", "REASON", "ATTEMPTS", "RETRYING", "CAUSE", "BODY");
   private static final int PAGE = 1_000;
@@ -35,10 +37,18 @@ public final class ReadersCommand implements Callable<Integer> {
 
   /** The arguments that name a reader. */
   static class ReaderArguments {
-    @Parameters(index = "0", paramLabel = "TOPIC", parameterConsumer = RawArgumentConsumer.class, description = "The reader's topic.")
+    @Parameters(
+        index = "0",
+        paramLabel = "TOPIC",
+        parameterConsumer = RawArgumentConsumer.class,
+        description = "The reader's topic.")
     private String topic = "";
 
-    @Parameters(index = "1", paramLabel = "READER", parameterConsumer = RawArgumentConsumer.class, description = "The reader's name.")
+    @Parameters(
+        index = "1",
+        paramLabel = "READER",
+        parameterConsumer = RawArgumentConsumer.class,
+        description = "The reader's name.")
     private String name = "";
 
     JsonObject json() {
@@ -52,7 +62,11 @@ public final class ReadersCommand implements Callable<Integer> {
 
   /** The arguments that select dead letters. */
   static final class LetterArguments extends ReaderArguments {
-    @Parameters(index = "2", arity = "0..1", paramLabel = "ID", description = "The id of one dead letter.")
+    @Parameters(
+        index = "2",
+        arity = "0..1",
+        paramLabel = "ID",
+        description = "The id of one dead letter.")
     private @Nullable String id;
 
     @Option(names = "--all", description = "All dead letters of the reader.")
@@ -63,26 +77,35 @@ public final class ReadersCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     admin.print(
         admin.client().get("/readers"),
-        list -> ListFormatter.table(list.getJsonArray("readers"), "no readers", HEAD, ReadersCommand::row));
+        list -> ListFormatter.table(
+            list.getJsonArray("readers"), "no readers", HEAD, ReadersCommand::row));
     return 0;
   }
 
   @Command(
       name = "dead-letters",
-      description = "Lists the dead letters of a reader. Long causes and bodies are cut; --json has them whole.",
+      description =
+          "Lists the dead letters of a reader. Long causes and bodies are cut; --json has them whole.",
       mixinStandardHelpOptions = true)
   void deadLetters(@Mixin ReaderArguments reader) throws IOException {
     String path = "/readers/dead-letters?topic=" + AdminClient.encode(reader.topic) + "&as="
         + AdminClient.encode(reader.name) + "&most=" + PAGE;
     admin.print(
         admin.client().getAll(path, "deadLetters", "id"),
-        list -> ListFormatter.table(list.getJsonArray("deadLetters"), "no dead letters", LETTER_HEAD, ReadersCommand::letterRow));
+        list -> ListFormatter.table(
+            list.getJsonArray("deadLetters"),
+            "no dead letters",
+            LETTER_HEAD,
+            ReadersCommand::letterRow));
   }
 
   @Command(name = "seek", description = "Moves a reader.", mixinStandardHelpOptions = true)
   void seek(
       @Mixin ReaderArguments reader,
-      @Parameters(index = "2", paramLabel = "TO", description = "start, end, a message id, or a time such as 2027-01-15T08:00:00Z.")
+      @Parameters(
+              index = "2",
+              paramLabel = "TO",
+              description = "start, end, a message id, or a time such as 2027-01-15T08:00:00Z.")
           String to)
       throws IOException {
     admin.print(
@@ -90,7 +113,10 @@ public final class ReadersCommand implements Callable<Integer> {
         done -> "moved " + reader.label() + " to " + TerminalFormat.escaped(to.strip()));
   }
 
-  @Command(name = "retry", description = "Delivers dead letters to their reader again.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "retry",
+      description = "Delivers dead letters to their reader again.",
+      mixinStandardHelpOptions = true)
   void retry(@Mixin LetterArguments letters) throws IOException {
     change("/readers/retry", letters, "will be retried");
   }
@@ -100,13 +126,13 @@ public final class ReadersCommand implements Callable<Integer> {
     change("/readers/discard", letters, "discarded");
   }
 
-  private void change(String path, LetterArguments letters, String outcome)
-      throws IOException {
+  private void change(String path, LetterArguments letters, String outcome) throws IOException {
     String id = letters.id;
     if (letters.all == (id != null)) {
       throw new IllegalArgumentException("give either the ID of a dead letter or --all");
     }
-    JsonObject body = id == null ? letters.json().put("all", true) : letters.json().put("id", id.strip());
+    JsonObject body =
+        id == null ? letters.json().put("all", true) : letters.json().put("id", id.strip());
     JsonObject reply = admin.client().post(path, body);
     long count = reply.getLong("count");
     if (id != null && count == 0) {

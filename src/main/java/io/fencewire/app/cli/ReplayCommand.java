@@ -1,6 +1,5 @@
 package io.fencewire.app.cli;
 
-import java.nio.file.Files;
 import io.fencewire.server.flight.ConnectionTimeline;
 import io.fencewire.server.flight.EntryFormatter;
 import io.fencewire.server.flight.FlightEntry;
@@ -11,6 +10,7 @@ import io.fencewire.server.flight.InvariantViolation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -58,18 +58,15 @@ public final class SubscribeCommand implements Callable<Integer> {
           "--once needs --from-start or --last: otherwise there is nothing to replay");
     }
     PrintWriter out = admin.line().getOut();
-    admin
-        .client()
-        .events(
-            path(), (kind, event) -> {
-              if (kind.equals("message")) {
-                out.println(admin.json() ? TerminalFormat.json(event.encode()) : line(event));
-              } else if (kind.equals("gap")) {
-                gap(event, out);
-              }
-              out.flush();
-              return !out.checkError() && !(once && kind.equals("complete"));
-            });
+    admin.client().events(path(), (kind, event) -> {
+      if (kind.equals("message")) {
+        out.println(admin.json() ? TerminalFormat.json(event.encode()) : line(event));
+      } else if (kind.equals("gap")) {
+        gap(event, out);
+      }
+      out.flush();
+      return !out.checkError() && !(once && kind.equals("complete"));
+    });
     return 0;
   }
 

@@ -29,7 +29,8 @@ public final class TablesCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     admin.print(
         admin.client().get("/tables"),
-        list -> ListFormatter.table(list.getJsonArray("tables"), "no tables", HEAD, TablesCommand::row));
+        list -> ListFormatter.table(
+            list.getJsonArray("tables"), "no tables", HEAD, TablesCommand::row));
     return 0;
   }
 

@@ -1,12 +1,12 @@
 package io.fencewire.app.cli;
 
-import java.util.Arrays;
 import io.fencewire.common.InvisibleCharacters;
-import java.util.regex.Matcher;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -16,7 +16,8 @@ final class TerminalFormat {
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+");
 
   /** Those that a JSON encoder leaves as they are. */
-  private static final Pattern UNPRINTABLE_IN_JSON = Pattern.compile("[\\x7f-\\x9f\\p{Cf}\\p{Zl}\\p{Zp}]");
+  private static final Pattern UNPRINTABLE_IN_JSON =
+      Pattern.compile("[\\x7f-\\x9f\\p{Cf}\\p{Zl}\\p{Zp}]");
 
   /** The first and last code points of the main blocks that take two columns: CJK and emoji. */
   private static final int[] WIDE = {
@@ -47,8 +48,13 @@ final class TerminalFormat {
 
   /** The same JSON value, with control and format characters escaped. */
   static String json(String encoded) {
-    return UNPRINTABLE_IN_JSON.matcher(encoded).replaceAll(found -> Matcher.quoteReplacement(
-        found.group().chars().mapToObj(unit -> String.format(Locale.ROOT, "\\u%04x", unit)).collect(Collectors.joining())));
+    return UNPRINTABLE_IN_JSON
+        .matcher(encoded)
+        .replaceAll(found -> Matcher.quoteReplacement(found
+            .group()
+            .chars()
+            .mapToObj(unit -> String.format(Locale.ROOT, "\\u%04x", unit))
+            .collect(Collectors.joining())));
   }
 
   /** Aligns rows of equal length in columns. The first row is the header. */
@@ -57,15 +63,15 @@ final class TerminalFormat {
         .map(row -> row.stream().map(TerminalFormat::line).toList())
         .toList();
     int[] widths = new int[clean.get(0).size()];
-    Arrays.setAll(widths, column -> clean.stream().mapToInt(row -> width(row.get(column))).max().orElse(0));
+    Arrays.setAll(
+        widths,
+        column -> clean.stream().mapToInt(row -> width(row.get(column))).max().orElse(0));
     List<String> lines = new ArrayList<>();
     for (List<String> row : clean) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < row.size(); column++) {
         String cell = row.get(column);
-        line.append(cell)
-            .append(" ".repeat(widths[column] - width(cell)))
-            .append(GAP);
+        line.append(cell).append(" ".repeat(widths[column] - width(cell))).append(GAP);
       }
       lines.add(line.toString().stripTrailing());
     }

@@ -4,22 +4,32 @@ import static io.fencewire.app.cli.ListFormatter.cell;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code fencewire topics}: lists the topics of a running node. */
 @Command(
     name = "topics",
-    description = "Lists the topics of a running node. Shows the stored messages, their size and age, the retention, and the sync status.",
+    description =
+        "Lists the topics of a running node. Shows the stored messages, their size and age, the retention, and the sync status.",
     mixinStandardHelpOptions = true)
 public final class TopicsCommand implements Callable<Integer> {
-  private static final List<String> HEAD =
-      List.of("TOPIC", "MESSAGES", "SIZE", "OLDEST", "NEWEST", "KEEP", "KEEP-FOR", "RULE", "SYNC", "REPLICAS");
+  private static final List<String> HEAD = List.of(
+      "TOPIC",
+      "MESSAGES",
+      "SIZE",
+      "OLDEST",
+      "NEWEST",
+      "KEEP",
+      "KEEP-FOR",
+      "RULE",
+      "SYNC",
+      "REPLICAS");
   private static final int PAGE = 1_000;
 
   @Mixin
@@ -34,7 +44,9 @@ public final class TopicsCommand implements Callable<Integer> {
     JsonObject all = admin.client().getAll("/topics?most=" + PAGE, "topics", "topic");
     Instant now = Instant.now();
     admin.print(
-        all, list -> ListFormatter.table(list.getJsonArray("topics"), "no topics", HEAD, topic -> row(topic, now)));
+        all,
+        list -> ListFormatter.table(
+            list.getJsonArray("topics"), "no topics", HEAD, topic -> row(topic, now)));
     return 0;
   }
 
@@ -52,7 +64,8 @@ public final class TopicsCommand implements Callable<Integer> {
         ListFormatter.bytes(retention.getLong("keepBytes")),
         seconds == null ? ListFormatter.NONE : TerminalFormat.duration(Duration.ofSeconds(seconds)),
         cell(retention, "rule"),
-        cell(sync, "state") + (missing == null || missing <= 0 ? "" : " (batches missing: " + missing + ")"),
+        cell(sync, "state")
+            + (missing == null || missing <= 0 ? "" : " (batches missing: " + missing + ")"),
         cell(sync, "replicas"));
   }
 

@@ -183,8 +183,9 @@ public final class LaunchCheck {
       throw new LaunchException(
           "the main verticle",
           verticle,
-          "there is no such class, and no such command" + CommandSuggester.hint(verticle, line.commandSpec()) + InvisibleCharacters.hint(verticle)
-              + "; see 'fencewire --help'");
+          "there is no such class, and no such command"
+              + CommandSuggester.hint(verticle, line.commandSpec())
+              + InvisibleCharacters.hint(verticle) + "; see 'fencewire --help'");
     }
   }
 

@@ -1,6 +1,5 @@
 package io.fencewire.app.launcher;
 
-import java.util.concurrent.CompletableFuture;
 import io.vertx.core.Context;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -10,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

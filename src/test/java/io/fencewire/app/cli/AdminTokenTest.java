@@ -36,15 +36,16 @@ class AdminTokenTest {
   @BeforeEach
   void open() {
     file = folder.resolve("admin.token").toString();
-    AdminVerticle port =
-        new AdminVerticle(AdminOptions.at(0).withTokenFile(file), List.of("alpha"), new JsonObject());
+    AdminVerticle port = new AdminVerticle(
+        AdminOptions.at(0).withTokenFile(file), List.of("alpha"), new JsonObject());
     await(nodes.vertx.deployVerticle(port));
     admin = "--admin=127.0.0.1:" + port.port();
   }
 
   @Test
   void everyKindOfRequestCarriesTheToken() {
-    for (String line : List.of("peers", "publish a b", "log io.fencewire inherit", "subscribe a --last 1 --once")) {
+    for (String line : List.of(
+        "peers", "publish a b", "log io.fencewire inherit", "subscribe a --last 1 --once")) {
       String[] args = (line + " " + admin).split(" ");
       CommandRun refused = CommandRun.of(Map.of(VARIABLE, ""), args);
 
@@ -59,7 +60,8 @@ class AdminTokenTest {
     Path wrong = Files.writeString(folder.resolve("other"), WRONG + "\r\n");
     Map<String, String> environment = Map.of(VARIABLE, wrong.toString());
 
-    assertThat(CommandRun.of(environment, "peers", admin, "--token-file", file).code()).isZero();
+    assertThat(CommandRun.of(environment, "peers", admin, "--token-file", file).code())
+        .isZero();
     assertThat(CommandRun.of(environment, "peers", admin).err())
         .contains("refused the token in " + wrong + " (" + VARIABLE + ")")
         .doesNotContain(WRONG);

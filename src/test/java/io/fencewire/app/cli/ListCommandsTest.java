@@ -31,7 +31,8 @@ class ListCommandsTest {
             request
                 .response()
                 .setStatusCode(response == null ? 503 : 200)
-                .end(Objects.requireNonNullElse(response, JsonObject.of("detail", "busy")).encode());
+                .end(Objects.requireNonNullElse(response, JsonObject.of("detail", "busy"))
+                    .encode());
           }))
           .listen(0, "127.0.0.1"))
       .actualPort();
@@ -70,7 +71,8 @@ class ListCommandsTest {
   @Test
   void anIncompleteListIsAnErrorAndIsNotPrinted() {
     respond("topics", false, topic("a"));
-    assertThat(run("topics")).matches(run -> run.code() == 1 && run.out().isEmpty() && run.err().contains("busy"));
+    assertThat(run("topics"))
+        .matches(run -> run.code() == 1 && run.out().isEmpty() && run.err().contains("busy"));
 
     respond("topics", false, topic("a"));
     respond("topics", false, topic("a"));
@@ -78,7 +80,12 @@ class ListCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"topics, topics", "readers, readers", "tables, tables", "readers dead-letters a b, deadLetters"})
+  @CsvSource({
+    "topics, topics",
+    "readers, readers",
+    "tables, tables",
+    "readers dead-letters a b, deadLetters"
+  })
   void noControlCharacterIsPrinted(String line, String field) {
     JsonObject entry = topic(HOSTILE);
     List.of("as", "table", "id", "cause", "text").forEach(name -> entry.put(name, HOSTILE));
@@ -90,7 +97,8 @@ class ListCommandsTest {
 
     assertThat(table).hasLineCount(2).contains("'a\\u001b[2J").matches("[ -~\\r\\n]+");
     assertThat(json).matches("[ -~\\r\\n]+");
-    assertThat(new JsonObject(json).getJsonArray(field).getJsonObject(0).getString("topic")).isEqualTo(HOSTILE);
+    assertThat(new JsonObject(json).getJsonArray(field).getJsonObject(0).getString("topic"))
+        .isEqualTo(HOSTILE);
   }
 
   @Test
@@ -100,7 +108,9 @@ class ListCommandsTest {
     CommandRun run = run("readers --node beta --json retry a b --all");
 
     assertThat(new JsonObject(run.out()).getInteger("count")).isEqualTo(2);
-    assertThat(requests).containsExactly("/api/v1/readers/retry?node=beta {\"topic\":\"a\",\"as\":\"b\",\"all\":true}");
+    assertThat(requests)
+        .containsExactly(
+            "/api/v1/readers/retry?node=beta {\"topic\":\"a\",\"as\":\"b\",\"all\":true}");
     assertThat(run("readers --timeout 1ms seek a b end").err()).contains("--timeout must be");
   }
 
@@ -126,11 +136,13 @@ class ListCommandsTest {
     CommandRun run = run("readers discard a b 7");
 
     assertThat(run.code()).isEqualTo(1);
-    assertThat(run.err()).contains("fencewire readers discard failed: reader b of a has no dead letter 7");
+    assertThat(run.err())
+        .contains("fencewire readers discard failed: reader b of a has no dead letter 7");
   }
 
   private static JsonObject topic(String name) {
-    return JsonObject.of("topic", name, "messages", 2, "bytes", 2048, "newest", "2999-01-01T00:00:00Z")
+    return JsonObject.of(
+            "topic", name, "messages", 2, "bytes", 2048, "newest", "2999-01-01T00:00:00Z")
         .put("retention", JsonObject.of("keepBytes", 1 << 20, "keepForSeconds", 86_400))
         .put("sync", JsonObject.of("state", "x", "replicas", 1, "missingBatches", 0));
   }

@@ -31,8 +31,10 @@ class OutputFailureHandlerTest {
   /** Sends one message, and leaves the stream open. */
   private final int port = await(vertx
           .createHttpServer()
-          .requestHandler(request ->
-              request.response().setChunked(true).write("event: message\ndata: {\"text\":\"a\"}\n\n"))
+          .requestHandler(request -> request
+              .response()
+              .setChunked(true)
+              .write("event: message\ndata: {\"text\":\"a\"}\n\n"))
           .listen(0, "127.0.0.1"))
       .actualPort();
 
@@ -43,7 +45,11 @@ class OutputFailureHandlerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"subscribe a --admin {admin}, 0", "config, 0", "devnet --nodes 2 --for 1h --admin off, 141"})
+  @CsvSource({
+    "subscribe a --admin {admin}, 0",
+    "config, 0",
+    "devnet --nodes 2 --for 1h --admin off, 141"
+  })
   void aClosedPipeEndsACommandQuietly(String line, int code) throws Exception {
     Process command = start(line, Redirect.PIPE);
     command.getInputStream().close();
@@ -52,7 +58,8 @@ class OutputFailureHandlerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"subscribe a --admin {admin}", "--version", "receive --listen 127.0.0.1:0"})
+  @ValueSource(
+      strings = {"subscribe a --admin {admin}", "--version", "receive --listen 127.0.0.1:0"})
   void aFailedWriteIsAnError(String line) throws Exception {
     Process command = start(line, Redirect.to(new File("/dev/full")));
 

@@ -23,11 +23,16 @@ class TopicNamesTest {
   @Test
   void eachTopicGetsItsOwnMessage() {
     Map<String, CompletableFuture<CommandRun>> replays = new LinkedHashMap<>();
-    for (String topic : List.of("a b", "a+b", "a%20b", "/a//b/", "..", "50%?x=1&y;#", "цены 😀", "a.b")) {
-      assertThat(CommandRun.of(Map.of(), "publish", admin, topic, "to " + topic).code()).isZero();
-      replays.put(topic, CompletableFuture.supplyAsync(
-          () -> CommandRun.of(Map.of(), "subscribe", admin, "--node=alpha", topic, "--from-start", "--once"),
-          task -> new Thread(task).start()));
+    for (String topic :
+        List.of("a b", "a+b", "a%20b", "/a//b/", "..", "50%?x=1&y;#", "цены 😀", "a.b")) {
+      assertThat(CommandRun.of(Map.of(), "publish", admin, topic, "to " + topic).code())
+          .isZero();
+      replays.put(
+          topic,
+          CompletableFuture.supplyAsync(
+              () -> CommandRun.of(
+                  Map.of(), "subscribe", admin, "--node=alpha", topic, "--from-start", "--once"),
+              task -> new Thread(task).start()));
     }
 
     replays.forEach((topic, replay) -> assertThat(replay.join())
