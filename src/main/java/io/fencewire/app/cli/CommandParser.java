@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -85,6 +86,9 @@ public final class CommandParser implements Callable<Integer> {
   /** Looks like an option, but is not a known one. */
   private static final Pattern MISTYPED =
       Pattern.compile("--[A-Za-z][A-Za-z-]*(=.*)?", Pattern.DOTALL);
+
+  /** The error of the command {@code help}, which has no exception type of its own. */
+  private static final Pattern UNKNOWN_TO_HELP = Pattern.compile("Unknown subcommand '(.*)'\\.");
 
   @Option(
       names = {"-V", "--version"},
@@ -264,6 +268,11 @@ public final class CommandParser implements Callable<Integer> {
       }
     }
     String message = String.valueOf(problem.getMessage()).replaceFirst("^Error: ", "");
+    Matcher unknown = UNKNOWN_TO_HELP.matcher(message);
+    if (unknown.matches()) {
+      return "there is no command '" + unknown.group(1) + "'"
+          + CommandSuggester.hint(unknown.group(1), problem.getCommandLine().getCommandSpec());
+    }
     if (problem instanceof UnmatchedArgumentException unmatched) {
       String word = mistypedCommand(unmatched);
       if (word != null) {

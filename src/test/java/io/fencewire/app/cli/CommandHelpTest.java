@@ -24,6 +24,7 @@ class CommandHelpTest {
     "subscibe --from-start prices, subscribe",
     "sub prices, subscribe",
     "PEERS, peers",
+    "help pubish, publish",
     "peer --json, peers",
     "sendfile a b, send-file",
   })
