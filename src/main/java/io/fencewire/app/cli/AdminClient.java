@@ -8,6 +8,7 @@ import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,17 +53,21 @@ final class AdminClient {
 
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
   private static final int DONE = 200;
+  private static final int UNAUTHORIZED = 401;
 
   /** Bad request, content too large, misdirected request: the caller's mistakes. */
   private static final Set<Integer> ASKED_WRONGLY = Set.of(400, 413, 421);
 
   private final DialTarget target;
   private final @Nullable String node;
+  private final @Nullable AdminToken token;
   private final Duration timeout;
   private final HttpClient http;
 
   /** A null {@code node} means the first node at this address. */
-  AdminClient(DialTarget target, @Nullable String node, Duration timeout) {
+  AdminClient(
+      DialTarget target, @Nullable String node, @Nullable AdminToken token, Duration timeout) {
+    this.token = token;
     this.target = target;
     this.node = node;
     this.timeout = timeout;
@@ -72,14 +78,49 @@ final class AdminClient {
         .build();
   }
 
+  /** Encodes a path segment or a query value. In a path, a plus sign is not a space. */
+  static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+
   /** Sends a GET request. */
   JsonObject get(String path) throws IOException {
     return result(ask(request(path).GET().build(), ANSWER_MAX, ""));
   }
 
+  /**
+   * Gets all pages of a list, as one response.
+   *
+   * @param path a path with a query
+   * @param list the field that has the entries
+   * @param key the field of an entry after which the next page starts
+   */
+  JsonObject getAll(String path, String list, String key) throws IOException {
+    JsonArray all = new JsonArray();
+    Set<String> cursors = new HashSet<>();
+    JsonObject page = get(path);
+    while (true) {
+      JsonArray entries = page.getJsonArray(list);
+      if (entries == null || !(page.getValue("isAll") instanceof Boolean isAll)) {
+        throw new IOException(
+            target + " runs an older version, which has no such list; upgrade the node");
+      }
+      all.addAll(entries);
+      if (isAll) {
+        return page.put(list, all);
+      }
+      String after =
+          entries.isEmpty() ? null : entries.getJsonObject(entries.size() - 1).getString(key);
+      if (after == null || !cursors.add(after)) {
+        throw new IOException(target + " sent an incomplete list, and no next page");
+      }
+      page = get(path + "&after=" + encode(after));
+    }
+  }
+
   /** Gets the report on a peer or a connection. */
   JsonObject explain(String who) throws IOException {
-    return get("/peers/" + URLEncoder.encode(who, UTF_8) + "/explain");
+    return get("/peers/" + encode(who) + "/explain");
   }
 
   /** Gets a response as unparsed text. */
@@ -125,7 +166,8 @@ final class AdminClient {
   private JsonObject event(String kind, String data) throws IOException {
     JsonObject event = new JsonObject(data);
     if (kind.equals("failed")) {
-      throw new IOException(target + ": " + event.getString("error"));
+      throw new IOException(
+          target + ": " + TerminalFormat.line(event.getString("error", "failed")));
     }
     return event;
   }
@@ -149,10 +191,10 @@ final class AdminClient {
   }
 
   private HttpRequest.Builder request(String path) throws IOException {
-    String which = node == null
-        ? ""
-        : (path.contains("?") ? "&" : "?") + "node=" + URLEncoder.encode(node, UTF_8);
-    return HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
+    String which = node == null ? "" : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
+    return token == null ? request : request.header("Authorization", token.header());
   }
 
   /**
@@ -224,6 +266,14 @@ final class AdminClient {
     JsonObject json = answer.json();
     if (json != null && answer.status == DONE) {
       return json;
+    }
+    if (answer.status == UNAUTHORIZED) {
+      throw new IOException(
+          token == null
+              ? target + " needs a token; name the node's admin.tokenFile with " + AdminToken.OPTION
+                  + " or " + AdminToken.VARIABLE
+              : target + " refused the token in " + token.origin()
+                  + "; use the node's admin.tokenFile, and restart the node if that has changed");
     }
     if (json == null || !(json.getValue("detail") instanceof String detail)) {
       throw new IOException("the server at " + target + " is not a node's admin port: HTTP status "

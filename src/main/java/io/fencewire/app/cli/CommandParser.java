@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.CommandSuggester;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
@@ -9,21 +10,27 @@ import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
 import io.vertx.launcher.application.impl.VertxApplicationCommand;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -49,24 +56,29 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "",
       "Exit codes: 0 success, 1 failure, 2 usage error, 130 or 143 ended by a signal."
     },
-    synopsisSubcommandLabel = "COMMAND",
+    customSynopsis = {"fencewire COMMAND [ARGUMENTS]", "       fencewire [OPTIONS] [VERTICLE]"},
+    commandListHeading = "%nCommands ('fencewire COMMAND --help' describes one):%n",
+    parameterListHeading = "%nTo start a node:%n",
     versionProvider = CommandParser.Version.class,
     subcommands = {
-      DevnetCommand.class,
-      KeygenCommand.class,
-      ConfigCommand.class,
-      PeersCommand.class,
       PublishCommand.class,
       SubscribeCommand.class,
+      RequestCommand.class,
+      TopicsCommand.class,
+      ReadersCommand.class,
+      TablesCommand.class,
+      PeersCommand.class,
       ConnectCommand.class,
       DisconnectCommand.class,
       BanCommand.class,
-      RequestCommand.class,
-      SendFileCommand.class,
-      ReceiveCommand.class,
       LogCommand.class,
       RecordCommand.class,
       ReplayCommand.class,
+      SendFileCommand.class,
+      ReceiveCommand.class,
+      ConfigCommand.class,
+      KeygenCommand.class,
+      DevnetCommand.class,
       AutoComplete.GenerateCompletion.class,
       CommandLine.HelpCommand.class
     })
@@ -74,6 +86,9 @@ public final class CommandParser implements Callable<Integer> {
   /** Looks like an option, but is not a known one. */
   private static final Pattern MISTYPED =
       Pattern.compile("--[A-Za-z][A-Za-z-]*(=.*)?", Pattern.DOTALL);
+
+  /** The error of the command {@code help}, which has no exception type of its own. */
+  private static final Pattern UNKNOWN_TO_HELP = Pattern.compile("Unknown subcommand '(.*)'\\.");
 
   @Option(
       names = {"-V", "--version"},
@@ -103,7 +118,17 @@ public final class CommandParser implements Callable<Integer> {
 
   /** Runs a subcommand, or passes a validated start to the launcher. */
   public static int run(String[] args, Surroundings around, ToIntFunction<Launch> launcher) {
+    return run(args, around, launcher, command -> {});
+  }
+
+  /** The same, and tells the listener which command is about to run. */
+  static int run(
+      String[] args,
+      Surroundings around,
+      ToIntFunction<Launch> launcher,
+      Consumer<Object> listener) {
     return commandLine(around, launcher)
+        .setExecutionStrategy(parsed -> execute(parsed, around, listener))
         .setOut(TerminalInfo.writer(System.out, around.properties()))
         .setErr(TerminalInfo.writer(System.err, around.properties()))
         .execute(args);
@@ -122,6 +147,7 @@ public final class CommandParser implements Callable<Integer> {
         new CommandFactory(around, CommandLine.defaultFactory()));
     ArgumentConverters.register(line);
     launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
+    listCommandsFirst(line.getCommandSpec().usageMessage());
     for (String speaking : List.of("publish", "request")) {
       Objects.requireNonNull(line.getSubcommands().get(speaking))
           .setPosixClusteredShortOptionsAllowed(false)
@@ -130,13 +156,35 @@ public final class CommandParser implements Callable<Integer> {
     return line.setOptionsCaseInsensitive(true)
         .setExpandAtFiles(false) // "@alice" is one, too
         .setAllowSubcommandsAsOptionParameters(true)
-        .setExecutionStrategy(parsed -> execute(parsed, around))
+        .setExecutionStrategy(parsed -> execute(parsed, around, command -> {}))
         .setParameterExceptionHandler(CommandParser::usageError)
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
   }
 
+  private static void listCommandsFirst(UsageMessageSpec usage) {
+    List<String> commands = List.of(
+        UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
+        UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+    List<String> sections = new ArrayList<>(usage.sectionKeys());
+    sections.removeAll(commands);
+    sections.addAll(sections.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1, commands);
+    usage.sectionKeys(sections);
+    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandParser::commandList);
+  }
+
+  /** The first sentence of each command, so that the list fits a screen. */
+  private static String commandList(Help help) {
+    Map<String, String> rows = new LinkedHashMap<>();
+    help.subcommands().forEach((name, command) -> {
+      UsageMessageSpec usage = command.commandSpec().usageMessage();
+      String[] text = usage.header().length > 0 ? usage.header() : usage.description();
+      rows.put(name, text[0].split("(?<=\\.) ", 2)[0]);
+    });
+    return help.createTextTable(rows).toString();
+  }
+
   /** Rejects undecodable arguments and mistyped options, then runs the command. */
-  private static int execute(ParseResult parsed, Surroundings around) {
+  private static int execute(ParseResult parsed, Surroundings around, Consumer<Object> listener) {
     ParseResult last = parsed;
     while (last.hasSubcommand()) {
       last = last.subcommand();
@@ -160,6 +208,7 @@ public final class CommandParser implements Callable<Integer> {
             command, "Unknown option: '" + text + "'; to pass it as text, put it after --");
       }
     }
+    listener.accept(command.getCommand());
     return new CommandLine.RunLast().execute(parsed);
   }
 
@@ -188,6 +237,14 @@ public final class CommandParser implements Callable<Integer> {
   }
 
   private static int usageError(ParameterException problem, String[] args) {
+    if (Arrays.stream(args)
+        .takeWhile(arg -> !arg.equals("--"))
+        .anyMatch(arg -> arg.matches("(?is)--token(=.*)?"))) {
+      // The parser's own message would print the token.
+      return usageError(
+          problem.getCommandLine(),
+          "there is no option --token; use " + AdminToken.OPTION + " FILE");
+    }
     String message = Arrays.stream(args)
         .filter(InvisibleCharacters::areLost)
         .findFirst()
@@ -211,18 +268,38 @@ public final class CommandParser implements Callable<Integer> {
       }
     }
     String message = String.valueOf(problem.getMessage()).replaceFirst("^Error: ", "");
+    Matcher unknown = UNKNOWN_TO_HELP.matcher(message);
+    if (unknown.matches()) {
+      return "there is no command '" + unknown.group(1) + "'"
+          + CommandSuggester.hint(unknown.group(1), problem.getCommandLine().getCommandSpec());
+    }
     if (problem instanceof UnmatchedArgumentException unmatched) {
-      if (!unmatched.isUnknownOption()
-          && problem.getCommandLine().getCommand() instanceof CommandParser start
-          && start.verticle != null
-          && !start.verticle.contains(".")) { // a class would have a package
-        message = "there is no command '" + start.verticle + "'"
-            + InvisibleCharacters.hint(start.verticle);
+      String word = mistypedCommand(unmatched);
+      if (word != null) {
+        message = "there is no command '" + word + "'"
+            + CommandSuggester.hint(word, problem.getCommandLine().getCommandSpec())
+            + InvisibleCharacters.hint(word);
       }
       String command = problem.getCommandLine().getCommandSpec().qualifiedName();
       message += "; see '" + command + " --help'";
     }
     return message;
+  }
+
+  /** The word in the place of a command, unless it may be a verticle's class. */
+  private static @Nullable String mistypedCommand(UnmatchedArgumentException unmatched) {
+    CommandLine line = unmatched.getCommandLine();
+    if (line.getCommand() instanceof CommandParser start) {
+      String word = start.verticle;
+      if (word == null || word.contains(".")) { // a class would have a package
+        return null;
+      }
+      boolean isNear = !CommandSuggester.hint(word, line.getCommandSpec()).isEmpty();
+      return isNear || !unmatched.isUnknownOption() ? word : null;
+    }
+    return line.getSubcommands().isEmpty() || unmatched.isUnknownOption()
+        ? null
+        : unmatched.getUnmatched().get(0);
   }
 
   /** A command that finds an argument wrong throws an {@link IllegalArgumentException}. */
@@ -232,7 +309,7 @@ public final class CommandParser implements Callable<Integer> {
     }
     String why =
         problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;
-    command.getErr().println("fencewire " + command.getCommandName() + " failed: " + why);
+    command.getErr().println(command.getCommandSpec().qualifiedName() + " failed: " + why);
     command.getErr().flush();
     return CommandLine.ExitCode.SOFTWARE;
   }
@@ -241,16 +318,24 @@ public final class CommandParser implements Callable<Integer> {
   private record CommandFactory(Surroundings around, CommandLine.IFactory others)
       implements CommandLine.IFactory {
     /** The commands that talk to a running node. */
-    private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.of(
-        PeersCommand.class, PeersCommand::new,
-        PublishCommand.class, PublishCommand::new,
-        SubscribeCommand.class, SubscribeCommand::new,
-        RequestCommand.class, RequestCommand::new,
-        ConnectCommand.class, ConnectCommand::new,
-        DisconnectCommand.class, DisconnectCommand::new,
-        BanCommand.class, BanCommand::new,
-        LogCommand.class, LogCommand::new,
-        RecordCommand.class, RecordCommand::new);
+    private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.ofEntries(
+        entry(TopicsCommand.class, TopicsCommand::new),
+        entry(ReadersCommand.class, ReadersCommand::new),
+        entry(TablesCommand.class, TablesCommand::new),
+        entry(PeersCommand.class, PeersCommand::new),
+        entry(PublishCommand.class, PublishCommand::new),
+        entry(SubscribeCommand.class, SubscribeCommand::new),
+        entry(RequestCommand.class, RequestCommand::new),
+        entry(ConnectCommand.class, ConnectCommand::new),
+        entry(DisconnectCommand.class, DisconnectCommand::new),
+        entry(BanCommand.class, BanCommand::new),
+        entry(LogCommand.class, LogCommand::new),
+        entry(RecordCommand.class, RecordCommand::new));
+
+    private static Map.Entry<Class<?>, Function<AdminPortMixin, ?>> entry(
+        Class<?> type, Function<AdminPortMixin, ?> constructor) {
+      return Map.entry(type, constructor);
+    }
 
     @Override
     public <K> K create(Class<K> type) throws Exception {
