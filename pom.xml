@@ -32,13 +32,13 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <vertx.version>5.2.3</vertx.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <junit.version>5.13.4</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
-    <bouncycastle.version>1.81</bouncycastle.version>
+    <logback.version>1.6.10</logback.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.3</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>
