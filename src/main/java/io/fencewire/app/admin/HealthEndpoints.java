@@ -1,9 +1,9 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.bus.VertxInternals;
-import io.fencewire.peer.Role;
+import io.fencewire.monitor.HealthProbe;
+import io.fencewire.monitor.PartHealth;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -32,17 +32,22 @@ final class HealthEndpoints {
     ready = HealthChecks.create(vertx);
     if (vertx.isClustered()) {
       ClusterManager manager = VertxInternals.clusterManager(vertx);
-      ready.register("cluster/membership", status -> membership(manager, status));
+      ready.register(
+          "cluster/membership",
+          status -> status.tryComplete(status(HealthProbe.membership(vertx))));
       if (manager.getClass().getName().equals(HazelcastHealth.MANAGER)) {
         ready.register("cluster/hazelcast", TIMEOUT_MILLIS, HazelcastHealth.check(vertx));
       }
     }
     for (NodeClient node : nodes) {
-      ready.register(node.name() + "/server", TIMEOUT_MILLIS, status -> servers(node, status));
-      for (Role role : NodeClient.ROLES) {
-        ready.register(
-            node.name() + "/" + role.word(), TIMEOUT_MILLIS, status -> role(node, role, status));
-      }
+      HealthProbe.checks(vertx, node.name())
+          .forEach((part, check) -> ready.register(
+              node.name() + "/" + part,
+              TIMEOUT_MILLIS,
+              status -> check
+                  .get()
+                  .onSuccess(health -> status.tryComplete(status(health)))
+                  .onFailure(status::tryFail)));
     }
   }
 
@@ -51,51 +56,9 @@ final class HealthEndpoints {
     router.get("/health/ready").handler(routing -> answer(routing, ready.checkStatus()));
   }
 
-  /** Whether this JVM is a cluster member. A single member passes: it may be the first. */
-  private static void membership(ClusterManager manager, Promise<Status> status) {
-    try {
-      List<String> members = manager.getNodes();
-      status.tryComplete(
-          members.contains(manager.getNodeId())
-              ? Status.OK(new JsonObject().put("members", members.size()))
-              : down("this JVM is not a member of the cluster that it sees"));
-    } catch (IllegalStateException left) {
-      status.tryComplete(down("this JVM is not a member of the cluster: " + left.getMessage()));
-    }
-  }
-
-  private static void servers(NodeClient node, Promise<Status> status) {
-    node.servers().onComplete(answer -> {
-      if (answer.succeeded() && !answer.result().isEmpty()) {
-        long held = answer.result().values().stream()
-            .mapToLong(stats -> stats.gauges().getOrDefault("held", 0L))
-            .sum();
-        status.tryComplete(Status.OK(
-            new JsonObject().put("servers", answer.result().size()).put("connections", held)));
-      } else {
-        status.tryComplete(down("no server of node '" + node.name() + "' answers"));
-      }
-    });
-  }
-
-  private static void role(NodeClient node, Role role, Promise<Status> status) {
-    node.role(role)
-        .onComplete(answer -> status.tryComplete(
-            answer.failed()
-                ? down(String.valueOf(answer.cause().getMessage()))
-                : isDiskFailing(answer.result())
-                    ? Status.OK(new JsonObject()
-                        .put("disk", "messages are kept in memory only; see the log for the cause"))
-                    : Status.OK()));
-  }
-
-  /** Whether disk writes fail. The node keeps running, so it is still ready. */
-  private static boolean isDiskFailing(NodeMetrics.Part part) {
-    return part.stats().gauges().getOrDefault("disk_failing", 0L) > 0;
-  }
-
-  private static Status down(String reason) {
-    return Status.KO(new JsonObject().put("reason", reason));
+  private static Status status(PartHealth health) {
+    Status status = new Status().setOk(health.isUp());
+    return health.data().isEmpty() ? status : status.setData(new JsonObject(health.data()).copy());
   }
 
   private static void answer(RoutingContext routing, Future<CheckResult> checked) {

@@ -1,11 +1,7 @@
 package io.fencewire.app.admin;
 
-import io.fencewire.bus.message.RoleAnswer.RoleStats;
-import io.fencewire.bus.message.ServerAnswer.ServerStats;
-import io.fencewire.common.EnumNames;
-import io.fencewire.peer.CloseOrigin;
-import io.fencewire.peer.CloseReason;
-import io.fencewire.peer.ServerId;
+import io.fencewire.monitor.PartStats;
+import io.fencewire.monitor.SampleList;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -17,14 +13,12 @@ import io.micrometer.core.instrument.config.MeterFilterReply;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.micrometer.backends.BackendRegistries;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -35,7 +29,6 @@ import java.util.Map;
  */
 final class MetricsEndpoint {
   private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
-  private static final int SERVER_DIGITS = 8;
 
   /** Fixes two Micrometer names that Prometheus's linter rejects: a count suffix and a unit. */
   private static final MeterFilter NAME_FIXES = new MeterFilter() {
@@ -97,43 +90,13 @@ final class MetricsEndpoint {
         });
   }
 
-  private MetricSnapshots families(List<NodeMetrics> all) {
+  private MetricSnapshots families(List<SampleList> ofNodes) {
+    SampleList ours = new SampleList(Map.of());
+    ours.addPart(new PartStats("admin", "", own.read()));
     MetricFamilies families = new MetricFamilies();
-    for (int i = 0; i < nodes.size(); i++) {
-      Labels node = Labels.of("node", nodes.get(i).name());
-      NodeMetrics figures = all.get(i);
-      figures
-          .servers()
-          .forEach((id, stats) ->
-              families.add("server", server(node, id), stats.gauges(), withZeros(stats)));
-      figures
-          .parts()
-          .forEach(part -> families.add(
-              part.name(),
-              part.instance().isEmpty() ? node : node.add("member", part.instance()),
-              part.stats().gauges(),
-              part.stats().counters()));
-    }
-    RoleStats ours = own.read();
-    families.add("admin", Labels.EMPTY, ours.gauges(), ours.counters());
+    families.add(ours);
+    ofNodes.forEach(families::add);
     return families.snapshots();
-  }
-
-  /** Exports unseen reasons as zero, so that the first occurrence shows as an increase. */
-  private static Map<String, Long> withZeros(ServerStats stats) {
-    Map<String, Long> counters = new HashMap<>();
-    for (CloseReason reason : CloseReason.values()) {
-      counters.put("closes." + EnumNames.of(reason), 0L);
-    }
-    for (CloseOrigin origin : CloseOrigin.values()) {
-      counters.put("origins." + EnumNames.of(origin), 0L);
-    }
-    counters.putAll(stats.counters());
-    return counters;
-  }
-
-  private static Labels server(Labels node, ServerId id) {
-    return node.add("server", id.toString().substring(0, SERVER_DIGITS));
   }
 
   private static String platform() {

@@ -2,11 +2,9 @@ package io.fencewire.app.admin;
 
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.app.admin.NodeMetrics.Part;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer.BookAnswer;
-import io.fencewire.bus.message.RoleAnswer.Here;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
 import io.fencewire.bus.message.RoleAnswer.TopicsAnswer;
@@ -20,6 +18,11 @@ import io.fencewire.bus.message.ServerAnswer.Refusal;
 import io.fencewire.bus.message.ServerAnswer.RefusalsAnswer;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.monitor.CoalescingQuery;
+import io.fencewire.monitor.MetricsCollector;
+import io.fencewire.monitor.PartClient;
+import io.fencewire.monitor.PartStats;
+import io.fencewire.monitor.SampleList;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
@@ -35,33 +38,31 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The admin port's client for one node. It uses only the event bus. */
 final class NodeClient {
   /** The reply timeout for each part of the node. */
-  static final long ANSWER_MILLIS = 2_000;
-
-  /** All roles except the server. */
-  static final List<Role> ROLES = List.of(Role.HEARTBEAT, Role.GOSSIP, Role.REFRESH);
+  static final long ANSWER_MILLIS = PartClient.ANSWER_MILLIS;
 
   private final NodeBus bus;
+  private final PartClient client;
   private final boolean clustered;
   private final PeerNetwork network;
   private final JsonCommands commands;
   private final CoalescingQuery<JsonObject> peers;
   private final CoalescingQuery<NodeMetrics> figures;
-  private final CoalescingQuery<NodeMetrics> localMetrics;
+  private final CoalescingQuery<SampleList> localMetrics;
 
   /** The node with this name. */
   NodeClient(Vertx vertx, String node) {
     this.bus = new NodeBus(vertx, node);
+    this.client = new PartClient(bus);
     this.clustered = vertx.isClustered();
     this.network = PeerNetwork.of(vertx, node);
     this.commands = new JsonCommands(network);
     this.peers = new CoalescingQuery<>(this::askPeers);
     this.figures = new CoalescingQuery<>(this::askAll);
-    this.localMetrics = new CoalescingQuery<>(this::askHere);
+    this.localMetrics = new CoalescingQuery<>(() -> MetricsCollector.collect(bus));
   }
 
   /** Its name. */
@@ -94,7 +95,7 @@ final class NodeClient {
   }
 
   /** The node's metrics from this JVM. Other JVMs are not queried, because one may hang. */
-  Future<NodeMetrics> localMetrics() {
+  Future<SampleList> localMetrics() {
     return localMetrics.ask();
   }
 
@@ -132,7 +133,8 @@ final class NodeClient {
    */
   Future<List<String>> flight() {
     return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
-        .compose(known -> each(known.servers(), new ServerCommand.AskFlight(), FlightAnswer.class)
+        .compose(known -> client
+            .each(known.servers(), new ServerCommand.AskFlight(), FlightAnswer.class)
             .map(answers -> {
               if (answers.isEmpty()) {
                 throw new IllegalStateException("no server of node '" + name() + "' replied");
@@ -146,9 +148,7 @@ final class NodeClient {
   }
 
   private <T extends BusRecord> Future<T> ask(Role role, BusRecord question, Class<T> answer) {
-    return bus.ask(bus.addresses().role(role), question, ANSWER_MILLIS, answer)
-        .recover(problem -> Future.failedFuture(new IllegalStateException(
-            "the " + role.word() + " of node '" + name() + "' did not answer", problem)));
+    return client.ask(role, question, answer);
   }
 
   /** The metrics of its servers. A server that is gone is omitted. */
@@ -198,31 +198,19 @@ final class NodeClient {
   /** Queries each server that gossip knows. The result is empty if gossip does not reply. */
   private <T extends BusRecord> Future<Map<ServerId, T>> servers(
       BusRecord question, Class<T> answer) {
-    return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
-        .compose(known -> each(known.servers(), question, answer))
-        .otherwise(Map.of());
-  }
-
-  /** Queries these servers. One that does not reply is omitted. */
-  private <T extends BusRecord> Future<Map<ServerId, T>> each(
-      List<ServerId> servers, BusRecord question, Class<T> answer) {
-    Map<ServerId, T> answers = new HashMap<>();
-    return Future.join(servers.stream()
-            .map(server -> bus.ask(bus.addresses().server(server), question, ANSWER_MILLIS, answer)
-                .onSuccess(given -> answers.put(server, given)))
-            .toList())
-        .transform(all -> Future.succeededFuture(answers));
+    return client.servers(question, answer);
   }
 
   private Future<NodeMetrics> askAll() {
-    List<Part> parts = new ArrayList<>();
+    List<PartStats> parts = new ArrayList<>();
     Future<?> roles = clustered
         ? instances()
             .compose(known -> Future.join(known.stream()
                 .map(instance -> ask(instance).onSuccess(parts::add))
                 .toList()))
-        : Future.join(
-            ROLES.stream().map(role -> role(role).onSuccess(parts::add)).toList());
+        : Future.join(PartClient.ROLES.stream()
+            .map(role -> role(role).onSuccess(parts::add))
+            .toList());
     Future<?> reach = Future.join(
         bus.members().stream().map(jvm -> serviceMetrics(jvm, parts)).toList());
     Future<Map<ServerId, ServerStats>> servers = servers();
@@ -230,57 +218,28 @@ final class NodeClient {
         .transform(all -> Future.succeededFuture(new NodeMetrics(servers.result(), parts)));
   }
 
-  private Future<NodeMetrics> askHere() {
-    List<Part> parts = new ArrayList<>();
-    Map<ServerId, ServerStats> servers = new HashMap<>();
-    Future<?> roles = Future.join(
-        ROLES.stream().map(role -> roleHere(role).onSuccess(parts::add)).toList());
-    String reach = bus.addresses().reach(bus.jvm());
-    Future<?> counted = Future.join(Stream.of(bus.addresses().role(Role.SERVER), reach)
-        .map(knowing -> bus.askHere(knowing, new AskServers(), ANSWER_MILLIS, ServersAnswer.class)
-            .compose(known -> Future.join(known.servers().stream()
-                .map(server -> bus.askHere(
-                        bus.addresses().server(server),
-                        new ServerCommand.AskStats(),
-                        ANSWER_MILLIS,
-                        ServerStats.class)
-                    .onSuccess(stats -> servers.put(server, stats)))
-                .toList())))
-        .toList());
-    return Future.join(roles, serviceMetrics(bus.jvm(), parts), counted)
-        .transform(all -> Future.succeededFuture(new NodeMetrics(servers, parts)));
-  }
-
   /** Adds the metrics of a JVM's services: reach, work and history. */
-  private Future<?> serviceMetrics(String jvm, List<Part> parts) {
-    return Future.join(
-        counted("reach", jvm, bus.addresses().reach(jvm)).onSuccess(parts::add),
-        counted("work", jvm, bus.addresses().work(jvm)).onSuccess(parts::add),
-        counted("history", jvm, bus.addresses().history(jvm)).onSuccess(parts::add));
+  private Future<?> serviceMetrics(String jvm, List<PartStats> parts) {
+    return Future.join(PartClient.services(bus, jvm).entrySet().stream()
+        .map(service -> counted(service.getKey(), jvm, service.getValue()).onSuccess(parts::add))
+        .toList());
   }
 
-  private Future<Part> counted(String what, String jvm, String address) {
+  private Future<PartStats> counted(String what, String jvm, String address) {
     var there = new NodeBus.RemoteListener(jvm, address);
     return bus.ask(there, new RoleQuestion.AskStats(), ANSWER_MILLIS, RoleStats.class)
-        .map(stats -> new Part(what, jvm, stats));
-  }
-
-  private Future<Part> roleHere(Role role) {
-    return bus.askHere(
-            bus.addresses().role(role), new RoleQuestion.AskInstance(), ANSWER_MILLIS, Here.class)
-        .compose(here -> ask(here.instance()));
+        .map(stats -> new PartStats(what, jvm, stats));
   }
 
   /** Queries a role's metrics. Fails if no JVM runs the role. */
-  Future<Part> role(Role role) {
-    return ask(role, new RoleQuestion.AskStats(), RoleStats.class)
-        .map(stats -> new Part(role.word(), "", stats));
+  Future<PartStats> role(Role role) {
+    return client.role(role);
   }
 
-  private Future<Part> ask(RoleInstance instance) {
+  private Future<PartStats> ask(RoleInstance instance) {
     return bus.ask(instance, new RoleQuestion.AskStats(), ANSWER_MILLIS, RoleStats.class)
-        .map(
-            stats -> new Part(instance.role().word(), clustered ? instance.toString() : "", stats));
+        .map(stats ->
+            new PartStats(instance.role().word(), clustered ? instance.toString() : "", stats));
   }
 
   /** The instances of roles in all JVMs, as its servers know them. */

@@ -2,6 +2,7 @@ package io.fencewire.app.admin;
 
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
+import io.fencewire.monitor.PartStats;
 import io.fencewire.peer.ServerId;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -14,15 +15,7 @@ import java.util.TreeMap;
  * @param servers the metrics by server
  * @param parts those of the other parts; in a cluster, one per instance
  */
-record NodeMetrics(Map<ServerId, ServerStats> servers, List<Part> parts) {
-  /**
-   * The metrics of one instance of a role or service.
-   *
-   * @param name the name of the role or service
-   * @param instance its id; empty for a role outside a cluster
-   */
-  record Part(String name, String instance, RoleStats stats) {}
-
+record NodeMetrics(Map<ServerId, ServerStats> servers, List<PartStats> parts) {
   /** All metrics, sorted by name. */
   JsonObject toJson() {
     Map<String, ServerStats> named = new TreeMap<>();
@@ -31,7 +24,7 @@ record NodeMetrics(Map<ServerId, ServerStats> servers, List<Part> parts) {
     named.forEach((server, stats) -> byServer.put(server, json(stats.gauges(), stats.counters())));
     JsonObject json = new JsonObject().put("servers", byServer);
     Map<String, RoleStats> sums = new TreeMap<>();
-    parts.forEach(part -> sums.merge(part.name, part.stats, RoleStats::plus));
+    parts.forEach(part -> sums.merge(part.name(), part.stats(), RoleStats::plus));
     sums.forEach((name, stats) -> json.put(name, json(stats)));
     return json;
   }

@@ -8,11 +8,13 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
+import io.fencewire.bus.message.ReaderMessage.KnownReaders;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
 import io.fencewire.bus.message.ReaderMessage.Refusal;
+import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
@@ -439,6 +441,10 @@ final class ReaderRegistry implements ReaderOffsets {
           .otherwise(problem -> new Refusal(
               problem instanceof IllegalArgumentException, String.valueOf(problem.getMessage())))
           .onSuccess(reply -> NodeBus.answer(message, reply));
+    } else if (message.body() instanceof AskStats) { // for the metrics: no other JVM is asked
+      list()
+          .onSuccess(known -> NodeBus.answer(message, new KnownReaders(known)))
+          .onFailure(problem -> message.fail(0, problem.toString()));
     }
   }
 

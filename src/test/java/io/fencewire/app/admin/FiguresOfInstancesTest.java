@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.IdleNode;
 import io.fencewire.NodeVerticle;
 import io.fencewire.TestCluster;
-import io.fencewire.app.admin.NodeMetrics.Part;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.heartbeat.HeartbeatOptions;
+import io.fencewire.monitor.PartStats;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Role;
@@ -77,8 +77,8 @@ class FiguresOfInstancesTest {
         .toList();
   }
 
-  private static Part gossip(String instance, long pending, long delivered) {
-    return new Part(
+  private static PartStats gossip(String instance, long pending, long delivered) {
+    return new PartStats(
         Role.GOSSIP.word(),
         instance,
         new RoleStats(Map.of("pending", pending), Map.of("delivered", delivered)));

@@ -1,6 +1,5 @@
 package io.fencewire.app.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,7 +85,8 @@ class MetricsEndpointTest {
   void everyMetricOfOursSaysWhatItMeansAndNothingElseIsExplained() throws IOException {
     String text = scrape();
     Properties help = new Properties();
-    help.load(new StringReader(new String(ClasspathResource.bytes("metrics.properties"), UTF_8)));
+    help.load(new StringReader(
+        Files.readString(Path.of("src/main/resources/io/fencewire/monitor/metrics.properties"))));
 
     assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|_seconds)? \\w+\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());

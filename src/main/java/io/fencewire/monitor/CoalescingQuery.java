@@ -1,4 +1,4 @@
-package io.fencewire.app.admin;
+package io.fencewire.monitor;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -11,17 +11,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result
  */
-final class CoalescingQuery<T> {
+public final class CoalescingQuery<T> {
   private final Supplier<Future<T>> query;
   private @Nullable Future<T> running;
   private @Nullable Promise<T> next;
 
-  CoalescingQuery(Supplier<Future<T>> query) {
+  /** Coalesces the calls of this query. */
+  public CoalescingQuery(Supplier<Future<T>> query) {
     this.query = query;
   }
 
   /** Starts a query, or joins the next one. */
-  Future<T> ask() {
+  public Future<T> ask() {
     if (running == null) {
       return begin();
     }

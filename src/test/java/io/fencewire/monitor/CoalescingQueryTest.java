@@ -1,4 +1,4 @@
-package io.fencewire.app.admin;
+package io.fencewire.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
