@@ -12,6 +12,12 @@ import io.fencewire.protocol.wire.TopicMessage;
  * @param node the logical node's name
  */
 public record BusAddresses(String node) {
+  /** A regular expression for all addresses of all nodes, and those that a cluster adds. */
+  public static final String PATTERN = "(?s)(io\\.)?fencewire\\..*";
+
+  /** What stands for them in Vert.x's metrics, because they contain random ids and topics. */
+  public static final String METRICS_ALIAS = "fencewire";
+
   /** Commands to one server. */
   public String server(ServerId server) {
     return prefix() + "server." + server;

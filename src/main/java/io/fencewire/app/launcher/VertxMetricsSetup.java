@@ -1,8 +1,13 @@
 package io.fencewire.app.launcher;
 
+import io.fencewire.bus.BusAddresses;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.VertxOptions;
+import io.vertx.micrometer.Label;
+import io.vertx.micrometer.Match;
+import io.vertx.micrometer.MatchType;
+import io.vertx.micrometer.MetricsDomain;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import io.vertx.micrometer.VertxPrometheusOptions;
 import io.vertx.micrometer.backends.BackendRegistries;
@@ -11,13 +16,25 @@ import io.vertx.micrometer.backends.BackendRegistries;
 public final class VertxMetricsSetup {
   private VertxMetricsSetup() {}
 
-  /** Enables the metrics, unless the user has configured them. */
+  /** Enables the metrics, unless the user has configured them. Our addresses share one label. */
   public static void in(VertxOptions options) {
     var given = options.getMetricsOptions();
     if (given == null || !given.isEnabled()) {
       options.setMetricsOptions(new MicrometerMetricsOptions()
           .setPrometheusOptions(new VertxPrometheusOptions().setEnabled(true))
           .setEnabled(true));
+    } else {
+      MicrometerMetricsOptions chosen = given instanceof MicrometerMetricsOptions typed
+          ? typed
+          : new MicrometerMetricsOptions(given.toJson());
+      if (chosen.getLabels().contains(Label.EB_ADDRESS)) {
+        options.setMetricsOptions(chosen.addLabelMatch(new Match()
+            .setDomain(MetricsDomain.EVENT_BUS)
+            .setLabel(Label.EB_ADDRESS.toString())
+            .setType(MatchType.REGEX)
+            .setValue(BusAddresses.PATTERN)
+            .setAlias(BusAddresses.METRICS_ALIAS)));
+      }
     }
   }
 
