@@ -134,6 +134,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- also for NodeMeterBinder; an application that uses it brings its own -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <optional>true</optional>

@@ -15,6 +15,7 @@ module io.fencewire {
   requires jdk.unsupported; // files past the cache of the system
   requires org.slf4j;
   requires static jdk.jfr;
+  requires static micrometer.core; // only for NodeMeterBinder
   requires static org.jspecify;
 
   // Vert.x reads JSON with it, and leaves it to others to ask for it.

@@ -1,18 +1,28 @@
 package io.fencewire;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.monitor.HealthProbe;
+import io.fencewire.monitor.PartHealth;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node that is embedded in an application. {@link Fencewire#start} creates one. */
+/**
+ * A node that is embedded in an application. {@link Fencewire#start} creates one, and {@link
+ * NodeMeterBinder} exports its metrics.
+ */
 public final class Node {
   private final Vertx vertx;
   private final String name;
   private final NodeVerticle verticle;
   private final String deployment;
   private final PeerNetwork network;
+  private final NodeBus bus;
   private @Nullable Future<Void> closed;
 
   Node(Vertx vertx, String name, NodeVerticle verticle, String deployment) {
@@ -21,6 +31,7 @@ public final class Node {
     this.verticle = verticle;
     this.deployment = deployment;
     this.network = PeerNetwork.of(vertx, name);
+    this.bus = new NodeBus(vertx, name);
   }
 
   /** The node's name. Other verticles reach the node with {@code PeerNetwork.of(vertx, name)}. */
@@ -44,6 +55,47 @@ public final class Node {
   /** The messaging API of this node. */
   public PeerNetwork network() {
     return network;
+  }
+
+  /**
+   * Checks that every part of the node replies, as {@code /health/ready} does for the standalone
+   * node. It takes at most 4 seconds, and never fails: a node that is closed or hangs is down.
+   */
+  public Future<NodeHealth> health() {
+    return bus.call(() -> isClosed()
+            ? Future.succeededFuture(down("node '" + name + "' is closed"))
+            : checkParts())
+        .otherwise(problem -> down(String.valueOf(problem.getMessage())));
+  }
+
+  private Future<NodeHealth> checkParts() {
+    Map<String, Future<PartHealth>> checks = new LinkedHashMap<>();
+    HealthProbe.checks(vertx, name).forEach((part, check) -> checks.put(part, check.get()));
+    if (vertx.isClustered()) {
+      checks.put("cluster", Future.succeededFuture(HealthProbe.membership(vertx)));
+    }
+    return Future.all(List.copyOf(checks.values())).map(all -> {
+      Map<String, PartHealth> parts = new LinkedHashMap<>();
+      checks.forEach((part, check) -> parts.put(part, check.result()));
+      return new NodeHealth(parts);
+    });
+  }
+
+  private static NodeHealth down(String reason) {
+    return new NodeHealth(Map.of("node", PartHealth.down(reason)));
+  }
+
+  /** A later node with the same name would reply in place of this one. */
+  private synchronized boolean isClosed() {
+    return closed != null || verticle.isStopped();
+  }
+
+  Vertx vertx() {
+    return vertx;
+  }
+
+  NodeVerticle verticle() {
+    return verticle;
   }
 
   /** Disconnects from the peers gracefully, and releases the port, name and key. Idempotent. */

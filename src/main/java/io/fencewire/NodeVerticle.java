@@ -48,7 +48,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +80,8 @@ public final class NodeVerticle extends VerticleBase {
   private @Nullable JobRegistry jobs;
   private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
+  private final Set<Supplier<Future<?>>> stopListeners = ConcurrentHashMap.newKeySet();
+  private volatile boolean isStopped;
 
   /** A node that takes its options from the verticle's configuration. */
   public NodeVerticle() {
@@ -176,8 +180,27 @@ public final class NodeVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    release();
-    return Future.succeededFuture();
+    isStopped = true;
+    try {
+      // Before another node can take the name.
+      return Future.join(stopListeners.stream().map(Supplier::get).toList());
+    } finally {
+      release();
+    }
+  }
+
+  boolean isStopped() {
+    return isStopped;
+  }
+
+  /** Returns false if the node has stopped. Then the listener may never run. */
+  boolean addStopListener(Supplier<Future<?>> listener) {
+    stopListeners.add(listener);
+    return !isStopped;
+  }
+
+  void removeStopListener(Supplier<Future<?>> listener) {
+    stopListeners.remove(listener);
   }
 
   private void release() {
