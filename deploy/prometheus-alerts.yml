@@ -61,6 +61,48 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} can't persist messages, and keeps them in memory only"
+      # Each JVM of a clustered node may know a reader, hence max. A small lag counts if it never falls.
+      - alert: FencewireReaderLag
+        expr: |
+          max by (node, topic, reader) (fencewire_history_reader_lag) > 1000
+          or max by (node, topic, reader) (
+            fencewire_history_reader_lag > 0 and resets(fencewire_history_reader_lag[10m]) == 0
+          )
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "reader {{ $labels.reader }} of {{ $labels.topic }} on {{ $labels.node }} is {{ $value }} messages behind"
+      - alert: FencewireDeadLetters
+        expr: max by (node, topic, reader) (fencewire_history_reader_dead_letters) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "reader {{ $labels.reader }} of {{ $labels.topic }} on {{ $labels.node }} has {{ $value }} dead letters"
+      # A busy publisher always has some new messages without a copy, so those are subtracted.
+      # Nodes without gossip.folder are left out: a network may have no replica at all.
+      - alert: FencewireMessagesWithoutCopy
+        expr: |
+          sum by (node) (fencewire_gossip_unreplicated)
+            - sum by (node) (increase(fencewire_gossip_published_total[10m])) > 0
+          and sum by (node) (fencewire_gossip_disk_bytes) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has had messages without a copy for 15 minutes"
+      - alert: FencewireEvictedWithoutCopy
+        expr: |
+          sum by (node) (increase(fencewire_gossip_unreplicated_evicted_total[10m])) > 0
+          and sum by (node) (fencewire_gossip_disk_bytes) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} has evicted messages that had no copy"
+      # A node that is alone raises FencewireNoPeers.
+      - alert: FencewireOutOfSync
+        expr: max by (node) (fencewire_history_sync_state{state="syncing"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has not been in sync with the replicas for 15 minutes"
       - alert: FencewireBookNotWritten
         expr: sum by (node) (increase(fencewire_refresh_book_write_failures_total[10m])) > 0
         labels: {severity: warning}

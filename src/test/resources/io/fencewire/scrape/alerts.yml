@@ -143,3 +143,72 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations: {summary: 3 peers of alpha announce a newer message version}
+
+  - name: a reader far behind, a stuck one that two JVMs know, a busy one and an idle one
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="far"}', values: 5000-10x30}
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="stuck", member="1"}', values: 3x30}
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="stuck", member="2"}', values: 3x30}
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="busy"}', values: 9-1x7 9-1x7 9-1x7 9-1x7}
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="idle"}', values: 0x30}
+      - {series: 'fencewire_history_reader_dead_letters{node="alpha", topic="orders", reader="stuck"}', values: 0x5 2x10 0x20}
+      - {series: 'fencewire_history_reader_dead_letters{node="alpha", topic="orders", reader="idle"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: FencewireReaderLag}
+      - eval_time: 20m
+        alertname: FencewireReaderLag
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha, topic: orders, reader: far}
+            exp_annotations: {summary: reader far of orders on alpha is 4800 messages behind}
+          - exp_labels: {severity: warning, node: alpha, topic: orders, reader: stuck}
+            exp_annotations: {summary: reader stuck of orders on alpha is 3 messages behind}
+      - eval_time: 10m
+        alertname: FencewireDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha, topic: orders, reader: stuck}
+            exp_annotations: {summary: reader stuck of orders on alpha has 2 dead letters}
+      - {eval_time: 20m, alertname: FencewireDeadLetters}
+
+  - name: alpha gets no copies, beta gets them a moment late, and gamma has no folder
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_gossip_unreplicated{node="alpha"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_published_total{node="alpha"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_disk_bytes{node="alpha"}', values: 9x30}
+      - {series: 'fencewire_gossip_unreplicated_evicted_total{node="alpha"}', values: 0x24 5x6}
+      - {series: 'fencewire_gossip_unreplicated{node="beta"}', values: 20x30}
+      - {series: 'fencewire_gossip_published_total{node="beta"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_disk_bytes{node="beta"}', values: 9x30}
+      - {series: 'fencewire_gossip_unreplicated_evicted_total{node="beta"}', values: 0x30}
+      - {series: 'fencewire_gossip_unreplicated{node="gamma"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_published_total{node="gamma"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_disk_bytes{node="gamma"}', values: 0x30}
+      - {series: 'fencewire_gossip_unreplicated_evicted_total{node="gamma"}', values: 0+1x30}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: FencewireMessagesWithoutCopy}
+      - eval_time: 20m
+        alertname: FencewireMessagesWithoutCopy
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha has had messages without a copy for 15 minutes}
+      - {eval_time: 20m, alertname: FencewireEvictedWithoutCopy}
+      - eval_time: 27m
+        alertname: FencewireEvictedWithoutCopy
+        exp_alerts:
+          - exp_labels: {severity: critical, node: alpha}
+            exp_annotations: {summary: alpha has evicted messages that had no copy}
+
+  - name: alpha keeps syncing, and beta is in sync now and then
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_history_sync_state{node="alpha", state="syncing"}', values: 1x30}
+      - {series: 'fencewire_history_sync_state{node="beta", state="syncing"}', values: 1x9 0 1x20}
+      - {series: 'fencewire_history_sync_state{node="beta", state="in_sync"}', values: 0x9 1 0x20}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: FencewireOutOfSync}
+      - eval_time: 20m
+        alertname: FencewireOutOfSync
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha has not been in sync with the replicas for 15 minutes}
