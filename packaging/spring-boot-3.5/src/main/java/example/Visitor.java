@@ -1,21 +1,44 @@
 package example;
 
 import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.NodeHealth;
+import io.fencewire.NodeMeterBinder;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** Asks the node at an address for a greeting: {@code Visitor ADDRESS NAME}. */
+/**
+ * Asks the node at an address for a greeting, and prints what Actuator shows: {@code Visitor
+ * ADDRESS NAME}.
+ */
 @SpringBootApplication
 public class Visitor {
   /** Starts it. */
-  public static void main(String[] args) {
-    SpringApplication.run(Visitor.class, args).close();
+  public static void main(String[] args) throws IOException {
+    try (ConfigurableApplicationContext context = SpringApplication.run(Visitor.class, args)) {
+      context.getBean(NodeMeterBinder.class).refresh().await();
+      String port = context.getEnvironment().getProperty("local.server.port");
+      for (String endpoint : List.of("health", "prometheus")) {
+        URI uri = URI.create("http://127.0.0.1:" + port + "/actuator/" + endpoint);
+        try (InputStream body = uri.toURL().openStream()) {
+          System.out.println(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
+      }
+    }
   }
 
   @Bean
@@ -25,7 +48,20 @@ public class Visitor {
 
   @Bean
   Node node(Vertx vertx) {
-    return Fencewire.start(vertx).await();
+    return Fencewire.start(vertx, new FencewireOptions().setName("shop")).await();
+  }
+
+  @Bean
+  NodeMeterBinder fencewireMetrics(Node node) {
+    return new NodeMeterBinder(node);
+  }
+
+  @Bean
+  HealthIndicator fencewireHealthIndicator(Node node) {
+    return () -> {
+      NodeHealth health = node.health().await();
+      return Health.status(health.status()).withDetails(health.details()).build();
+    };
   }
 
   @Bean
