@@ -122,9 +122,10 @@ final class HouseRules {
           "api bus protocol.identity storage.journal bus.message peer protocol.wire"),
       room("service.reach", "api bus bus.message peer protocol.wire"),
       room("service.work", "bus bus.message peer"),
+      room("monitor", "bus bus.message peer"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
-      room("app.admin", "api bus bus.message options peer protocol.wire"),
+      room("app.admin", "api bus bus.message monitor options peer protocol.wire"),
       // What a node can be told is known before anything of it is there.
       room(
           "options",
@@ -203,6 +204,8 @@ final class HouseRules {
       room(
           "service.reach",
           "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+      room(
+          "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(
