@@ -173,8 +173,12 @@ final class GossipWorld {
 
   /** So many nodes; each dials so many others that were there before. */
   void crowd(int count, int dials) {
+    crowd(count, dials, 4 << 20);
+  }
+
+  void crowd(int count, int dials, int journalBytes) {
     for (int i = 0; i < count; i++) {
-      Node node = node(4 << 20);
+      Node node = node(journalBytes);
       for (int dial = 0; dial < Math.min(i, dials); dial++) {
         connect(node, nodes.get(random.nextInt(i)));
       }

@@ -18,7 +18,7 @@ class LargeNetworkTest {
   @Test
   void aThousandNodesGetEveryMessageAndAboutOneCopyOfIt() {
     GossipWorld world = new GossipWorld(7);
-    world.crowd(NODES, 8);
+    world.crowd(NODES, 8, 256 << 10); // all caches share one heap
     List<Reader> readers =
         world.nodes.stream().map(node -> node.subscribe(TOPIC)).toList();
     world.run(1_000);
