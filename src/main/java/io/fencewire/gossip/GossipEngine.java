@@ -7,6 +7,7 @@ import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.RoleMessage.Refused;
+import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.ConnectionToken;
@@ -440,6 +441,12 @@ final class GossipEngine {
       LogState log = logs.get(id);
       CachedBatch entry = log == null ? null : log.heldFrom(number);
       return entry == null ? null : entry.stored(turnAt);
+    }
+
+    @Override
+    public TopicSize heldSize(LogId id, long wallMillis) {
+      LogState log = logs.get(id);
+      return log == null ? TopicSize.EMPTY : log.heldSize(turnAt, wallMillis);
     }
 
     @Override

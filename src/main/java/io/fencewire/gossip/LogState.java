@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -58,6 +59,8 @@ final class LogState {
   private long heldSince;
 
   private final RangeSet numbers = new RangeSet(); // of what is held
+  private int heldMessages;
+  private int heldBytes;
 
   private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
@@ -366,14 +369,32 @@ final class LogState {
   private void hold(CachedBatch entry) {
     long number = entry.number();
     heldSince = held.isEmpty() ? entry.position() : heldSince;
-    held.put(number, entry);
+    count(held.put(number, entry), -1);
+    count(entry, 1);
     numbers.add(number);
+  }
+
+  private void count(@Nullable CachedBatch entry, int sign) {
+    if (entry != null) {
+      heldMessages += sign * entry.batch().count();
+      heldBytes += sign * entry.batch().size();
+    }
+  }
+
+  /** The size of what is held. {@code now} and {@code wallMillis} are the same moment. */
+  TopicSize heldSize(long now, long wallMillis) {
+    if (held.isEmpty()) {
+      return TopicSize.EMPTY;
+    }
+    long first = wallMillis - held.firstEntry().getValue().stored(now).age();
+    long last = wallMillis - held.lastEntry().getValue().stored(now).age();
+    return new TopicSize(heldMessages, heldBytes, Math.min(first, last), Math.max(first, last));
   }
 
   /** The cache has evicted this batch. */
   void drop(CachedBatch entry) {
     long number = entry.number();
-    held.remove(number);
+    count(held.remove(number), -1);
     dropped = Math.max(dropped, number);
     behindDropped =
         Math.max(behindDropped, entry.batch().first() + entry.batch().count());

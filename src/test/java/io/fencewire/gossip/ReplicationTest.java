@@ -7,6 +7,7 @@ import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
@@ -158,6 +159,29 @@ class ReplicationTest {
     connect(shop, stale);
     world.run(5_000);
     assertThat(status(table).missingBatches()).isPositive();
+  }
+
+  @Test
+  void onlyTheTopicWithMissingBatchesIsSyncing() {
+    LogId log = publish(author, TOPIC, 1, "").get(0).log();
+    publish(shop, "other", 1, "");
+    connect(shop, liar(new LogRange(log, 1, 7), null));
+    world.run(5_000);
+
+    assertThat(shop.replication().status(List.of(TOPIC, "other")))
+        .containsEntry(TOPIC, new SyncStatus(SyncStatus.State.SYNCING, 1, 7))
+        .containsEntry("other", new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
+  }
+
+  @Test
+  void theSizeInMemoryFollowsEviction() {
+    Node till = world.node(MIB);
+    publish(till, TOPIC, 200, PADDING);
+
+    TopicSize size = till.replication().store().sizeInMemory(TOPIC);
+    assertThat(size.messages()).isBetween(40L, 64L);
+    assertThat(size.bytes() / size.messages()).isBetween(16_384L, 16_584L);
+    assertThat(size.newestMillis() - size.oldestMillis()).isEqualTo(5 * (size.messages() - 1));
   }
 
   private static SyncStatus status(Reader reader) {

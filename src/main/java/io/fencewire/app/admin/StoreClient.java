@@ -41,7 +41,9 @@ final class StoreClient {
     return bus.askNear(gossip, new ListTopics(after, most), TIMEOUT_MILLIS, TopicPage.class)
         .recover(problem -> unavailable("gossip", problem))
         .map(page -> new JsonObject()
-            .put("topics", new JsonArray(page.topics().stream().map(StoreClient::json).toList()))
+            .put(
+                "topics",
+                new JsonArray(page.topics().stream().map(StoreClient::json).toList()))
             .put("others", page.others())
             .put("sync", json(page.sync()))
             .put("isAll", page.isAll()));
@@ -57,7 +59,9 @@ final class StoreClient {
             TableList.class))
         .recover(problem -> unavailable("store", problem))
         .map(list -> new JsonObject()
-            .put("tables", new JsonArray(list.tables().stream().map(StoreClient::json).toList())));
+            .put(
+                "tables",
+                new JsonArray(list.tables().stream().map(StoreClient::json).toList())));
   }
 
   private <T> Future<T> unavailable(String part, Throwable problem) {

@@ -35,7 +35,8 @@ final class TableFile {
   private TableFile() {}
 
   /** A table, and the network and the table name that its file has, if any. */
-  record Content(Saved table, @Nullable Bytes network, @Nullable String name) {}
+  record Content(
+      Saved table, @Nullable Bytes network, @Nullable String name) {}
 
   /** An empty name is not written. */
   static byte[] encode(Saved table, Bytes network, String name) {
@@ -104,7 +105,10 @@ final class TableFile {
           in.u64("horizon"),
           in.u64("time"),
           readKeys(in));
-      return new Content(new Saved(batches, coverage), network.size() == 0 ? null : network, in.remaining() == 0 ? null : readKey(in));
+      return new Content(
+          new Saved(batches, coverage),
+          network.size() == 0 ? null : network,
+          in.remaining() == 0 ? null : readKey(in));
     } catch (WireException | IllegalArgumentException damaged) {
       return null;
     }

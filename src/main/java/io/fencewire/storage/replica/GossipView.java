@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -23,6 +24,9 @@ public interface GossipView {
   /** The first batch in memory from this number on, or null. */
   @Nullable
   StoredBatch heldFrom(LogId log, long number);
+
+  /** The size of a log's batches in memory, with their times on this clock. */
+  TopicSize heldSize(LogId log, long wallMillis);
 
   /** The first batch from this number on that gossip is fetching; {@code Ranges.NONE} if none. */
   long fetchingFrom(LogId log, long number);

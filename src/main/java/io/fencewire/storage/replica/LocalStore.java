@@ -147,6 +147,10 @@ public final class LocalStore {
     long now = port.wallMillis();
     TopicSize size = TopicSize.EMPTY;
     for (LogIndex log : logs(name)) {
+      if (log.onDisk.isEmpty()) { // so a node without a directory visits no batch
+        size = size.plus(gossip.heldSize(log.id, now));
+        continue;
+      }
       RangeSet numbers = log.stored.minus(log.onDisk);
       for (long number = numbers.next(0);
           number != RangeSet.NONE;

@@ -49,8 +49,10 @@ final class StatusMonitor {
   /** The status of one topic, given that {@link #ofReplicas of the replicas}. */
   SyncStatus ofTopic(TopicIndex topic, SyncStatus known) {
     double background = node.pulls().missing(topic).asDoubleStream().sum();
-    double demanded =
-        topic.cursors.stream().mapToLong(StoreCursor::missingBatches).asDoubleStream().sum();
+    double demanded = topic.cursors.stream()
+        .mapToLong(StoreCursor::missingBatches)
+        .asDoubleStream()
+        .sum();
     boolean isFetching = background > 0 || topic.cursors.stream().anyMatch(StoreCursor::isFetching);
     return new SyncStatus(
         known.state() == SyncStatus.State.IN_SYNC && isFetching
