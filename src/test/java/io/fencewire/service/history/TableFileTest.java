@@ -57,4 +57,22 @@ class TableFileTest {
     assertThat(opened.coverage()).isEqualTo(CONTENT.coverage());
     assertThat(opened.batches()).isEqualTo(CONTENT.batches());
   }
+
+  @Test
+  void aFileWithoutItsNameIsListedAndGetsTheNameWhenItIsSaved() throws IOException {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
+    NetworkBatchFilter network = new NetworkBatchFilter(NETWORK, batch -> false);
+    TableStore store = new TableStore(disk, network);
+
+    TableStore.StoredTable old = store.list().get(0);
+    assertThat(old.name()).isNull();
+    assertThat(old.isOf(TOPIC, "open")).isTrue();
+
+    store.save(TOPIC, "open", () -> CONTENT);
+    assertThat(new TableStore(disk, network).list())
+        .isEqualTo(store.list())
+        .extracting(TableStore.StoredTable::name)
+        .containsExactly("open");
+  }
 }
