@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 
 /** Reports what happened to a peer's connections, and why. */
 record ConnectionHistoryReport(EventHistory history) {
+  private static final int CLOSES_MAX = 50;
+
   private static final String PEER = "peer";
   private static final int IDENTITY_DIGITS = 64;
 
@@ -100,5 +102,15 @@ record ConnectionHistoryReport(EventHistory history) {
     }
     String why = ends.get(ends.size() - 1).getString("why");
     return (isOne ? "It is closed. " : "There is no connection. The last one ended. ") + why;
+  }
+
+  /** The last closes of a node's connections, newest first. */
+  JsonObject closes(NodeClient node) {
+    List<JsonObject> all = history.of(node.name(), event -> event.containsKey("why"));
+    JsonArray newest = new JsonArray();
+    for (int i = all.size() - 1; i >= 0 && newest.size() < CLOSES_MAX; i--) {
+      newest.add(all.get(i));
+    }
+    return new JsonObject().put("closes", newest);
   }
 }

@@ -78,6 +78,9 @@ final class RestRoutes {
     ofNode(
         router.get(ROOT + "/peers/:peer/explain"),
         (node, routing) -> report.explain(node, routing.pathParam("peer")));
+    ofNode(
+        router.get(ROOT + "/closes"),
+        (node, routing) -> Future.succeededFuture(report.closes(node)));
     routeData(router);
     ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);

@@ -169,7 +169,24 @@ class RestRoutesTest {
 
     assertThat(published.json().getString("id")).endsWith(".1");
     assertThat(http.get("/api/v1/topics").json().getJsonArray("topics"))
-        .containsExactly(new JsonObject().put("topic", "prices").put("delivered", 1));
+        .singleElement()
+        .satisfies(topic -> assertThat(((JsonObject) topic).getMap())
+            .containsEntry("topic", "prices")
+            .containsEntry("delivered", 1));
+  }
+
+  @Test
+  void aClosedConnectionIsListed() {
+    assertThat(http.get("/api/v1/closes").json().getJsonArray("closes")).isEmpty();
+    Http.Events events = http.events("/api/v1/events", Map.of());
+    String token = port.connect();
+    http.post("/api/v1/peers/disconnect", new JsonObject().put("token", token));
+    JsonObject event = events.nextWith("why");
+
+    assertThat(http.get("/api/v1/closes?node=" + event.getString("node"))
+            .json()
+            .getJsonArray("closes"))
+        .containsExactly(event);
   }
 
   @Test
