@@ -3,12 +3,16 @@ package io.fencewire.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -102,6 +106,12 @@ final class Browser implements AutoCloseable {
   /** Chooses an option of a list. */
   void choose(String selector, String option) {
     driver.findElement(By.cssSelector(selector)).sendKeys(option);
+  }
+
+  /** Saves what is seen as a PNG. */
+  void screenshot(Path file) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
   }
 
   /** What the console has said since it was asked last, from warnings on. */

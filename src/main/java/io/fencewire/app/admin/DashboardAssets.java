@@ -4,6 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -19,32 +20,28 @@ final class DashboardAssets {
   private static final Map<String, String> OTHERS = Map.of(
       "uplot.css", "/" + UPLOT + "uPlot.min.css",
       "uplot.js", "/" + UPLOT + "uPlot.esm.js");
-  private static final Map<String, String> TYPES = Map.of(
+  private static final List<String> FILES = List.of(
       INDEX,
-      "text/html; charset=utf-8",
       "style.css",
-      "text/css; charset=utf-8",
       "uplot.css",
-      "text/css; charset=utf-8",
+      "api.js",
       "app.js",
-      "text/javascript; charset=utf-8",
       "charts.js",
-      "text/javascript; charset=utf-8",
+      "data.js",
       "network.js",
-      "text/javascript; charset=utf-8",
+      "reader.js",
       "story.js",
-      "text/javascript; charset=utf-8",
       "tables.js",
-      "text/javascript; charset=utf-8",
-      "uplot.js",
-      "text/javascript; charset=utf-8");
+      "tail.js",
+      "text.js",
+      "uplot.js");
 
   private final Map<String, Content> files = new LinkedHashMap<>();
 
   DashboardAssets() {
-    TYPES.forEach((file, type) -> {
+    FILES.forEach(file -> {
       byte[] bytes = ClasspathResource.bytes(OTHERS.getOrDefault(file, "page/" + file));
-      files.put(file, new Content(type, Buffer.buffer(bytes), tag(bytes)));
+      files.put(file, new Content(type(file), Buffer.buffer(bytes), tag(bytes)));
     });
   }
 
@@ -54,6 +51,11 @@ final class DashboardAssets {
    * @param tag its ETag
    */
   private record Content(String type, Buffer bytes, String tag) {}
+
+  private static String type(String file) {
+    String ending = file.substring(file.lastIndexOf('.') + 1);
+    return "text/" + (ending.equals("js") ? "javascript" : ending) + "; charset=utf-8";
+  }
 
   private static String tag(byte[] bytes) {
     CRC32C sum = new CRC32C();

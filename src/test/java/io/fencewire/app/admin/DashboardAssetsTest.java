@@ -53,7 +53,17 @@ class DashboardAssetsTest {
 
   @Test
   void everyModuleFindsWhatItImportsAndSetsNoHtml() {
-    for (String module : List.of("app.js", "charts.js", "network.js", "story.js", "tables.js")) {
+    for (String module : List.of(
+        "api.js",
+        "app.js",
+        "charts.js",
+        "data.js",
+        "network.js",
+        "reader.js",
+        "story.js",
+        "tables.js",
+        "tail.js",
+        "text.js")) {
       String text = http.get("/page/" + module).text();
       assertThat(text).doesNotContain("innerHTML", "eval(", "http://localhost");
       assertThat(found("from '\\./([^']+)'", text)).allSatisfy(file -> {
@@ -67,7 +77,7 @@ class DashboardAssetsTest {
   @Test
   void everyElementTheModulesLookForIsThere() {
     String page = http.get("/").text();
-    for (String module : List.of("app.js", "story.js")) {
+    for (String module : List.of("app.js", "data.js", "reader.js", "story.js", "tail.js")) {
       assertThat(found("find\\('([^']+)'\\)", http.get("/page/" + module).text()))
           .isNotEmpty()
           .allSatisfy(id -> assertThat(page).contains("id=\"" + id + "\""));

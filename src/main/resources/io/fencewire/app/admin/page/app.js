@@ -1,8 +1,12 @@
-// The dashboard. One stream of server-sent events drives all of it.
+// The dashboard. One stream of server-sent events drives it; topics, readers and tables are polled.
+import { access, call, url } from './api.js';
 import { Chart } from './charts.js';
+import { Data } from './data.js';
 import { Network } from './network.js';
+import { ReaderDialog } from './reader.js';
 import { bars, connections, ended, words } from './tables.js';
 import { Story } from './story.js';
+import { Tail } from './tail.js';
 
 const find = id => document.getElementById(id);
 const node = find('node');
@@ -11,10 +15,15 @@ const network = new Network(find('network'), find('network-words'));
 const items = new Chart(find('c-items'), ['delivered', 'duplicates']);
 const bytes = new Chart(find('c-bytes'), ['in', 'out']);
 const story = new Story();
-const ends = [];
+const tail = new Tail();
+const reader = new ReaderDialog(() => data.refresh());
+const data = new Data((name, topic) => tail.open(name, topic), (name, chosen) => reader.open(name, chosen));
+const CLOSES_MAX = 50;
 const courses = new Map();
 const SILENCE_MILLIS = 10000; // figures come every second
 const LOOK_MILLIS = 2000;
+let ends = [];
+let endsNode = null;
 let before = null;
 let latest = null;
 let source = null;
@@ -78,15 +87,8 @@ function tiles(peers, figures) {
   find('t-rtt').textContent = times.length ? words.micros(times[times.length >> 1]) : '–';
   const refused = Object.entries(group(figures, 'sends.')).filter(([word]) => word !== 'written');
   find('t-refused').textContent = refused.reduce((total, [, count]) => total + count, 0);
-}
-
-/** What outlives the connections: messages on disk, and what applications make of them. */
-function kept({ gossip, history }) {
-  const disk = gossip?.gauges.disk_bytes ?? 0;
-  const { named_readers: readers = 0, lag = 0, tables = 0, tables_incomplete: incomplete = 0 } = history?.gauges ?? {};
+  const disk = figures.gossip?.gauges.disk_bytes ?? 0;
   find('t-disk').textContent = disk > 0 ? words.bytes(disk) : '–';
-  find('t-lag').textContent = readers > 0 ? lag.toLocaleString() : '–';
-  find('t-tables').textContent = incomplete > 0 ? `${tables}, ${incomplete} incomplete` : tables;
 }
 
 /** The last round-trip times of each connection, as long as it is there. */
@@ -114,6 +116,8 @@ function draw(picture) {
   const chosen = choose(picture.nodes);
   const others = new Map(picture.nodes.map(one => [one.node, one.peers ?? []]));
   network.show(others, chosen.node);
+  data.show(chosen.node, picture.at);
+  loadCloses(chosen.node);
   if (!chosen.peers || !chosen.figures) {
     status.textContent = `${chosen.node} does not answer: ${chosen.error}`;
     status.dataset.state = 'lost';
@@ -123,7 +127,6 @@ function draw(picture) {
   story.refresh();
   remember(chosen.peers);
   tiles(chosen.peers, chosen.figures);
-  kept(chosen.figures);
   rates(measure(chosen.figures, picture.at));
   connections(find('connections'), chosen.peers, courses, peer => story.tell(chosen.node, peer));
   bars(find('outcomes'), group(chosen.figures, 'sends.'));
@@ -145,22 +148,31 @@ function happened(message) {
   seen = message.lastEventId;
   const event = JSON.parse(message.data);
   network.happened(event);
-  if (event.why) {
-    ends.unshift(event);
-    ends.length = Math.min(ends.length, 200);
-    list();
+  if (event.why && event.node === endsNode) {
+    list([event]);
   }
 }
 
-function list() {
-  const here = ends.filter(event => event.node === node.value).slice(0, 50);
-  ended(find('ended'), here, event => story.tell(event.node, event));
+/** Loads the closes from before the page showed this node. After a failure the next second retries. */
+function loadCloses(name) {
+  if (name !== endsNode) {
+    endsNode = name;
+    call('closes', { node: name }).then(
+      ({ closes }) => list(closes),
+      () => { endsNode = null; });
+  }
+}
+
+function list(more) {
+  const byId = new Map([...more, ...ends].map(event => [`${event.session}${event.event}`, event]));
+  ends = [...byId.values()].filter(event => event.node === node.value).sort((a, b) => b.at - a.at).slice(0, CLOSES_MAX);
+  ended(find('ended'), ends, event => story.tell(event.node, event));
 }
 
 /** Listens from the last event on that was seen. */
 function listen() {
   heard = Date.now();
-  source = new EventSource(`api/v1/events?figures=true${seen && `&after=${seen}`}`);
+  source = new EventSource(url('events', { figures: true, after: seen || undefined }));
   source.addEventListener('figures', message => {
     heard = Date.now();
     latest = JSON.parse(message.data);
@@ -180,13 +192,30 @@ function look() {
   }
 }
 
+function poll() {
+  if (!document.hidden) {
+    data.refresh();
+    reader.refresh();
+  }
+}
+
 listen();
-setInterval(look, LOOK_MILLIS);
+const timers = [setInterval(look, LOOK_MILLIS), setInterval(poll, LOOK_MILLIS)];
+access.onDenied = () => {
+  timers.forEach(clearInterval);
+  source.close();
+  tail.close();
+  status.textContent = 'not signed in';
+  status.dataset.state = 'denied';
+  find('denied').hidden = false;
+};
+find('sign-in').addEventListener('click', () => location.reload());
 node.addEventListener('change', () => {
   before = null;
   courses.clear();
   items.clear();
   bytes.clear();
-  list();
+  tail.close();
+  list([]);
   draw(latest);
 });

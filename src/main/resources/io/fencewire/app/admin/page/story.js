@@ -1,4 +1,5 @@
 // What became of the connections to one peer, as a time line in a dialog.
+import { call } from './api.js';
 import { words } from './tables.js';
 
 const find = id => document.getElementById(id);
@@ -35,12 +36,11 @@ export class Story {
     if (!peer) {
       return;
     }
-    const answer = await fetch(`api/v1/peers/${peer}/explain?node=${encodeURIComponent(node)}`);
-    const told = await answer.json();
+    const told = await call(`peers/${peer}/explain`, { node }).catch(error => ({ summary: error.message }));
     if (peer !== this.peer) {
       return;
     }
-    find('story-summary').textContent = told.summary ?? told.detail;
+    find('story-summary').textContent = told.summary;
     find('story-line').replaceChildren(...(told.history ?? []).map(event => this.entry(event)));
   }
 

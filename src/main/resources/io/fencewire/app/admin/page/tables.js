@@ -1,4 +1,5 @@
-// The tables. A row belongs to a connection and is changed in place, so that focus stays where it is.
+// The tables. A row has a key and is changed in place, so that focus stays where it is.
+import { visible } from './text.js';
 
 export const words = {
   micros: micros => micros < 1000 ? `${micros} µs` : `${(micros / 1000).toFixed(1)} ms`,
@@ -9,21 +10,49 @@ export const words = {
       : minutes < 60 ? `${minutes} min ${seconds % 60} s` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   },
   bytes: count => count < 1024 ? `${count} B`
-    : count < 1048576 ? `${(count / 1024).toFixed(1)} KiB` : `${(count / 1048576).toFixed(1)} MiB`,
+    : count < 1048576 ? `${(count / 1024).toFixed(1)} KiB`
+      : count < 1073741824 ? `${(count / 1048576).toFixed(1)} MiB` : `${(count / 1073741824).toFixed(1)} GiB`,
+  span(seconds) {
+    const [size, unit] = [[86400, 'd'], [3600, 'h'], [60, 'min']]
+      .find(([one]) => seconds >= 2 * one || seconds === one) ?? [1, 's'];
+    return `${Math.max(0, Math.floor(seconds / size))} ${unit}`;
+  },
+  count: (number, one, many = `${one}s`) => `${number.toLocaleString()} ${number === 1 ? one : many}`,
   time: millis => new Date(millis).toLocaleTimeString(),
   through: ({ through }) => through ? `, through ${through.slice(0, 8)}` : '',
 };
 
 const SVG = 'http://www.w3.org/2000/svg';
 
-function set(cell, text) {
+export function set(cell, text) {
   if (cell.textContent !== text) {
     cell.textContent = text;
   }
 }
 
+/** Sets a user's name. A long one is cut, and is whole in the tooltip. */
+export function name(cell, text) {
+  const shown = cell.firstElementChild ?? cell.appendChild(document.createElement('bdi'));
+  shown.className = 'name';
+  shown.title = visible(text);
+  set(shown, shown.title);
+}
+
+export function badge(cell, text, tone) {
+  const shown = cell.firstElementChild ?? cell.appendChild(document.createElement('span'));
+  shown.className = `badge ${tone}`;
+  set(shown, text);
+}
+
+export function button(text, onClick) {
+  const made = document.createElement('button');
+  made.textContent = text;
+  made.addEventListener('click', onClick);
+  return made;
+}
+
 /** Brings the rows of a table body into the order of the keys, making and removing what must be. */
-function rows(table, keys, make) {
+export function rows(table, keys, make) {
   const body = table.tBodies[0];
   const known = new Map([...body.rows].map(row => [row.dataset.key, row]));
   let next = body.firstElementChild;
@@ -44,7 +73,7 @@ function rows(table, keys, make) {
   return new Map([...body.rows].map(row => [row.dataset.key, row]));
 }
 
-function row(cells, open) {
+export function row(cells, open) {
   const made = document.createElement('tr');
   for (let i = 0; i < cells; i++) {
     made.append(document.createElement('td'));

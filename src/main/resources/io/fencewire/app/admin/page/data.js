@@ -1,0 +1,146 @@
+// The lists of topics, readers and tables, and the sync status.
+import { call } from './api.js';
+import { badge, button, name, row, rows, set, words } from './tables.js';
+import { visible } from './text.js';
+
+const find = id => document.getElementById(id);
+const TOPICS_PAGE = 50;
+const ROWS_MAX = 500;
+const SYNC = { in_sync: ['in sync', 'good'], syncing: ['syncing', 'warn'], alone: ['alone', 'plain'] };
+
+const count = number => number?.toLocaleString() ?? '–';
+
+function sync(cell, { state, missingBatches }) {
+  const [text, tone] = SYNC[state] ?? [state, 'plain'];
+  badge(cell, missingBatches > 0 ? `${text}, ${words.count(missingBatches, 'batch', 'batches')} missing` : text, tone);
+}
+
+function age(cell, time, now) {
+  set(cell, time ? `${words.span((now - Date.parse(time)) / 1000)} ago` : '–');
+  cell.title = time ?? '';
+}
+
+function retention({ rule, keepBytes, keepForSeconds }) {
+  return words.bytes(keepBytes) + (keepForSeconds === null ? '' : `, ${words.span(keepForSeconds)}`)
+    + (rule === null ? ' (shared)' : ` (${visible(rule)})`);
+}
+
+export class Data {
+  /** The callbacks get the topic or the reader that the user opens. */
+  constructor(onTopic, onReader) {
+    this.onTopic = onTopic;
+    this.onReader = onReader;
+    this.starts = []; // the last topic of each earlier page
+    this.loading = new Map();
+    find('topics-next').addEventListener('click', () => this.turn(() => this.starts.push(this.last)));
+    find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
+  }
+
+  /** Sets the node, and its time. The browser's clock may differ. */
+  show(node, now) {
+    this.now = now;
+    if (node !== this.node) {
+      this.node = node;
+      this.turn(() => { this.starts = []; });
+    }
+  }
+
+  turn(change) {
+    change();
+    find('topics-next').disabled = true;
+    this.loading.clear();
+    this.refresh();
+  }
+
+  refresh() {
+    if (this.node !== undefined) {
+      this.load('topics', { most: TOPICS_PAGE, after: this.starts.at(-1) });
+      this.load('readers');
+      this.load('tables');
+    }
+  }
+
+  /** One request for each list at a time. The reply for an earlier node or page is dropped. */
+  async load(list, parameters) {
+    if (this.loading.has(list)) {
+      return;
+    }
+    const request = call(list, { ...parameters, node: this.node });
+    this.loading.set(list, request);
+    const reply = await request.catch(error => ({ error }));
+    if (this.loading.get(list) !== request) {
+      return;
+    }
+    this.loading.delete(list);
+    const all = reply[list] ?? [];
+    const note = find(`${list}-note`);
+    note.classList.toggle('error', !!reply.error);
+    set(note, reply.error ? `Can't list the ${list}: ${visible(reply.error.message)}`
+      : all.length === 0 ? `No ${list}.`
+        : all.length > ROWS_MAX ? `The first ${ROWS_MAX} of ${count(all.length)}.` : '');
+    find(list).hidden = all.length === 0;
+    this[list](all.slice(0, ROWS_MAX), reply);
+  }
+
+  topics(all, { sync: status, isAll = true }) {
+    set(find('t-sync'), status ? SYNC[status.state]?.[0] ?? status.state : '–');
+    set(find('t-replicas'), status?.replicas > 0 ? `with ${words.count(status.replicas, 'replica')}` : 'sync status');
+    this.last = all.at(-1)?.topic;
+    find('topics-next').disabled = isAll;
+    find('topics-previous').disabled = this.starts.length === 0;
+    find('topics-pages').hidden = isAll && this.starts.length === 0;
+    const made = rows(find('topics'), all.map(one => one.topic), topic => {
+      const one = row(8);
+      name(one.cells[0], topic);
+      one.cells[7].append(button('Tail', () => this.onTopic(this.node, topic)));
+      return one;
+    });
+    for (const topic of all) {
+      const { cells } = made.get(topic.topic);
+      set(cells[1], count(topic.messages));
+      set(cells[2], words.bytes(topic.bytes));
+      age(cells[3], topic.oldest, this.now);
+      age(cells[4], topic.newest, this.now);
+      name(cells[5], retention(topic.retention));
+      sync(cells[6], topic.sync);
+    }
+  }
+
+  readers(all, { readers }) {
+    const total = field => readers?.reduce((sum, reader) => sum + reader[field], 0);
+    set(find('t-lag'), count(total('lag')));
+    set(find('t-letters'), count(total('deadLetters')));
+    find('t-letters').classList.toggle('error', total('deadLetters') > 0);
+    const byKey = new Map(all.map(reader => [JSON.stringify([reader.topic, reader.as]), reader]));
+    const made = rows(find('readers'), [...byKey.keys()], key => {
+      const { topic, as } = byKey.get(key);
+      const one = row(6);
+      name(one.cells[0], topic);
+      name(one.cells[1], as);
+      one.cells[5].append(button('Manage', () => this.onReader(this.node, { topic, as })));
+      return one;
+    });
+    byKey.forEach((reader, key) => {
+      const { cells } = made.get(key);
+      set(cells[2], count(reader.lag));
+      set(cells[3], count(reader.deadLetters));
+      cells[3].classList.toggle('error', reader.deadLetters > 0);
+      badge(cells[4], ...(reader.isReading ? ['reading', 'good'] : ['stopped', 'plain']));
+    });
+  }
+
+  tables(all) {
+    const made = rows(find('tables'), all.map((table, i) => `${i}`), () => row(5));
+    all.forEach((table, i) => {
+      const { cells } = made.get(`${i}`);
+      name(cells[0], table.topic);
+      name(cells[1], table.table === '' ? '(unnamed)' : table.table ?? '(unknown)');
+      cells[1].classList.toggle('faint', !table.table);
+      set(cells[2], count(table.keys));
+      set(cells[3], words.bytes(table.bytes));
+      const [state, tone] = !table.isOpen ? ['closed', 'plain']
+        : table.isComplete ? ['complete', 'good'] : ['incomplete', 'warn'];
+      badge(cells[4], state + (table.isConfigured ? ', configured' : ''), tone);
+    });
+  }
+}

@@ -1,0 +1,238 @@
+package io.fencewire.browser;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
+import io.fencewire.api.Codec;
+import io.fencewire.api.Key;
+import io.fencewire.api.Reading;
+import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.options.AdminOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Topics, readers, tables and the tail on the dashboard. */
+@Tag("browser")
+class DataBrowserTest {
+  private static final String TOKEN = "0123456789abcdef0123456789abcdef";
+  private static final List<String> ARTICLES = List.of("tea", "coffee", "cocoa", "scone", "bagel");
+
+  @AutoClose
+  private static final Browser BROWSER = new Browser();
+
+  private final Vertx vertx = Vertx.vertx();
+
+  @TempDir
+  private Path folder;
+
+  private Node hub;
+
+  @BeforeEach
+  void start() {
+    hub = await(Fencewire.start(
+        vertx,
+        options("hub")
+            .set(
+                "gossip.retention",
+                JsonArray.of(
+                    JsonObject.of("topic", "orders*", "keep", "512MiB", "keepFor", "90d"),
+                    JsonObject.of("topic", "sensors/*", "keep", "64MiB", "keepFor", "7d")))
+            .set("gossip.latest", JsonArray.of(JsonObject.of("topic", "prices", "key", "sku")))));
+  }
+
+  @AfterEach
+  void stop() {
+    BROWSER.open("about:blank", 1280, 900);
+    BROWSER.complaints();
+    await(vertx.close());
+  }
+
+  /** Its screenshots are in target/screenshots. The README shows the first. */
+  @Test
+  void aHubShowsItsData() throws IOException {
+    Node till = await(Fencewire.start(vertx, options("till")));
+    int port = openAdmin(AdminOptions.at(0));
+    await(till.network().connect(hub.address()));
+    publish(till, "orders", 1_284, DataBrowserTest::order);
+    publish(till, "orders.refunds", 37, DataBrowserTest::order);
+    publish(hub, "prices", 412, i -> "{\"sku\":\"a" + i % 180 + "\",\"cents\":" + (200 + i) + "}");
+    publish(till, "sensors/fridge", 2_880, i -> "{\"celsius\":4." + i % 10 + "}");
+    hub.network()
+        .read(
+            "orders",
+            "billing",
+            new Reading().setMaxAttempts(1),
+            order -> order.id().number() % 500 == 0
+                ? Future.failedFuture("the card was declined")
+                : Future.succeededFuture());
+    hub.network()
+        .read(
+            "orders",
+            "shipping",
+            order -> order.id().number() > 1_270
+                ? Promise.<Void>promise().future()
+                : Future.succeededFuture());
+    hub.network()
+        .topic("orders", Codec.json())
+        .latest("by-article", order -> Key.of(order.getString("article")));
+    BROWSER.open("http://127.0.0.1:" + port + "/", 1280, 900);
+
+    awaitText("#topics tbody", "sensors/fridge\\t2,880");
+    awaitText("#topics tbody", "512.0 MiB, 90 d (orders*)");
+    awaitText("#readers tbody", "billing\\t0\\t2\\treading");
+    awaitText("#readers tbody", "shipping\\t14\\t0");
+    awaitText("#t-lag", "14");
+    awaitText("#tables tbody", "by-article\\t5");
+    awaitText("#tables tbody", "complete, configured");
+    awaitText("#t-replicas", "with 1 replica");
+    BROWSER.click("#topics tbody button");
+    awaitText("#tail-lines tbody", order(1_283));
+    awaitText("#t-sync", "in sync");
+    BROWSER.screenshot(Path.of("target/screenshots/dashboard.png"));
+    BROWSER.click("#readers tbody button");
+    awaitText("#letters", "the card was declined");
+    BROWSER.screenshot(Path.of("target/screenshots/reader.png"));
+    assertThat(BROWSER.complaints()).isEmpty();
+
+    await(till.close());
+    awaitText("#t-live", "0");
+    BROWSER.open("http://127.0.0.1:" + port + "/", 1280, 900);
+    awaitText("#ended tbody", till.identity().brief()); // it closed before the page opened
+
+    await(hub.close());
+    awaitText("#topics-note", "did not answer");
+  }
+
+  @Test
+  void textStaysTextAndTheTailIsBounded() throws IOException {
+    String topic = "<img src=x> a/b+c%\u202E" + "w".repeat(200);
+    publish(hub, topic, 1, i -> "<b>bold</b>\u202E\u0007\n" + "x".repeat(50_000));
+    await(hub.network().publish(topic, Buffer.buffer(new byte[] {(byte) 0xff, 0})));
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 390, 900);
+
+    awaitText("#topics tbody", "<img src=x> a/b+c%\\\\u{202e}www");
+    BROWSER.click("#topics tbody button");
+    awaitText("#tail-lines", "<b>bold</b>\\\\u{202e}\\\\u{7}\\\\nxxx");
+    awaitText("#tail-lines", "binary, 2 B: ff 00");
+    assertThat(BROWSER.is("document.querySelector('main img, td b')")).isFalse();
+    assertThat(BROWSER.is("document.getElementById('tail').textContent.length < 2000"))
+        .isTrue();
+    assertThat(BROWSER.is("document.documentElement.scrollWidth <= 390")).isTrue();
+    BROWSER.screenshot(Path.of("target/screenshots/phone.png"));
+
+    publish(hub, topic, 1_000, i -> "line " + i);
+    awaitText("#tail-lines tbody tr", "line 999");
+    assertThat(BROWSER.value("document.querySelectorAll('#tail-lines tbody tr').length"))
+        .isEqualTo(200L);
+    assertThat(BROWSER.complaints()).isEmpty();
+  }
+
+  @Test
+  void topicsComeInPages() {
+    IntStream.range(100, 160).forEach(i -> publish(hub, "t" + i, 1, one -> "x"));
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
+
+    awaitText("#topics tbody tr:last-child", "t149");
+    BROWSER.click("#topics-next");
+    awaitText("#topics tbody tr", "t150");
+    BROWSER.click("#topics-previous");
+    awaitText("#topics tbody tr", "t100");
+  }
+
+  @Test
+  void aReaderIsManagedWithATokenAndAMissingTokenIsReported() throws IOException {
+    Path token = Files.writeString(folder.resolve("token"), TOKEN);
+    int port = openAdmin(AdminOptions.at(0).withTokenFile(token.toString()));
+    publish(hub, "orders", 3, DataBrowserTest::order);
+    AtomicBoolean isFixed = new AtomicBoolean();
+    hub.network()
+        .read(
+            "orders",
+            "billing",
+            new Reading().setMaxAttempts(1),
+            order -> isFixed.get() ? Future.succeededFuture() : Future.failedFuture("no paper"));
+    BROWSER.open("http://me:" + TOKEN + "@127.0.0.1:" + port + "/", 1280, 900);
+    BROWSER.value("void (window.confirm = () => true)");
+    awaitText("#readers tbody", "billing");
+    BROWSER.click("#topics tbody button");
+    awaitText("#tail-lines", order(2));
+
+    BROWSER.click("#readers tbody button");
+    awaitLetters(3);
+    BROWSER.click("#letters tbody button:last-child");
+    awaitText("#reader-result", "Discarded 1 dead letter.");
+    awaitLetters(2);
+    isFixed.set(true);
+    BROWSER.click("#retry-all");
+    awaitText("#letters-note", "No dead letters.");
+    isFixed.set(false);
+    BROWSER.click("#seek button");
+    awaitLetters(3);
+
+    // Without credentials the page gets the 401, as when a user cancels the password dialog.
+    BROWSER.value("void (window.fetch = (real => (url, options) =>"
+        + " real(url, { ...options, credentials: 'omit' }))(window.fetch))");
+    BROWSER.until("!document.getElementById('denied').hidden");
+    awaitText("#status", "not signed in");
+  }
+
+  private FencewireOptions options(String name) {
+    return new FencewireOptions()
+        .setName(name)
+        .setListen("127.0.0.1", 0)
+        .set("gossip.folder", folder.resolve(name).toString());
+  }
+
+  private int openAdmin(AdminOptions options) {
+    AdminVerticle admin = new AdminVerticle(options, List.of("hub"), new JsonObject());
+    await(vertx.deployVerticle(admin));
+    return admin.port();
+  }
+
+  private static String order(int number) {
+    return JsonObject.of(
+            "order",
+            50_000 + number,
+            "article",
+            ARTICLES.get(number % ARTICLES.size()),
+            "cents",
+            250 + number * 70 % 400)
+        .encode();
+  }
+
+  private static void publish(Node node, String topic, int count, IntFunction<String> text) {
+    await(Future.all(IntStream.range(0, count)
+        .mapToObj(i -> node.network().publish(topic, Buffer.buffer(text.apply(i))))
+        .toList()));
+  }
+
+  private static void awaitLetters(int count) {
+    BROWSER.until("document.querySelectorAll('#letters tbody tr').length === " + count);
+  }
+
+  /** The text is a JavaScript literal without its quotes. Tabs separate the cells of a row. */
+  private static void awaitText(String selector, String text) {
+    BROWSER.until("document.querySelector('" + selector
+        + "')?.innerText.replace(/\\s*\\t\\s*/g, '\\t').includes('" + text + "')");
+  }
+}
