@@ -16,8 +16,6 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -65,11 +63,9 @@ final class StoreClient {
   }
 
   private <T> Future<T> unavailable(String part, Throwable problem) {
-    boolean hasFailed = problem instanceof ReplyException reply
-        && reply.failureType() == ReplyFailure.RECIPIENT_FAILURE;
     return Future.failedFuture(new IllegalStateException(
-        "the " + part + " of node '" + bus.addresses().node() + "' "
-            + (hasFailed ? "failed: " + problem.getMessage() : "did not answer"),
+        "the " + part + " of node '" + bus.addresses().node() + "' did not answer"
+            + (NodeBus.isAbsence(problem) ? "" : ": " + problem.getMessage()),
         problem));
   }
 
