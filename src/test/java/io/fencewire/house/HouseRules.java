@@ -67,6 +67,7 @@ final class HouseRules {
       "io.fencewire.storage.journal.StartupReader",
       "io.fencewire.storage.journal.StateFile",
       "io.fencewire.storage.journal.TopicPurger",
+      "io.fencewire.storage.journal.TopicSizeReader",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.LingerTimer",
       "io.fencewire.service.history.ReaderRegistry",
