@@ -16,8 +16,6 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -41,7 +39,9 @@ final class StoreClient {
     return bus.askNear(gossip, new ListTopics(after, most), TIMEOUT_MILLIS, TopicPage.class)
         .recover(problem -> unavailable("gossip", problem))
         .map(page -> new JsonObject()
-            .put("topics", new JsonArray(page.topics().stream().map(StoreClient::json).toList()))
+            .put(
+                "topics",
+                new JsonArray(page.topics().stream().map(StoreClient::json).toList()))
             .put("others", page.others())
             .put("sync", json(page.sync()))
             .put("isAll", page.isAll()));
@@ -57,15 +57,15 @@ final class StoreClient {
             TableList.class))
         .recover(problem -> unavailable("store", problem))
         .map(list -> new JsonObject()
-            .put("tables", new JsonArray(list.tables().stream().map(StoreClient::json).toList())));
+            .put(
+                "tables",
+                new JsonArray(list.tables().stream().map(StoreClient::json).toList())));
   }
 
   private <T> Future<T> unavailable(String part, Throwable problem) {
-    boolean hasFailed = problem instanceof ReplyException reply
-        && reply.failureType() == ReplyFailure.RECIPIENT_FAILURE;
     return Future.failedFuture(new IllegalStateException(
-        "the " + part + " of node '" + bus.addresses().node() + "' "
-            + (hasFailed ? "failed: " + problem.getMessage() : "did not answer"),
+        "the " + part + " of node '" + bus.addresses().node() + "' did not answer"
+            + (NodeBus.isAbsence(problem) ? "" : ": " + problem.getMessage()),
         problem));
   }
 
