@@ -124,7 +124,8 @@ final class Cluster implements AutoCloseable {
                 .put("host", network.peerHost(jvm))
                 .put("port", jvm >= ROLES ? 0 : network.peerPort(jvm))
                 .put("transport", "plain"))
-        // Shorter than the interval of the messages, which would replace the pings that are watched.
+        // Shorter than the interval of the messages, which would replace the pings that are
+        // watched.
         .put("heartbeat", new JsonObject().put("interval", "400ms"))
         .put("refresh", new JsonObject().put("interval", "1h"))
         .put("server", new JsonObject().put("attempts", 10_000).put("pending", 1_000))
