@@ -1,5 +1,6 @@
 package io.fencewire.browser;
 
+import io.vertx.core.http.HttpServer;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -121,6 +122,25 @@ class DataBrowserTest {
 
     await(hub.close());
     awaitText("#topics-note", "did not answer");
+  }
+
+  @Test
+  void aPageOfAnotherOriginUsesTheStandardWebSocket() throws IOException {
+    Path token = Files.writeString(folder.resolve("token"), TOKEN);
+    int port = openAdmin(AdminOptions.at(0).withTokenFile(token.toString()));
+    HttpServer site = await(vertx.createHttpServer().requestHandler(request -> request.response().end("a shop")).listen(0, "127.0.0.1"));
+    BROWSER.open("http://127.0.0.1:" + site.actualPort() + "/", 800, 600);
+
+    Object reply = BROWSER.result("""
+        new Promise((resolve) => {
+          const bus = new WebSocket("ws://127.0.0.1:%d/bus/text?access_token=%s");
+          bus.onopen = () => bus.send(JSON.stringify(
+              {type: "send", address: "fencewire.hub.json", replyAddress: "r", body: {do: "publish", topic: "t", text: "1"}}));
+          bus.onmessage = (event) => resolve(JSON.parse(event.data).body.id);
+          bus.onclose = (event) => resolve("closed with " + event.code);
+        })""".formatted(port, TOKEN));
+
+    assertThat(reply).asString().startsWith(hub.identity().toString());
   }
 
   @Test

@@ -99,17 +99,6 @@ final class NodeClient {
     return localMetrics.ask();
   }
 
-  /** The topics, with the number of delivered messages of each. */
-  Future<JsonObject> topics() {
-    return ask(Role.GOSSIP, new RoleQuestion.AskTopics(), TopicsAnswer.class).map(answer -> {
-      JsonArray topics = new JsonArray();
-      new TreeMap<>(answer.delivered())
-          .forEach((topic, count) ->
-              topics.add(new JsonObject().put("topic", topic).put("delivered", count)));
-      return new JsonObject().put("topics", topics).put("others", answer.others());
-    });
-  }
-
   /** Its address book. */
   Future<JsonObject> book() {
     return ask(Role.REFRESH, new RoleQuestion.AskBook(), BookAnswer.class).map(answer -> {
