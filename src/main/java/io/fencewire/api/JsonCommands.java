@@ -38,6 +38,8 @@ public final class JsonCommands {
 
   private static final int READ_MAX = 1_000;
 
+  private static final int STREAM_CREDIT = 64 * 1024;
+
   private final PeerNetwork network;
 
   /** Creates an executor for this network. */
@@ -225,6 +227,19 @@ public final class JsonCommands {
     long seconds = request.number("seconds", 1, BAN_SECONDS_MAX);
     request.end();
     return network.ban(peer, Duration.ofSeconds(seconds)).map(JsonCommands::outcome);
+  }
+
+  /**
+   * Starts a stream for a remote client. While it is paused, it holds little more than one batch.
+   *
+   * @param from null for live messages only
+   */
+  public static MessageStream<Buffer> stream(
+      PeerNetwork network, String topic, @Nullable From from) {
+    MessageStream<Buffer> stream =
+        from == null ? network.subscribe(topic) : network.replay(topic, from);
+    stream.setCredit(STREAM_CREDIT);
+    return stream;
   }
 
   /** Converts a message to JSON. */

@@ -58,7 +58,8 @@ final class JsonConsumerCommands {
     JsonReader reader = byName.computeIfAbsent(name, this::create);
     reader.clients.add(client);
     how.setGapHandler(gap -> bus.announce(reader.address, JsonCommands.gap(name.topic, gap)));
-    long timeoutMillis = Math.max(JsonDelivery.TIMEOUT_MILLIS, how.retryPolicy().timeoutMillis());
+    long given = how.retryPolicy().timeoutMillis();
+    long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given;
     return tasks
         .run(
             name,

@@ -83,7 +83,7 @@ public final class JsonGateway extends VerticleBase {
     /** Only the WebSocket bridge sends this: a client has left an address. */
     private Future<JsonObject> release(String address, String client) {
       handlers.release(address, client);
-      return Future.all(readers.release(address, client), subscriptions.cancel(address))
+      return Future.all(readers.release(address, client), subscriptions.release(address, client))
           .map(done -> new JsonObject());
     }
 

@@ -13,12 +13,11 @@ import java.util.function.Function;
  * is unacknowledged. The rest stays in the node's cache, and what that evicts becomes a gap.
  */
 final class JsonSubscription {
-  private static final int WINDOW_BYTES = 64 * 1024;
-
-  /** So the window has at most 64 messages. */
+  /** A smaller message counts as this much of the window. */
   private static final int MESSAGE_BYTES_MIN = 1024;
 
   private final MessageStream<Buffer> stream;
+  private final int windowBytes;
   private final JsonDelivery delivery;
   private final Consumer<Throwable> onFailure;
   private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
@@ -37,13 +36,15 @@ final class JsonSubscription {
   JsonSubscription(
       PeerNetwork network,
       String topic,
+      int windowBytes,
       Function<Message<Buffer>, JsonObject> toJson,
       JsonDelivery delivery,
       Consumer<Throwable> onFailure) {
+    this.windowBytes = windowBytes;
     this.delivery = delivery;
     this.onFailure = onFailure;
     this.stream = network.subscribe(topic);
-    stream.setCredit(WINDOW_BYTES);
+    stream.setCredit(windowBytes);
     stream.gapHandler(gap -> add(JsonCommands.gap(topic, gap), 0));
     stream.handler(message -> add(toJson.apply(message), message.body().length()));
   }
@@ -68,7 +69,7 @@ final class JsonSubscription {
   }
 
   private boolean hasRoom() {
-    return unacknowledgedBytes < (hasReply ? WINDOW_BYTES : 1);
+    return unacknowledgedBytes < (hasReply ? windowBytes : 1);
   }
 
   private void replied(AsyncResult<Object> reply, int bytes) {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class JsonSubscriptionCommands {
   private static final int TOPICS_MAX = 1_024;
   private static final int NAMED_MAX = 16_384;
+  private static final int WINDOW_BYTES = 64 * 1024;
+  private static final int BRIDGE_WINDOW_BYTES = 8 * 1024;
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -27,6 +29,7 @@ final class JsonSubscriptionCommands {
   private final String id;
   private final Map<String, MessageStream<Buffer>> shared = new HashMap<>();
   private final Map<String, JsonSubscription> named = new HashMap<>(); // by address
+  private final Map<String, Set<String>> clients = new HashMap<>(); // of each named one
 
   /** The subscribers of a topic get a message at about the same time, and share its strings. */
   private final Map<MessageId, JsonObject> recent = new BoundedMap<>(8);
@@ -48,7 +51,7 @@ final class JsonSubscriptionCommands {
     String name = request.has("as") ? request.text("as", JsonSubscriptionCommands::name) : null;
     request.end();
     return new JsonObject()
-        .put("address", name == null ? share(topic, client) : start(topic, name));
+        .put("address", name == null ? share(topic, client) : start(topic, name, client));
   }
 
   static String name(String text) {
@@ -81,24 +84,33 @@ final class JsonSubscriptionCommands {
   }
 
   /** One that runs is replaced: its client has reconnected, and won't acknowledge old messages. */
-  private String start(String topic, String name) {
+  private String start(String topic, String name, String client) {
     String address = bus.addresses().jsonSubscription(topic, name);
+    Set<String> holders = clients.getOrDefault(address, new HashSet<>());
     cancel(address).onFailure(bus.reporter());
     if (named.size() >= NAMED_MAX) {
       throw new IllegalStateException("can't subscribe to '" + topic
           + "': the gateway is at its limit of " + NAMED_MAX + " named subscriptions");
     }
+    holders.add(client);
+    clients.put(address, holders);
+    // The bridge names its own by the client's id. It replies at once, and one client may have
+    // many.
+    int window = !client.equals(JsonBus.NO_CLIENT) && name.startsWith(client)
+        ? BRIDGE_WINDOW_BYTES
+        : WINDOW_BYTES;
     JsonDelivery delivery = new JsonDelivery(vertx, json, address, JsonDelivery.TIMEOUT_MILLIS);
-    named.put(address, new JsonSubscription(network, topic, this::toJson, delivery, problem -> {
-      if (!delivery.isStopped()) {
-        cancel(address).onFailure(bus.reporter());
-        String error = "the subscription has ended: "
-            + (NodeBus.isTimeout(problem)
-                ? "a message was not taken for ten minutes"
-                : problem.getMessage());
-        bus.announce(address, new JsonObject().put("topic", topic).put("error", error));
-      }
-    }));
+    named.put(
+        address, new JsonSubscription(network, topic, window, this::toJson, delivery, problem -> {
+          if (!delivery.isStopped()) {
+            cancel(address).onFailure(bus.reporter());
+            String error = "the subscription has ended: "
+                + (NodeBus.isTimeout(problem)
+                    ? "a message was not taken for ten minutes"
+                    : problem.getMessage());
+            bus.announce(address, new JsonObject().put("topic", topic).put("error", error));
+          }
+        }));
     return address;
   }
 
@@ -115,8 +127,16 @@ final class JsonSubscriptionCommands {
     return stream == null ? Future.succeededFuture(false) : stream.cancel().map(true);
   }
 
-  /** Ends the named subscription at this address. Completes with whether there was one. */
-  Future<Boolean> cancel(String address) {
+  /** A client no longer consumes this address. The subscription ends with its last client. */
+  Future<Boolean> release(String address, String client) {
+    Set<String> holders = clients.get(address);
+    return holders != null && holders.remove(client) && holders.isEmpty()
+        ? cancel(address)
+        : Future.succeededFuture(false);
+  }
+
+  private Future<Boolean> cancel(String address) {
+    clients.remove(address);
     JsonSubscription subscription = named.remove(address);
     return subscription == null
         ? Future.succeededFuture(false)

@@ -23,6 +23,7 @@ public final class JsonBus {
   public static final String NO_CLIENT = "";
 
   private static final String CLIENT_HEADER = "fencewire-client";
+  private static final String TIMEOUT_HEADER = "fencewire-timeout";
 
   /** Longer than any command takes: a request or a drain ends within an hour. */
   private static final long COMMAND_MILLIS = 3_700_000;
@@ -83,8 +84,22 @@ public final class JsonBus {
   public Future<Object> deliver(String address, JsonObject message, long timeoutMillis) {
     return vertx
         .eventBus()
-        .request(address, message, new DeliveryOptions().setSendTimeout(timeoutMillis))
+        .request(
+            address,
+            message,
+            withTimeoutHeader(new DeliveryOptions().setSendTimeout(timeoutMillis)))
         .map(Message::body);
+  }
+
+  /** Tells a bridge how long it has to keep the message for a reply. */
+  static DeliveryOptions withTimeoutHeader(DeliveryOptions options) {
+    return options.addHeader(TIMEOUT_HEADER, Long.toString(options.getSendTimeout()));
+  }
+
+  /** How long the sender of this message waits for its reply, at most. */
+  public static long timeoutMillis(Message<?> message) {
+    @Nullable String millis = message.headers().get(TIMEOUT_HEADER);
+    return millis == null ? COMMAND_MILLIS : Long.parseLong(millis);
   }
 
   /** The code with which a consumer has failed a message; -1 for other failures. */

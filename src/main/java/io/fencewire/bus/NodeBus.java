@@ -205,7 +205,7 @@ public final class NodeBus {
     Handler<Throwable> reporter = reporter();
     return vertx
         .eventBus()
-        .request(address, question, options)
+        .request(address, question, JsonBus.withTimeoutHeader(options))
         .map(answer -> reader.apply(answer.body()))
         .onFailure(problem -> {
           if (problem instanceof IllegalArgumentException

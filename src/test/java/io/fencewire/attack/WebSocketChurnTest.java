@@ -1,19 +1,26 @@
 package io.fencewire.attack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.storm.Patience;
 import io.vertx.core.json.JsonObject;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +86,45 @@ class WebSocketChurnTest {
       System.out.printf("63 stalled clients: heap %,d bytes%n", node.heap());
       stalled.forEach(client -> client.socket.abort());
       awaitOneIdleClient(node);
+      assertThat(node.alarms()).isEmpty();
+    }
+  }
+
+  @Test
+  void manyClientsPipelineLargeMessagesWhileEventStreamsStall() throws Exception {
+    try (Node node = Node.start(folder, List.of("-Xmx64m"), List.of("gossip.journal=4MiB"))) {
+      List<Socket> streams = new ArrayList<>();
+      for (int i = 0; i < 16; i++) {
+        Socket stream = new Socket("127.0.0.1", node.admin());
+        stream
+            .getOutputStream()
+            .write("GET /api/v1/topics/frames/messages HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                .getBytes(UTF_8));
+        streams.add(stream);
+      }
+      JsonObject publish =
+          JsonObject.of("do", "publish", "topic", "frames", "text", "x".repeat(120_000));
+      Callable<Long> publisher = () -> {
+        Client client = new Client(node);
+        for (int i = 0; i < 30; i++) {
+          client.send(publish);
+        }
+        long published = 0;
+        for (int i = 0; i < 30; i++) {
+          published += client.next("reply").getJsonObject("body").containsKey("id") ? 1 : 0;
+        }
+        return published;
+      };
+
+      ExecutorService threads = Executors.newCachedThreadPool();
+      for (Future<Long> published :
+          threads.invokeAll(Collections.nCopies(40, publisher), 2, TimeUnit.MINUTES)) {
+        assertThat(published.get()).isEqualTo(30);
+      }
+      threads.shutdown();
+      for (Socket stream : streams) {
+        stream.close();
+      }
       assertThat(node.alarms()).isEmpty();
     }
   }

@@ -1,6 +1,5 @@
 package io.fencewire.browser;
 
-import io.vertx.core.http.HttpServer;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -128,7 +128,10 @@ class DataBrowserTest {
   void aPageOfAnotherOriginUsesTheStandardWebSocket() throws IOException {
     Path token = Files.writeString(folder.resolve("token"), TOKEN);
     int port = openAdmin(AdminOptions.at(0).withTokenFile(token.toString()));
-    HttpServer site = await(vertx.createHttpServer().requestHandler(request -> request.response().end("a shop")).listen(0, "127.0.0.1"));
+    HttpServer site = await(vertx
+        .createHttpServer()
+        .requestHandler(request -> request.response().end("a shop"))
+        .listen(0, "127.0.0.1"));
     BROWSER.open("http://127.0.0.1:" + site.actualPort() + "/", 800, 600);
 
     Object reply = BROWSER.result("""

@@ -14,16 +14,17 @@ final class BridgeCommandQueue {
   /** Commands whose reply may have the maximum size. */
   private static final int PAGES_MAX = 2;
 
-  private static final int WAITING_BYTES_MAX = 256 * 1024;
+  /** A client may always run one command of this size. */
+  private static final int SMALL_BYTES = 8 * 1024;
 
   /** No command starts while more output than this is queued. */
   private static final int OUTPUT_BYTES_MAX = 1024 * 1024;
 
   private final BridgeSocket socket;
+  private final ByteBudget.Share input;
   private final ByteBudget.Share budget;
   private final Runnable onFinished;
   private final ArrayDeque<Command> waiting = new ArrayDeque<>();
-  private long waitingBytes;
   private int running;
   private int pages;
   private boolean isPaused;
@@ -32,15 +33,16 @@ final class BridgeCommandQueue {
   private record Command(Supplier<Future<?>> call, int bytes, boolean isPage) {}
 
   /** {@code onFinished} is called when a command has freed its part of the shared budget. */
-  BridgeCommandQueue(BridgeSocket socket, ByteBudget commands, Runnable onFinished) {
+  BridgeCommandQueue(BridgeSocket socket, BridgeMemory memory, Runnable onFinished) {
     this.socket = socket;
-    this.budget = commands.share();
+    this.input = memory.input().share();
+    this.budget = memory.commands().share();
     this.onFinished = onFinished;
   }
 
   void add(Supplier<Future<?>> call, int bytes, boolean isPage) {
     waiting.add(new Command(call, bytes + BridgeMemory.OVERHEAD, isPage));
-    waitingBytes += bytes + BridgeMemory.OVERHEAD;
+    input.add(bytes + BridgeMemory.OVERHEAD);
     pump();
   }
 
@@ -54,7 +56,7 @@ final class BridgeCommandQueue {
       start(waiting.remove());
     }
     isPumping = false;
-    if (isPaused != waitingBytes > WAITING_BYTES_MAX) {
+    if (isPaused != (!waiting.isEmpty() && !input.hasRoom())) {
       isPaused = !isPaused;
       socket.setReading(!isPaused);
     }
@@ -62,7 +64,7 @@ final class BridgeCommandQueue {
 
   private boolean mayStart(Command command) {
     return running < RUNNING_MAX
-        && budget.hasRoom()
+        && (budget.hasRoom() || (running == 0 && command.bytes < SMALL_BYTES))
         && socket.queuedBytes() < OUTPUT_BYTES_MAX
         && (!command.isPage || pages < PAGES_MAX);
   }
@@ -70,7 +72,7 @@ final class BridgeCommandQueue {
   private void start(Command command) {
     int bytes = command.bytes;
     int page = command.isPage ? 1 : 0;
-    waitingBytes -= bytes;
+    input.add(-bytes);
     budget.add(bytes);
     running++;
     pages += page;
@@ -81,6 +83,10 @@ final class BridgeCommandQueue {
       pump();
       onFinished.run();
     });
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
   }
 
   /** Whether the socket is not read. */

@@ -16,7 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,29 +83,42 @@ final class BridgeConsumers {
   /** The gateway has started a handler for this client; or a reader, if {@code slots} is null. */
   void claim(String address, BridgeSession session, @Nullable Integer slots) {
     Endpoint endpoint = endpoints.computeIfAbsent(address, none -> new Endpoint());
-    endpoint.claims.put(session, slots == null ? 1 : slots);
-    endpoint.draining.remove(session);
+    endpoint.claims.put(session, slots == null ? Integer.MAX_VALUE : slots);
+    endpoint.draining.removeIf(other -> other == session || !endpoint.registered.contains(session));
     endpoint.owner = slots == null ? session : null;
     tidy(address, endpoint);
   }
 
-  /** Whether another client that consumes this address has a claim on it. */
-  boolean hasOtherWorker(String address, BridgeSession session) {
+  /** Whether this client uses an address that another active client has a claim on. */
+  boolean isShared(String address, BridgeSession session) {
     Endpoint endpoint = endpoints.get(address);
     return endpoint != null
-        && endpoint.registered.contains(session)
+        && (endpoint.registered.contains(session) || endpoint.claims.containsKey(session))
         && endpoint.active().stream()
             .anyMatch(other -> other != session && endpoint.claims.containsKey(other));
   }
 
-  /** Gives this client no more jobs, until its next claim. */
-  void drain(String address, BridgeSession session) {
+  /**
+   * Gives this client no more messages, until its next claim. Its slots count until {@code answered}
+   * completes: its running jobs must not take those of the others.
+   */
+  Future<?> leave(String address, BridgeSession session, Future<Void> answered) {
+    Endpoint endpoint = Objects.requireNonNull(endpoints.get(address));
+    endpoint.draining.add(session);
+    return answered.compose(done -> {
+      boolean hasClaim =
+          !endpoint.active().contains(session) && endpoint.claims.remove(session) != null;
+      return hasClaim ? release(address, session).mapEmpty() : Future.succeededFuture();
+    });
+  }
+
+  /** The gateway ends a handler for all. A later worker's claim must not bring the others back. */
+  void drainAll(String address) {
     Endpoint endpoint = endpoints.get(address);
     if (endpoint != null) {
-      endpoint.draining.add(session);
-      if (endpoint.claims.remove(session) != null) {
-        release(address, session);
-      }
+      endpoint.draining.addAll(endpoint.registered);
+      endpoint.claims.clear();
+      tidy(address, endpoint);
     }
   }
 
@@ -118,7 +133,7 @@ final class BridgeConsumers {
           NodeBus.BUSY,
           endpoint.active().isEmpty()
               ? DrainNotice.HANDED_BACK
-              : "the client has too many messages without a reply");
+              : "the clients are at their limit of messages without a reply");
     } else {
       endpoint.registered.remove(chosen); // to the end, so that equals take turns
       endpoint.registered.add(chosen);
@@ -126,15 +141,18 @@ final class BridgeConsumers {
     }
   }
 
-  /** A reader's owner, or else the client with the most free slots. */
+  /** A reader's owner, or else the client that uses the smallest part of its slots. */
   private static @Nullable BridgeSession choose(Endpoint endpoint, String address) {
     BridgeSession owner = endpoint.owner;
-    List<BridgeSession> candidates =
-        owner != null && endpoint.registered.contains(owner) ? List.of(owner) : endpoint.active();
-    int usual = endpoint.claims.values().stream().mapToInt(slots -> slots).max().orElse(1);
-    Comparator<BridgeSession> byLoad = Comparator.comparingDouble(session ->
-        (double) session.unanswered(address) / endpoint.claims.getOrDefault(session, usual));
-    return candidates.stream().filter(BridgeSession::hasRoomForJobs).min(byLoad).orElse(null);
+    List<BridgeSession> active = endpoint.active();
+    int usual = endpoint.claims.values().stream().max(Integer::compare).orElse(Integer.MAX_VALUE);
+    ToDoubleFunction<BridgeSession> load = session ->
+        (double) session.unanswered(address) / endpoint.claims.getOrDefault(session, usual);
+    return (owner != null && active.contains(owner) ? List.of(owner) : active)
+        .stream()
+            .filter(session -> load.applyAsDouble(session) < 1 && session.hasRoomForJobs())
+            .min(Comparator.comparingDouble(load))
+            .orElse(null);
   }
 
   /**

@@ -6,7 +6,6 @@ import io.fencewire.protocol.wire.DrainNotice;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages that wait for one client's reply: jobs, validations, and those of readers. */
 final class BridgeReplies {
-  /** When the budget is used up, messages of this age make room. No job takes longer. */
-  private static final long STALE_NANOS = Duration.ofHours(1).toNanos();
-
   private final ByteBudget.Share budget;
   private final Map<String, Pending> byReplyAddress = new LinkedHashMap<>();
   private final Map<String, Integer> counts = new HashMap<>();
@@ -26,13 +22,13 @@ final class BridgeReplies {
   private static final class Pending {
     private final Message<Object> message;
     private final int bytes;
-    private final long since;
+    private final long deadline;
     private boolean isWritten;
 
-    private Pending(Message<Object> message, int bytes, long since) {
+    private Pending(Message<Object> message, int bytes, long deadline) {
       this.message = message;
       this.bytes = bytes;
-      this.since = since;
+      this.deadline = deadline;
     }
   }
 
@@ -42,7 +38,8 @@ final class BridgeReplies {
 
   /** Adds a message. The result is to be run when the socket has taken it. */
   Runnable add(String replyAddress, Message<Object> message, int bytes, long now) {
-    Pending pending = new Pending(message, bytes + BridgeMemory.OVERHEAD, now);
+    Pending pending = new Pending(
+        message, bytes + BridgeMemory.OVERHEAD, now + JsonBus.timeoutMillis(message) * 1_000_000);
     byReplyAddress.put(replyAddress, pending);
     budget.add(pending.bytes);
     counts.merge(message.address(), 1, Integer::sum);
@@ -68,14 +65,19 @@ final class BridgeReplies {
   }
 
   boolean hasRoom(long now) {
-    while (!budget.hasRoom()) {
-      Map.Entry<String, Pending> oldest = byReplyAddress.entrySet().iterator().next();
-      if (now - oldest.getValue().since < STALE_NANOS) {
-        return false;
-      }
-      fail(oldest.getKey(), oldest.getValue());
+    if (!budget.hasRoom()) {
+      expire(now);
     }
-    return true;
+    return budget.hasRoom();
+  }
+
+  /** Drops the messages whose senders have timed out. */
+  void expire(long now) {
+    byReplyAddress.entrySet().stream()
+        .filter(entry -> now - entry.getValue().deadline >= 0)
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(this::take);
   }
 
   int count(String address) {

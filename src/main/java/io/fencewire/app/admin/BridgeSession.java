@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.JsonBus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -52,7 +53,7 @@ final class BridgeSession {
       Runnable onFinished) {
     this.nodes = nodes;
     this.socket = socket;
-    this.commands = new BridgeCommandQueue(socket, memory.commands(), onFinished);
+    this.commands = new BridgeCommandQueue(socket, memory, onFinished);
     this.replies = new BridgeReplies(memory.jobs());
     this.onOutput = onOutput;
   }
@@ -173,10 +174,18 @@ final class BridgeSession {
   private Future<JsonObject> execute(
       BridgeConsumers node, String verb, JsonObject command, @Nullable Object body) {
     String topic = String.valueOf(command.getValue("topic"));
-    String jobs = node.bus().addresses().jsonHandler(topic);
-    if (verb.equals("drain") && node.hasOtherWorker(jobs, this)) {
-      node.drain(jobs, this);
-      return replies.whenAnswered(jobs).map(done -> JsonObject.of("topic", topic));
+    String ending = endedAddress(node.bus().addresses(), verb, command);
+    if (ending != null && node.isShared(ending, this)) {
+      JsonObject reply = command.copy();
+      reply.remove("do");
+      return node.leave(
+              ending,
+              this,
+              verb.equals("drain") ? replies.whenAnswered(ending) : Future.succeededFuture())
+          .map(reply);
+    }
+    if (ending != null && verb.equals("drain")) {
+      node.drainAll(ending);
     }
     if (verb.equals("unsubscribe") && !command.containsKey("as")) {
       subscriptions.values().stream()
@@ -188,6 +197,22 @@ final class BridgeSession {
         started(node, address, reply.result());
       }
     });
+  }
+
+  /** The address whose handler, reader or named subscription a valid command ends; or null. */
+  private static @Nullable String endedAddress(
+      BusAddresses addresses, String verb, JsonObject command) {
+    if (!(command.getValue("topic") instanceof String topic)) {
+      return null;
+    }
+    if (!(command.getValue("as") instanceof String name)) {
+      return verb.equals("drain") && command.size() == 2 ? addresses.jsonHandler(topic) : null;
+    }
+    return switch (command.size() == 3 ? verb : "") {
+      case "cancel" -> addresses.jsonReader(topic, name);
+      case "unsubscribe" -> addresses.jsonSubscription(topic, name);
+      default -> null;
+    };
   }
 
   /** The gateway has started a subscription, a reader or a handler at this address. */
@@ -279,6 +304,10 @@ final class BridgeSession {
   /** How many messages from this address wait for its reply. */
   int unanswered(String address) {
     return replies.count(address);
+  }
+
+  void expireReplies(long now) {
+    replies.expire(now);
   }
 
   boolean hasRoomForJobs() {

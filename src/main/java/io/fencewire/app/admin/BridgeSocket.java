@@ -1,5 +1,7 @@
 package io.fencewire.app.admin;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.vertx.core.Future;
@@ -7,6 +9,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -21,6 +24,7 @@ final class BridgeSocket {
   static final short GOING_AWAY = 1001;
   static final short POLICY_VIOLATION = 1008;
   static final short TOO_BIG = 1009;
+  static final short INTERNAL_ERROR = 1011;
   static final short TRY_AGAIN_LATER = 1013;
 
   private static final int WRITING_BYTES_MAX = 64 * 1024;
@@ -29,6 +33,7 @@ final class BridgeSocket {
   private static final Logger LOG = LoggerFactory.getLogger(BridgeSocket.class);
 
   private final ServerWebSocket socket;
+  private final Channel channel;
   private final BridgeFraming framing;
   private final ByteBudget.Share queued;
   private final ArrayDeque<Outgoing> queue = new ArrayDeque<>();
@@ -43,8 +48,9 @@ final class BridgeSocket {
 
   private record Outgoing(Buffer json, long cost, Runnable onWritten) {}
 
-  BridgeSocket(ServerWebSocket socket, BridgeFraming framing, ByteBudget output) {
+  BridgeSocket(ServerWebSocket socket, Channel channel, BridgeFraming framing, ByteBudget output) {
     this.socket = socket;
+    this.channel = channel;
     this.framing = framing;
     this.queued = output.share();
   }
@@ -137,11 +143,16 @@ final class BridgeSocket {
     }
   }
 
+  /** A paused Vert.x socket would still buffer sixteen frames, of any size. */
   void setReading(boolean isReading) {
-    if (isReading || isEnded) {
-      socket.resume();
-    } else {
-      socket.pause();
+    channel.config().setAutoRead(isReading || isEnded);
+  }
+
+  /** Closes the connection without waiting for the client. */
+  void cut() {
+    ChannelHandlerContext first = channel.flush().pipeline().firstContext();
+    if (first != null) {
+      var unused = first.close(); // the channel's close future reports it
     }
   }
 
@@ -175,7 +186,7 @@ final class BridgeSocket {
       if (framing == BridgeFraming.SOCKJS) {
         socket.writeFinalTextFrame("c[" + code + ",\"" + reason + "\"]").onFailure(onError);
       }
-      socket.resume();
+      setReading(true);
       socket.close(code, reason).onFailure(onError);
     }
   }
@@ -184,6 +195,9 @@ final class BridgeSocket {
     if (problem instanceof CorruptedWebSocketFrameException invalid) {
       WebSocketCloseStatus status = invalid.closeStatus();
       close((short) status.code(), status.code() == TOO_BIG ? TOO_BIG_REASON : status.reasonText());
+    } else if (!isEnded && channel.isActive() && !(problem instanceof IOException)) {
+      LOG.warn("the WebSocket of {} has failed", socket.remoteAddress(), problem);
+      close(INTERNAL_ERROR, "internal error; see the node's log");
     } else if (!isEnded) {
       LOG.debug("the WebSocket of {} has failed", socket.remoteAddress(), problem);
       end();

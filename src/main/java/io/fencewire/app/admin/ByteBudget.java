@@ -1,6 +1,7 @@
 package io.fencewire.app.admin;
 
-/** A number of bytes that clients share. Each may take half, and any one item if it has none. */
+/** A number of bytes that clients share. Each may take half. One that has none may exceed the limit
+ * by as much again, so that others can't starve it. */
 final class ByteBudget {
   private final long limit;
   private long used;
@@ -14,7 +15,7 @@ final class ByteBudget {
     private long own;
 
     boolean hasRoom() {
-      return own == 0 || (used < limit && own < limit / 2);
+      return own == 0 ? used < 2 * limit : used < limit && own < limit / 2;
     }
 
     void add(long bytes) {

@@ -7,7 +7,6 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer.BookAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
-import io.fencewire.bus.message.RoleAnswer.TopicsAnswer;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The admin port's client for one node. It uses only the event bus. */

@@ -28,6 +28,9 @@ final class SseClientRegistry {
   /** The queue limit of one client, beyond the socket buffers. */
   static final int QUEUE_BYTES = 512 * 1024;
 
+  /** A topic's stream pauses while this many bytes wait for the kernel. */
+  private static final int WRITING_BYTES_MAX = 64 * 1024;
+
   private static final Buffer KEEP_ALIVE = Buffer.buffer(": still here\n\n");
 
   private final Set<Client> clients = new LinkedHashSet<>();
@@ -42,6 +45,7 @@ final class SseClientRegistry {
     private final HttpServerResponse response;
     private final Predicate<String> wants;
     private final Runnable onClose;
+    private long writingBytes;
 
     private Client(HttpServerRequest request, Predicate<String> wants, Runnable onClose) {
       this.address = request.remoteAddress().hostAddress();
@@ -56,10 +60,18 @@ final class SseClientRegistry {
       if (response.closed() || response.ended()) {
         gone(this);
       } else {
-        response.write(event);
-        if (response.writeQueueFull()) {
+        int bytes = event.length(); // Vert.x's write queue counts events, not bytes
+        writingBytes += bytes;
+        response.write(event).onComplete(written -> {
+          writingBytes -= bytes;
+          if (written.failed()) {
+            gone(this);
+          } else if (writingBytes < WRITING_BYTES_MAX) {
+            source.resume();
+          }
+        });
+        if (writingBytes >= WRITING_BYTES_MAX) {
           source.pause();
-          response.drainHandler(drained -> source.resume());
         }
       }
     }

@@ -138,8 +138,7 @@ final class SseRoutes {
 
   private void messages(RoutingContext routing, NodeClient node, String topic) {
     From from = resumeFrom(routing.request(), from(routing.request()));
-    MessageStream<Buffer> messages =
-        from == null ? node.network().subscribe(topic) : node.network().replay(topic, from);
+    MessageStream<Buffer> messages = JsonCommands.stream(node.network(), topic, from);
     SseClientRegistry.Client client = streams.open(
         routing,
         kind -> false,

@@ -8,9 +8,9 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /**
  * Bridges the JSON addresses of the event bus to WebSockets, for other languages. It admits the
@@ -25,7 +25,11 @@ final class WebSocketBridge {
   private final AdminConnectionLimiter connections;
   private final long timeoutNanos;
   private final BridgeMemory memory;
-  private final Map<BridgeSession, Channel> sessions = new LinkedHashMap<>();
+  private final Set<BridgeSession> sessions = new LinkedHashSet<>();
+
+  /** Disconnected clients whose commands have not all started. */
+  private final Set<BridgeSession> lingering = new LinkedHashSet<>();
+
   private int slots;
   private long dropped;
 
@@ -82,12 +86,12 @@ final class WebSocketBridge {
     });
   }
 
-  /** The channel reports every close. Vert.x's handlers don't, while the socket is paused. */
+  /** The channel reports every close. Vert.x's handler does not if it is cut. */
   private void opened(ServerWebSocket webSocket, BridgeFraming framing, Channel channel) {
-    BridgeSocket socket = new BridgeSocket(webSocket, framing, memory.output());
+    BridgeSocket socket = new BridgeSocket(webSocket, channel, framing, memory.output());
     BridgeSession session =
         new BridgeSession(nodes, socket, memory, this::limitOutput, this::pumpAll);
-    sessions.put(session, channel);
+    sessions.add(session);
     session.start();
     var context = vertx.getOrCreateContext();
     var unused = channel
@@ -96,18 +100,22 @@ final class WebSocketBridge {
           slots--;
           sessions.remove(session);
           socket.end();
+          lingering.add(session);
+          pumpAll();
         }));
   }
 
   private void pumpAll() {
-    List.copyOf(sessions.keySet()).forEach(session -> session.commands().pump());
+    List.copyOf(lingering).forEach(session -> session.commands().pump());
+    lingering.removeIf(session -> session.commands().isEmpty());
+    List.copyOf(sessions).forEach(session -> session.commands().pump());
   }
 
   /** If the output piles up, the client that has had the most for the longest is closed. */
   private void limitOutput() {
     if (memory.output().isExceeded()) {
       long now = System.nanoTime();
-      sessions.keySet().stream()
+      sessions.stream()
           .map(BridgeSession::socket)
           .max(Comparator.comparingDouble(
               socket -> socket.queuedBytes() * (1.0 + socket.stalledNanos(now))))
@@ -125,12 +133,13 @@ final class WebSocketBridge {
 
   /** To be called every second. */
   void closeTimedOut(long now) {
-    Map.copyOf(sessions).forEach((session, channel) -> {
+    List.copyOf(sessions).forEach(session -> {
+      session.expireReplies(now);
       if (session.socket().stalledNanos(now) < timeoutNanos) {
         return;
       }
       if (session.isEnded()) {
-        cut(channel);
+        session.socket().cut();
       } else if (session.commands().isPaused()) { // each end waits for the other to read
         drop(
             session.socket(),
@@ -141,19 +150,15 @@ final class WebSocketBridge {
   }
 
   void keepAlive() {
-    List.copyOf(sessions.keySet()).forEach(session -> session.socket().keepAlive());
+    List.copyOf(sessions).forEach(session -> session.socket().keepAlive());
   }
 
   /** Closes all sockets. A client that does not read must not hold up the shutdown. */
   void close() {
-    Map.copyOf(sessions).forEach((session, channel) -> {
+    List.copyOf(sessions).forEach(session -> {
       session.socket().close(BridgeSocket.GOING_AWAY, "the node is stopping");
-      cut(channel);
+      session.socket().cut();
     });
-  }
-
-  private static void cut(Channel channel) {
-    var unused = channel.flush().pipeline().firstContext().close(); // the close future reports it
   }
 
   /** The number of clients. */

@@ -35,10 +35,10 @@ public final class TablesCommand implements Callable<Integer> {
   }
 
   private static List<String> row(JsonObject table) {
-    String name = table.getString("table");
+    String name = table.getString("table"); // null for a closed table of an earlier release
     return List.of(
         table.getString("topic"),
-        name.isEmpty() ? ListFormatter.NONE : name,
+        name == null ? "?" : name.isEmpty() ? ListFormatter.NONE : name,
         cell(table, "keys"),
         ListFormatter.bytes(table.getLong("bytes")),
         cell(table, "isOpen"),

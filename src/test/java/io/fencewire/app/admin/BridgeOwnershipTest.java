@@ -13,6 +13,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,7 @@ class BridgeOwnershipTest {
   private static final JsonObject CONTINUE =
       JsonObject.of("do", "continue", "topic", "orders", "as", "billing", "maxAttempts", 1);
   private static final JsonObject SUBSCRIBE = JsonObject.of("do", "subscribe", "topic", "prices");
+  private static final JsonObject DRAIN = JsonObject.of("do", "drain", "topic", "resize");
   private static final JsonObject DONE = JsonObject.of("text", "done");
 
   private final BridgeFixture node = new BridgeFixture(Duration.ofSeconds(2));
@@ -117,6 +119,75 @@ class BridgeOwnershipTest {
       second.reply(second.next(JOBS), DONE);
       await(later);
     }
+  }
+
+  @Test
+  void aDrainedWorkerGetsNoJobWhenAnotherOneStarts() {
+    BridgeClient old = client(JOBS, HANDLE);
+    old.call(DRAIN);
+    BridgeClient successor = client(JOBS, HANDLE);
+
+    for (int i = 0; i < 2; i++) {
+      answers(successor);
+    }
+  }
+
+  @Test
+  void theJobsOfADrainingWorkerTakeNoSlotOfAnother() {
+    BridgeClient draining = client(JOBS, HANDLE);
+    Future<Buffer> slow = job(false);
+    JsonObject running = draining.next(JOBS);
+    BridgeClient other = client(JOBS, HANDLE);
+    draining.write(JsonObject.of("type", "unregister", "address", JOBS));
+    draining.send("drained", DRAIN);
+    draining.call(JsonObject.of("do", "peers"));
+
+    answers(other);
+    draining.reply(running, DONE);
+    await(slow);
+    draining.next("drained");
+    answers(other);
+  }
+
+  private void answers(BridgeClient worker) {
+    Future<Buffer> answer = job(false);
+    worker.reply(worker.next(JOBS), DONE);
+    assertThat(await(answer)).hasToString("done");
+  }
+
+  @Test
+  void theOldSocketOfAClientEndsNothingOfItsNewOne() {
+    JsonObject named = SUBSCRIBE.copy().put("as", "board");
+    BridgeClient old = client(ORDERS, CONTINUE);
+    old.start(named);
+    BridgeClient current = client(ORDERS, CONTINUE);
+    String board = current.start(named);
+
+    old.call(JsonObject.of("do", "cancel", "topic", "orders", "as", "billing"));
+    old.close();
+    node.awaitGauge("admin", "websockets", 1);
+    node.publish("prices", "price");
+    node.publish("orders", "order");
+
+    assertThat(current.nextBody(board).getString("text")).isEqualTo("price");
+    assertThat(current.nextBody(ORDERS).getString("text")).isEqualTo("order");
+  }
+
+  @Test
+  void attemptsThatHaveTimedOutLeaveRoomForLaterMessages() {
+    node.publish("orders", "x".repeat(100_000));
+    node.publish("orders", "small");
+    BridgeClient client = client(
+        ORDERS,
+        CONTINUE
+            .copy()
+            .put("maxAttempts", 12)
+            .put("timeout", "100ms")
+            .put("backoff", "1ms")
+            .put("maxBackoff", "1ms"));
+
+    assertThat(Stream.generate(() -> client.nextBody(ORDERS).getString("text")).limit(13))
+        .contains("small");
   }
 
   @Test
