@@ -4,44 +4,81 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.ClientWebSocket;
-import io.vertx.core.http.WebSocketClient;
-import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** A client of the bridge's text WebSocket. It keeps what it receives by address. */
-final class BridgeClient {
+/**
+ * A client of the bridge's text WebSocket. It keeps what it receives by address. It is the JDK's:
+ * Vert.x's leaks buffers if it is closed while paused.
+ */
+final class BridgeClient implements WebSocket.Listener {
   static final String COMMANDS = "fencewire.alpha.json";
-  static final int FRAME_MAX = 64 * 1024;
 
-  final ClientWebSocket socket;
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
   private final Map<String, BlockingQueue<JsonObject>> received = new ConcurrentHashMap<>();
   private final Promise<String> closed = Promise.promise();
+  private final StringBuilder text = new StringBuilder();
+  private final WebSocket socket;
+  private CompletableFuture<WebSocket> written;
+  private volatile boolean isPaused;
 
-  BridgeClient(WebSocketClient client, int port) {
-    socket = client.webSocket();
-    socket.textMessageHandler(text -> {
-      JsonObject frame = new JsonObject(text);
-      at(frame.getString("address", "")).add(frame);
-    });
-    socket.exceptionHandler(problem -> at("").add(JsonObject.of("exception", problem.toString())));
-    socket.closeHandler(
-        gone -> closed.tryComplete(socket.closeStatusCode() + " " + socket.closeReason()));
-    await(socket.connect(port, "127.0.0.1", "/bus/text"));
+  BridgeClient(int port) {
+    written = HTTP.newWebSocketBuilder()
+        .buildAsync(URI.create("ws://127.0.0.1:" + port + "/bus/text"), this);
+    socket = written.join();
   }
 
-  /** Takes the documented million bytes in a message, and no more. */
-  static WebSocketClient factory(Vertx vertx) {
-    return vertx.createWebSocketClient(new WebSocketClientOptions()
-        .setMaxConnections(2 * WebSocketBridge.CLIENTS_MAX)
-        .setMaxFrameSize(FRAME_MAX)
-        .setMaxMessageSize(1_000_000));
+  @Override
+  public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean isLast) {
+    text.append(part);
+    if (isLast) {
+      Buffer message = Buffer.buffer(text.toString());
+      text.setLength(0);
+      assertThat(message.length()).as("the documented limit").isLessThanOrEqualTo(1_000_000);
+      JsonObject frame = new JsonObject(message);
+      at(frame.getString("address", "")).add(frame);
+    }
+    if (!isPaused) {
+      from.request(1);
+    }
+    return null;
+  }
+
+  @Override
+  public @Nullable CompletionStage<?> onClose(WebSocket from, int code, String reason) {
+    closed.tryComplete(code + " " + reason);
+    return null;
+  }
+
+  @Override
+  public void onError(WebSocket from, Throwable problem) {
+    at("").add(JsonObject.of("exception", problem.toString()));
+    closed.tryFail(problem);
+  }
+
+  void pause() {
+    isPaused = true;
+  }
+
+  void resume() {
+    isPaused = false;
+    socket.request(1);
+  }
+
+  void abort() {
+    socket.abort();
   }
 
   BlockingQueue<JsonObject> at(String address) {
@@ -64,7 +101,11 @@ final class BridgeClient {
 
   /** Does not wait: the node may have stopped reading. A failed write shows as a missing reply. */
   void write(JsonObject frame) {
-    var unused = socket.writeTextMessage(frame.encode());
+    write(frame.encode());
+  }
+
+  void write(String message) {
+    written = written.thenCompose(same -> same.sendText(message, true));
   }
 
   void send(String replyAddress, JsonObject command) {
@@ -95,7 +136,8 @@ final class BridgeClient {
   }
 
   void close() {
-    await(socket.close());
+    written.thenCompose(same -> same.sendClose(WebSocket.NORMAL_CLOSURE, "")).join();
+    closeReason();
   }
 
   /** Waits for the close, and returns its code and reason. */

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A node with a cache of 2 MiB, and an admin port with the limits of a small heap. */
@@ -20,10 +21,11 @@ final class BridgeFixture implements AutoCloseable {
   final PeerNetwork network = await(Fencewire.start(
           vertx, new FencewireOptions().setName("alpha").set("gossip.journal", "2MiB")))
       .network();
-  final WebSocketClient clients = BridgeClient.factory(vertx);
+  final WebSocketClient clients = vertx.createWebSocketClient();
   final int port;
   final String deployment;
   private final Http http;
+  private final List<BridgeClient> connected = new ArrayList<>();
 
   BridgeFixture(Duration timeout) {
     AdminVerticle admin = new AdminVerticle(
@@ -34,7 +36,9 @@ final class BridgeFixture implements AutoCloseable {
   }
 
   BridgeClient connect() {
-    return new BridgeClient(clients, port);
+    BridgeClient client = new BridgeClient(port);
+    connected.add(client);
+    return client;
   }
 
   void publish(String topic, String text) {
@@ -69,5 +73,6 @@ final class BridgeFixture implements AutoCloseable {
   @Override
   public void close() {
     await(vertx.close());
+    connected.forEach(BridgeClient::abort);
   }
 }

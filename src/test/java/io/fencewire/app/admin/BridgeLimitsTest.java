@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class BridgeLimitsTest {
     BridgeClient fast = node.connect();
     String address = slow.start(SUBSCRIBE);
     fast.start(SUBSCRIBE);
-    slow.socket.pause();
+    slow.pause();
 
     int count = 200;
     for (long number = 1; number <= count; number++) {
@@ -47,7 +48,7 @@ class BridgeLimitsTest {
     }
     assertThat(node.gauge("admin", "websocket_bytes")).as("one message").isLessThan(750_000);
 
-    slow.socket.resume();
+    slow.resume();
     int gaps = 0;
     for (long next = 1; next <= count; ) {
       JsonObject body = slow.nextBody(address);
@@ -59,11 +60,32 @@ class BridgeLimitsTest {
   }
 
   @Test
+  void aClientWithManyTopicsMayPause() {
+    BridgeClient client = node.connect();
+    List<String> addresses = IntStream.range(0, 80)
+        .mapToObj(i -> client.start(JsonObject.of("do", "subscribe", "topic", "t" + i)))
+        .toList();
+    client.pause();
+    for (int i = 0; i < 80 * 60; i++) {
+      node.publish("t" + i % 80, "x".repeat(1_000));
+    }
+    client.resume();
+
+    for (String address : addresses) {
+      for (long next = 1; next <= 60; ) {
+        JsonObject body = client.nextBody(address);
+        assertThat(body.getLong("number", body.getLong("from"))).isEqualTo(next);
+        next = body.getLong("number", body.getLong("to")) + 1;
+      }
+    }
+  }
+
+  @Test
   void aClientWhoseRepliesPileUpIsClosedWithAReason() {
     List<Promise<Buffer>> jobs = new CopyOnWriteArrayList<>();
     await(node.network.handle("render", request -> Future.future(jobs::add)));
     BridgeClient client = node.connect();
-    client.socket.pause();
+    client.pause();
     for (int i = 0; i < 40; i++) {
       client.send(
           "film", JsonObject.of("do", "request", "topic", "render", "text", "", "seconds", 30));
@@ -72,7 +94,7 @@ class BridgeLimitsTest {
 
     jobs.forEach(job -> job.complete(Buffer.buffer(new byte[100_000])));
     node.awaitCounter("websockets_dropped", 1);
-    client.socket.resume();
+    client.resume();
 
     assertThat(client.closeReason()).startsWith("1013 the client reads too slowly");
     node.awaitGauge("admin", "websocket_bytes", 0);
@@ -82,8 +104,8 @@ class BridgeLimitsTest {
   void aClientThatOnlyWritesIsClosed() {
     node.publish("frames", LARGE);
     BridgeClient client = node.connect();
-    client.socket.pause();
-    for (int i = 0; i < 2_000; i++) {
+    client.pause();
+    for (int i = 0; i < 6_000; i++) {
       client.send("page", JsonObject.of("do", "read", "topic", "frames"));
     }
 
@@ -143,11 +165,14 @@ class BridgeLimitsTest {
   void aMessageAboveTheLimitClosesWithTooBig() {
     BridgeClient fragmented = node.connect();
     fragmented.send("reply", JsonObject.of("text", "x".repeat(BridgeSocket.MESSAGE_BYTES_MAX)));
-    BridgeClient whole = node.connect();
-    var unused = whole.socket.writeFinalTextFrame("x".repeat(BridgeSocket.MESSAGE_BYTES_MAX + 1));
+    Promise<Void> closed = Promise.promise();
+    ClientWebSocket whole = node.clients.webSocket().closeHandler(closed::complete);
+    await(whole.connect(node.port, "127.0.0.1", "/bus/text"));
+    var unused = whole.writeFinalTextFrame("x".repeat(BridgeSocket.MESSAGE_BYTES_MAX + 1));
+    await(closed.future());
 
     assertThat(fragmented.closeReason()).startsWith("1009 ");
-    assertThat(whole.closeReason()).startsWith("1009 ");
+    assertThat(whole.closeStatusCode()).isEqualTo(BridgeSocket.TOO_BIG);
   }
 
   @Test
@@ -155,7 +180,7 @@ class BridgeLimitsTest {
     BridgeClient client = node.connect();
     for (String text :
         List.of("{", "[]", "{}", "{\"type\": \"send\"}", "{\"type\": 1, \"address\": \"a\"}")) {
-      await(client.socket.writeTextMessage(text));
+      client.write(text);
     }
 
     assertThat(Stream.generate(() -> client.next("").getString("body")).limit(5))
@@ -169,7 +194,7 @@ class BridgeLimitsTest {
     BridgeClient idle = node.connect();
     BridgeClient stalled = node.connect();
     stalled.start(SUBSCRIBE);
-    stalled.socket.pause();
+    stalled.pause();
     Patience.until(
         () -> {
           node.publish("frames", LARGE);
