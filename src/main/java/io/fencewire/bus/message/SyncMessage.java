@@ -309,6 +309,9 @@ public sealed interface SyncMessage extends BusRecord {
   /** Asks where the logs of a topic end, without reading a file. Answered with {@link LogEnds}. */
   record AskEnds(String topic) implements SyncMessage {}
 
+  /** Like {@link AskEnds}, but each log ends before the refused batches at its end. */
+  record AskDeliverableEnds(String topic) implements SyncMessage {}
+
   /**
    * Asks for the offsets of a reader that starts at this message. Answered with {@link LogEnds},
    * which is empty if the message is not stored, or with a {@link SyncFailure}.

@@ -17,6 +17,7 @@ import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.bus.message.StoreMessage.ListTables;
+import io.fencewire.bus.message.SyncMessage.AskDeliverableEnds;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -148,7 +149,12 @@ public final class HistoryVerticle extends VerticleBase {
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
     return vertx
         .executeBlocking(() -> new ReaderRegistry(
-            vertx, bus, journal == null ? null : journal.disk(), failures, this::ends))
+            vertx,
+            bus,
+            journal == null ? null : journal.disk(),
+            failures,
+            this::ends,
+            this::deliverableEnds))
         .compose(known -> {
           readers = known;
           ReaderOffsets.all(vertx).put(node, known);
@@ -305,6 +311,10 @@ public final class HistoryVerticle extends VerticleBase {
 
   private Future<List<Position>> ends(String topic) {
     return askGossip(new AskEnds(topic), LogEnds.class).map(LogEnds::ends);
+  }
+
+  private Future<List<Position>> deliverableEnds(String topic) {
+    return askGossip(new AskDeliverableEnds(topic), LogEnds.class).map(LogEnds::ends);
   }
 
   private void onTable(String topic, boolean isOpen) {

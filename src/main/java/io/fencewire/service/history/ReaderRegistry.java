@@ -65,6 +65,7 @@ final class ReaderRegistry implements ReaderOffsets {
   private final @Nullable StorageDirectory folder;
   private final FailureLog failures;
   private final Function<String, Future<List<Position>>> ends;
+  private final Function<String, Future<List<Position>>> deliverableEnds;
   private final LongSupplier wallMillis;
   private final Map<Key, ReaderStore> all =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
@@ -84,19 +85,22 @@ final class ReaderRegistry implements ReaderOffsets {
    *
    * @param folder null for memory
    * @param ends where the logs of a topic end that this node knows
+   * @param deliverableEnds the same before the refused batches at their ends, for the lag
    */
   ReaderRegistry(
       Vertx vertx,
       NodeBus bus,
       @Nullable StorageDirectory folder,
       FailureLog failures,
-      Function<String, Future<List<Position>>> ends)
+      Function<String, Future<List<Position>>> ends,
+      Function<String, Future<List<Position>>> deliverableEnds)
       throws IOException {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
     this.bus = bus;
     this.folder = folder;
     this.ends = ends;
+    this.deliverableEnds = deliverableEnds;
     this.failures = failures;
     this.wallMillis = RuntimeEnvironment.of(vertx).wallMillis();
     this.sync = new ReaderSync(bus, this, failures, wallMillis);
@@ -337,7 +341,7 @@ final class ReaderRegistry implements ReaderOffsets {
     all.forEach((key, store) -> {
       if (filter.test(key)) {
         known.add(byTopic
-            .computeIfAbsent(key.topic, ends)
+            .computeIfAbsent(key.topic, deliverableEnds)
             .map(last -> new KnownReader(
                 key.topic,
                 key.name,

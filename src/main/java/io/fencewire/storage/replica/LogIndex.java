@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
@@ -95,6 +96,25 @@ final class LogIndex {
     if (!refused.isEmpty()) {
       refused.remove(number);
     }
+  }
+
+  /** The offset after the highest batch. */
+  Position end() {
+    return new Position(id, highest + 1, nextMessage);
+  }
+
+  /** The same before the refused batches at the end. No reader acknowledges those. */
+  Position deliverableEnd() {
+    long batch = highest + 1;
+    long message = nextMessage;
+    for (RefusedBatch last : refused.descendingMap().values()) {
+      if (last.number() != batch - 1 || stored.has(last.number())) {
+        break;
+      }
+      batch = last.number();
+      message = last.firstMessage();
+    }
+    return new Position(id, batch, message);
   }
 
   /** The first batch from this one on that is stored or was refused. */

@@ -9,6 +9,7 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.AskDeliverableEnds;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -244,11 +246,15 @@ public final class ReplicationEngine {
           offsets -> reply.accept(new LogEnds(offsets)),
           cause -> reply.accept(new SyncFailure(FailureKind.TEMPORARY, cause)));
     } else if (message instanceof AskEnds ask) {
-      reply.accept(new LogEnds(store.logs(ask.topic()).stream()
-          .filter(log -> log.highest > 0)
-          .map(log -> new Position(log.id, log.highest + 1, log.nextMessage))
-          .toList()));
+      reply.accept(ends(ask.topic(), LogIndex::end));
+    } else if (message instanceof AskDeliverableEnds ask) {
+      reply.accept(ends(ask.topic(), LogIndex::deliverableEnd));
     }
+  }
+
+  private LogEnds ends(String topic, Function<LogIndex, Position> end) {
+    return new LogEnds(
+        store.logs(topic).stream().filter(log -> log.highest > 0).map(end).toList());
   }
 
   private void serve(

@@ -12,8 +12,10 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Reading;
 import io.fencewire.options.AdminOptions;
+import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -186,6 +188,32 @@ class DataRoutesTest {
     awaitReader(status -> status.getInteger("deadLetters") == 2);
     assertThat(command("seek", reader.copy().put("to", "soon")).getInteger("status"))
         .isEqualTo(400);
+  }
+
+  @Test
+  void refusedMessagesAtTheEndOfALogAreNoLag() {
+    start(withFolder());
+    Node author = await(Fencewire.start(
+        vertx, options().setName("till").setKeyFile(folder.resolve("till.key").toString())));
+    Map<String, Promise<Void>> judged =
+        Map.of("good", Promise.promise(), "bad", Promise.promise(), "worse", Promise.promise());
+    await(node.network().validate("orders", order -> {
+      String text = order.body().toString();
+      judged.getOrDefault(text, Promise.promise()).tryComplete();
+      return Future.succeededFuture(text.equals("good") ? Judgement.ACCEPT : Judgement.IGNORE);
+    }));
+    await(await(node.network().read("orders", "billing", order -> Future.succeededFuture()))
+        .cancel());
+    await(node.network().connect(author.address()));
+    // When the third is judged, the verdict on the second is on its way.
+    for (String text : List.of("good", "bad", "worse")) {
+      await(author.network().publish("orders", Buffer.buffer(text)));
+      await(judged.getOrDefault(text, Promise.promise()).future());
+    }
+
+    assertThat(list("readers").get(0).getLong("lag")).isEqualTo(1);
+    await(node.network().read("orders", "billing", order -> Future.succeededFuture()));
+    awaitReader(status -> status.getLong("lag") == 0);
   }
 
   @Test

@@ -32,6 +32,7 @@ class ReaderHandoverTest {
         new NodeBus(vertx, "shop"),
         null,
         new FailureLog("shop", () -> 0),
+        topic -> Future.succeededFuture(List.of(end)),
         topic -> Future.succeededFuture(List.of(end)));
     await(readers.start());
     return readers;
