@@ -47,6 +47,32 @@ class BatchStoreTest {
   }
 
   @Test
+  void aTopicIsAsOldAsItsFirstPublishAndNotItsFirstArrival() throws IOException {
+    StoreFixture store = new StoreFixture(MIB);
+    long first = store.now() - 60_000;
+    for (int number = 1; number <= 3; number++) {
+      long published = first + (number - 1) * 1_000L;
+      store.journal.addLive(
+          batch(1, number, 10),
+          published * BatchStore.ORDER_PER_MILLI,
+          RetentionClass.WANTED,
+          false);
+      assertThat(store.journal.size("topic 0").oldestMillis()).isEqualTo(first);
+      store.journal.awaitFsync();
+      assertThat(store.journal.size("topic 0").oldestMillis()).isEqualTo(first);
+    }
+    store.restart();
+    assertThat(store.journal.size("topic 0").oldestMillis()).isEqualTo(first);
+    assertThat(store.journal.size("topic 0").newestMillis()).isEqualTo(first + 2_000);
+
+    // Backfill sorts after what an application has seen, so its order key is too late.
+    long order = store.now() * BatchStore.ORDER_PER_MILLI;
+    store.journal.addFetched(new StoredBatch(batch(2, 1, 10), YEAR, order), RetentionClass.WANTED);
+    store.journal.awaitFsync();
+    assertThat(store.journal.size("topic 1").oldestMillis()).isEqualTo(store.now() - YEAR);
+  }
+
+  @Test
   void indexFilesDoNotFillAVolumeThatHasSpaceForTheMessages() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
     store.disk.resize(MIB + MIB / 8);
