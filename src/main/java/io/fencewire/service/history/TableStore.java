@@ -38,7 +38,7 @@ final class TableStore {
    * A table file that is not empty.
    *
    * @param name null if the file does not have it
-   * @param bytes of its batches
+   * @param bytes of its batches of this network
    */
   record StoredTable(String file, String topic, @Nullable String name, long bytes) {
     /** Whether it is a file of the table with this topic and name. */
@@ -78,9 +78,7 @@ final class TableStore {
       LOG.warn("{}: {} is damaged, so the table of '{}' is rebuilt", disk, file, topic);
       return null;
     }
-    List<Kept> ours = content.table().batches().stream()
-        .filter(kept -> network.accepts(kept.batch(), content.network()))
-        .toList();
+    List<Kept> ours = ownBatches(content);
     if (ours.size() == content.table().batches().size()) {
       return content.table();
     }
@@ -90,6 +88,12 @@ final class TableStore {
         disk,
         topic);
     return ours.isEmpty() ? null : new Saved(ours, null);
+  }
+
+  private List<Kept> ownBatches(TableFile.Content content) {
+    return content.table().batches().stream()
+        .filter(kept -> network.accepts(kept.batch(), content.network()))
+        .toList();
   }
 
   /**
@@ -102,18 +106,24 @@ final class TableStore {
     String file = fileName(topic, name);
     disk.replace(file, content);
     if (stored != null) {
-      stored.compute(file, (same, old) -> summary(file, table, name));
+      stored.compute(
+          file, (same, old) -> summary(file, new TableFile.Content(table, network.id(), name)));
     }
     return content.length;
   }
 
-  /** The topics of the saved tables. The file of an empty table names none. */
+  /** The topics of the saved tables of all networks. The file of an empty table names none. */
   Set<String> topics() throws IOException {
-    return list().stream().map(StoredTable::topic).collect(Collectors.toSet());
+    return files().stream().map(StoredTable::topic).collect(Collectors.toSet());
   }
 
-  /** The saved tables that are not empty. Only the first call reads the files. */
-  synchronized List<StoredTable> list() throws IOException {
+  /** The saved tables that have batches of this network. */
+  List<StoredTable> list() throws IOException {
+    return files().stream().filter(table -> table.bytes > 0).toList();
+  }
+
+  /** Only the first call reads the files. */
+  private synchronized List<StoredTable> files() throws IOException {
     if (stored == null) {
       Map<String, StoredTable> found = new TreeMap<>();
       for (String file : disk.names()) {
@@ -121,7 +131,7 @@ final class TableStore {
             ? TableFile.decode(disk.readAll(file))
             : null;
         if (content != null) {
-          found.compute(file, (same, none) -> summary(file, content.table(), content.name()));
+          found.compute(file, (same, none) -> summary(file, content));
         }
       }
       stored = found;
@@ -129,7 +139,8 @@ final class TableStore {
     return List.copyOf(stored.values());
   }
 
-  private static @Nullable StoredTable summary(String file, Saved table, @Nullable String name) {
+  private @Nullable StoredTable summary(String file, TableFile.Content content) {
+    Saved table = content.table();
     if (table.batches().isEmpty()) {
       return null;
     }
@@ -137,8 +148,8 @@ final class TableStore {
     return new StoredTable(
         file,
         topic,
-        file.startsWith(stem(topic, "")) ? "" : name,
-        table.batches().stream().mapToLong(kept -> kept.batch().size()).sum());
+        file.startsWith(stem(topic, "")) ? "" : content.name(),
+        ownBatches(content).stream().mapToLong(kept -> kept.batch().size()).sum());
   }
 
   /** Deletes the tables of a topic, and damaged files, which may hold its messages. */

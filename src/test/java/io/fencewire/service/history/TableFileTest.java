@@ -59,6 +59,17 @@ class TableFileTest {
   }
 
   @Test
+  void aTableOfAnotherNetworkIsNotListedButItsTopicStaysInUse() throws IOException {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
+    TableStore store =
+        new TableStore(disk, new NetworkBatchFilter(Bytes.parse("6b".repeat(32)), batch -> true));
+
+    assertThat(store.list()).isEmpty();
+    assertThat(store.topics()).containsExactly(TOPIC);
+  }
+
+  @Test
   void aFileWithoutItsNameIsListedAndGetsTheNameWhenItIsSaved() throws IOException {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
