@@ -32,13 +32,16 @@ final class TableFile {
   /** A trailer of this size is only the network id. */
   private static final int NETWORK_SIZE = 32;
 
+  /** The length of a name is a u16. */
+  private static final int NAME_BYTES_MAX = 65_535;
+
   private TableFile() {}
 
   /** A table, and the network and the table name that its file has, if any. */
   record Content(
       Saved table, @Nullable Bytes network, @Nullable String name) {}
 
-  /** An empty name is not written. */
+  /** A name that is empty or too long is not written. */
   static byte[] encode(Saved table, Bytes network, String name) {
     ByteWriter out = StateFileCodec.begin(HEAD);
     StateFileCodec.writeOffsets(out, List.of()); // so a released node replays the topic
@@ -71,7 +74,7 @@ final class TableFile {
         .u64(coverage.coveredAt())
         .u32(coverage.staleKeys().size());
     coverage.staleKeys().forEach(key -> writeKey(out, key));
-    if (!name.isEmpty()) {
+    if (!name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX) {
       writeKey(out, name);
     }
     return StateFileCodec.finish(out);

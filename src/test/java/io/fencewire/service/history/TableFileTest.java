@@ -86,4 +86,14 @@ class TableFileTest {
         .extracting(TableStore.StoredTable::name)
         .containsExactly("open");
   }
+
+  @Test
+  void aNameThatDoesNotFitIsOmitted() {
+    String longest = "é".repeat(32_767) + "n";
+
+    assertThat(TableFile.encode(CONTENT, NETWORK, longest + "n"))
+        .hasSameSizeAs(TableFile.encode(CONTENT, NETWORK, ""));
+    assertThat(TableFile.decode(TableFile.encode(CONTENT, NETWORK, longest)))
+        .isEqualTo(new TableFile.Content(CONTENT, NETWORK, longest));
+  }
 }
