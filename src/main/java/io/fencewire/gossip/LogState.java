@@ -59,8 +59,8 @@ final class LogState {
   private long heldSince;
 
   private final RangeSet numbers = new RangeSet(); // of what is held
-  private int heldMessages;
-  private int heldBytes;
+  private long heldMessages;
+  private long heldBytes;
 
   private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
@@ -376,8 +376,8 @@ final class LogState {
 
   private void count(@Nullable CachedBatch entry, int sign) {
     if (entry != null) {
-      heldMessages += sign * entry.batch().count();
-      heldBytes += sign * entry.batch().size();
+      heldMessages += (long) sign * entry.batch().count();
+      heldBytes += (long) sign * entry.batch().size();
     }
   }
 
