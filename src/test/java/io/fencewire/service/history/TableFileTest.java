@@ -59,6 +59,17 @@ class TableFileTest {
   }
 
   @Test
+  void aTableOfAnotherNetworkIsNotListedButItsTopicStaysInUse() throws IOException {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
+    TableStore store =
+        new TableStore(disk, new NetworkBatchFilter(Bytes.parse("6b".repeat(32)), batch -> true));
+
+    assertThat(store.list()).isEmpty();
+    assertThat(store.topics()).containsExactly(TOPIC);
+  }
+
+  @Test
   void aFileWithoutItsNameIsListedAndGetsTheNameWhenItIsSaved() throws IOException {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
@@ -74,5 +85,15 @@ class TableFileTest {
         .isEqualTo(store.list())
         .extracting(TableStore.StoredTable::name)
         .containsExactly("open");
+  }
+
+  @Test
+  void aNameThatDoesNotFitIsOmitted() {
+    String longest = "é".repeat(32_767) + "n";
+
+    assertThat(TableFile.encode(CONTENT, NETWORK, longest + "n"))
+        .hasSameSizeAs(TableFile.encode(CONTENT, NETWORK, ""));
+    assertThat(TableFile.decode(TableFile.encode(CONTENT, NETWORK, longest)))
+        .isEqualTo(new TableFile.Content(CONTENT, NETWORK, longest));
   }
 }
