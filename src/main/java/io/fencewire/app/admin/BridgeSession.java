@@ -24,7 +24,6 @@ final class BridgeSession {
   private static final int ADDRESSES_MAX = 4_096;
   private static final int ADDRESS_LENGTH_MAX = 2_048;
   private static final Set<String> PAGES = Set.of("read", "latest", "deadLetters", "readers");
-  private static final Runnable NOTHING = () -> {};
 
   private final String id = UUID.randomUUID().toString();
   private final List<BridgeConsumers> nodes;
@@ -237,21 +236,18 @@ final class BridgeSession {
       send(
           frame.length() <= JsonBus.BYTES_MAX
               ? frame
-              : envelope(replyAddress, JsonObject.of("error", error, "key", "")).toBuffer(),
-          NOTHING);
+              : envelope(replyAddress, JsonObject.of("error", error, "key", "")).toBuffer());
     }
   }
 
   private void failed(@Nullable String replyAddress, Throwable problem) {
-    send(
-        JsonObject.of("type", "err", "address", replyAddress)
-            .put("failureCode", JsonBus.code(problem))
-            .put(
-                "failureType",
-                problem instanceof ReplyException reply ? reply.failureType().name() : "ERROR")
-            .put("message", problem.getMessage())
-            .toBuffer(),
-        NOTHING);
+    send(JsonObject.of("type", "err", "address", replyAddress)
+        .put("failureCode", JsonBus.code(problem))
+        .put(
+            "failureType",
+            problem instanceof ReplyException reply ? reply.failureType().name() : "ERROR")
+        .put("message", problem.getMessage())
+        .toBuffer());
   }
 
   /** Sends a bus message, and keeps it if it waits for a reply. */
@@ -259,7 +255,7 @@ final class BridgeSession {
     String replyAddress = message.replyAddress();
     JsonObject envelope = envelope(message.address(), message.body());
     if (replyAddress == null) {
-      send(envelope.toBuffer(), NOTHING);
+      send(envelope.toBuffer());
     } else {
       Buffer frame = envelope.put("replyAddress", replyAddress).toBuffer();
       send(frame, replies.add(replyAddress, message, frame.length(), System.nanoTime()));
@@ -275,11 +271,15 @@ final class BridgeSession {
   /** Sends a protocol error, with one of the codes that Vert.x's bridges use. */
   void error(String code, @Nullable String message) {
     JsonObject error = JsonObject.of("type", "err", "body", code);
-    send((message == null ? error : error.put("message", message)).toBuffer(), NOTHING);
+    send((message == null ? error : error.put("message", message)).toBuffer());
   }
 
   private static JsonObject envelope(String address, Object body) {
     return JsonObject.of("type", "rec", "address", address, "body", body);
+  }
+
+  private void send(Buffer frame) {
+    send(frame, () -> {});
   }
 
   private void send(Buffer frame, Runnable onWritten) {
