@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.storm.Patience;
 import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -95,7 +96,7 @@ class WebSocketChurnTest {
     try (Node node = Node.start(folder, List.of("-Xmx64m"), List.of("gossip.journal=4MiB"))) {
       List<Socket> streams = new ArrayList<>();
       for (int i = 0; i < 16; i++) {
-        Socket stream = new Socket("127.0.0.1", node.admin());
+        Socket stream = new Socket(InetAddress.getLoopbackAddress(), node.admin());
         stream
             .getOutputStream()
             .write("GET /api/v1/topics/frames/messages HTTP/1.1\r\nHost: localhost\r\n\r\n"
