@@ -665,6 +665,7 @@ final class GossipEngine {
     gauges.put("cursors_waiting", replication.waitingCursors());
     gauges.put("waiting", publishing.waiting());
     gauges.put("unreplicated", replication.copies().uncopiedCount());
+    gauges.put("unreplicated_age_seconds", replication.copies().uncopiedAgeMillis() / 1_000);
     return gauges;
   }
 

@@ -188,6 +188,7 @@ class CopiesTest {
 
     till = start("till");
     assertThat(unreplicated(till)).isEqualTo(1);
+    assertThat(gauges(till).get("unreplicated_age_seconds")).isBetween(0L, 60L);
     assertThat(notReplicated(
                 till.network().flush(new PublishOptions().setTimeout(Duration.ofMillis(1))))
             .missing())

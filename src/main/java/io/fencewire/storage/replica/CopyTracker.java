@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,14 @@ public final class CopyTracker {
   private final CopyLedger ledger;
   private final CopyWaitQueue waiters;
   private final AckClient client;
+  private final TaskScheduler clock;
+  private final Map<OwnLogCopies, PublishTimes> times = new HashMap<>();
+  private long openedAtMillis;
 
   CopyTracker(PeerId self, CursorContext node) {
     this.self = self;
     this.port = node.port();
+    this.clock = node.clock();
     this.ledger = new CopyLedger(node, this::lost);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
     this.client = new AckClient(node, ledger, waiters);
@@ -44,6 +49,7 @@ public final class CopyTracker {
    * Takes over the own logs of the directory, and the content of {@link CopyFile} if there is one.
    */
   public void open(byte @Nullable [] file) {
+    openedAtMillis = clock.now();
     List<OwnLogCopies> saved = List.of();
     try {
       saved = file == null ? saved : CopyFile.decode(file);
@@ -58,7 +64,11 @@ public final class CopyTracker {
   }
 
   void added(LogIndex log, Batch batch) {
-    client.written(ledger.add(log, batch));
+    OwnLogCopies own = ledger.add(log, batch);
+    times
+        .computeIfAbsent(own, absent -> new PublishTimes())
+        .add(batch.first(), clock.now(), () -> firstUncopied(own));
+    client.written(own);
   }
 
   void evicted(LogIndex log) {
@@ -117,6 +127,26 @@ public final class CopyTracker {
   /** How many own messages in the store have no copy. */
   public long uncopiedCount() {
     return ledger.uncopiedCount();
+  }
+
+  /**
+   * The age of the oldest own message in the store that has no copy; 0 if there is none. Messages
+   * of earlier runs count from the start.
+   */
+  public long uncopiedAgeMillis() {
+    long oldest = clock.now();
+    for (OwnLogCopies log : ledger.uncopiedLogs()) {
+      long number = firstUncopied(log);
+      if (number != RangeSet.NONE) {
+        PublishTimes known = times.get(log);
+        oldest = Math.min(oldest, known == null ? openedAtMillis : known.timeOf(number));
+      }
+    }
+    return clock.now() - oldest;
+  }
+
+  private static long firstUncopied(OwnLogCopies log) {
+    return log.uncopied().minus(log.lost).next(0);
   }
 
   /** How many own messages were evicted without a copy since the start. */

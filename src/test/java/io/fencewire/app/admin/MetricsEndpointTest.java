@@ -88,9 +88,9 @@ class MetricsEndpointTest {
     help.load(new StringReader(
         Files.readString(Path.of("src/main/resources/io/fencewire/monitor/metrics.properties"))));
 
-    assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|_seconds)? \\w+\n", text))
+    assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|(?<!_age)_seconds)? \\w+\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());
-    assertThat(all("# HELP fencewire_(\\w+?)(?:_total|_seconds)? [A-Z].*\\.\n", text))
+    assertThat(all("# HELP fencewire_(\\w+?)(?:_total|(?<!_age)_seconds)? [A-Z].*\\.\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());
   }
 

@@ -116,6 +116,45 @@ class CopyTrackerTest {
     assertThat(engine.copies().lostCount()).isEqualTo(3);
   }
 
+  @Test
+  void theAgeIsThatOfTheOldestMessageWithoutACopy() {
+    engine.connected(ADDRESS, true);
+    publishTo("orders", 1, 1);
+    acknowledgeAll();
+    pass(60_000);
+    assertThat(engine.copies().uncopiedAgeMillis()).isZero();
+
+    engine.disconnected(ADDRESS);
+    publishTo("orders", 1, 2);
+    for (int second = 1; second <= 1_000; second++) {
+      pass(1_000);
+      publishTo("orders", 1, 2 + second);
+      publishTo("prices", 2, second);
+    }
+    assertThat(engine.copies().uncopiedAgeMillis()).isBetween(1_000_000L, 1_001_000L);
+  }
+
+  @Test
+  void aMessageThatWasEvictedHasNoAge() {
+    publish();
+    engine.store().evict(new LogId(SELF, 1), 1);
+    pass(1_000);
+    pass(1_000);
+    assertThat(engine.copies().lostCount()).isEqualTo(1);
+    assertThat(engine.copies().uncopiedAgeMillis()).isZero();
+  }
+
+  private void publishTo(String topic, long log, long number) {
+    Bytes filler = Bytes.wrap(new byte[64]);
+    LogId id = new LogId(SELF, log);
+    Batch batch =
+        Batch.signed(filler, id, number, number, 0, topic, List.of(filler), any -> filler);
+    engine.store().addLive(batch, RetentionClass.OTHERS, false);
+    if (number == 1) {
+      await(new LogRange(id, 1, 1));
+    }
+  }
+
   private long bytesAllocatedByPublishes(int count) {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
