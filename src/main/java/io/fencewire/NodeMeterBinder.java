@@ -20,7 +20,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -44,6 +47,7 @@ public final class NodeMeterBinder implements MeterBinder, AutoCloseable {
   private final NodeBus bus;
   private final long intervalMillis;
   private final Context context; // its own: the binder outlives the verticle that creates it
+  private final ExecutorService writer;
   private final CoalescingQuery<Void> updates = new CoalescingQuery<>(this::update);
   private final Map<MeterRegistry, MeterSet> meters = new ConcurrentHashMap<>();
   private final Supplier<Future<?>> stopListener = this::stop;
@@ -66,6 +70,11 @@ public final class NodeMeterBinder implements MeterBinder, AutoCloseable {
     this.vertx = node.vertx();
     this.bus = new NodeBus(vertx, node.name());
     this.context = VertxInternals.createEventLoopContext(vertx);
+    this.writer = Executors.newSingleThreadExecutor(task -> {
+      Thread thread = new Thread(task, "fencewire-meters-" + node.name());
+      thread.setDaemon(true);
+      return thread;
+    });
   }
 
   /**
@@ -133,18 +142,18 @@ public final class NodeMeterBinder implements MeterBinder, AutoCloseable {
         : bus.call(() -> MetricsCollector.collect(bus)).compose(this::write);
   }
 
-  /** On a worker thread, because a registry may block. */
+  /** On its own thread, because a registry may block and the worker pool may be full. */
   private synchronized Future<Void> write(SampleList samples) {
     if (!isClosed) {
-      writing = context.executeBlocking(() -> {
-        meters.values().forEach(set -> set.update(samples));
-        return null;
-      });
+      writing = Future.fromCompletionStage(
+          CompletableFuture.runAsync(
+              () -> meters.values().forEach(set -> set.update(samples)), writer),
+          context);
     }
     return writing;
   }
 
-  /** The node waits for the worker thread, which needs an event loop to report to. */
+  /** The node waits for the writer thread, which needs an event loop to report to. */
   private synchronized Future<?> stop() {
     close();
     return writing.otherwiseEmpty(); // the poll has reported a failure
@@ -160,6 +169,7 @@ public final class NodeMeterBinder implements MeterBinder, AutoCloseable {
       writing.onComplete(done -> node.verticle().removeStopListener(stopListener));
     }
     vertx.cancelTimer(timer);
+    writer.shutdown();
     meters.values().forEach(MeterSet::close);
     meters.clear();
   }

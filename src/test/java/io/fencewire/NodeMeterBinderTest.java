@@ -15,6 +15,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -24,6 +25,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -150,6 +155,36 @@ class NodeMeterBinderTest {
 
     assertThat(registry.getMeters()).isEmpty();
     binder.close();
+  }
+
+  @Test
+  void aFullWorkerPoolDoesNotDelayTheMeters() {
+    NodeMeterBinder binder = bind(node);
+    await(node.network().publish("orders", Buffer.buffer("tea")));
+    Semaphore gate = new Semaphore(0);
+    int workers = VertxOptions.DEFAULT_WORKER_POOL_SIZE;
+    List<Future<Boolean>> blocked = IntStream.range(0, workers)
+        .mapToObj(i -> vertx.executeBlocking(() -> gate.tryAcquire(1, TimeUnit.MINUTES), false))
+        .toList();
+    try {
+      Patience.until(() -> gate.getQueueLength() == workers, gate::toString);
+      await(binder.refresh().timeout(10, TimeUnit.SECONDS));
+      assertThat(registry.scrape()).contains("fencewire_gossip_published_total{node=\"shop\"} 1.0");
+    } finally {
+      gate.release(workers);
+      await(Future.join(blocked));
+    }
+  }
+
+  @Test
+  void theThreadOfABinderEndsWithItsNode() {
+    Set<Thread> writers = ConcurrentHashMap.newKeySet();
+    registry.config().onMeterAdded(meter -> writers.add(Thread.currentThread()));
+    bind(node);
+    assertThat(writers).extracting(Thread::getName).containsExactly("fencewire-meters-shop");
+
+    await(node.close());
+    Patience.until(() -> writers.stream().noneMatch(Thread::isAlive), writers::toString);
   }
 
   private List<String> nodes() {

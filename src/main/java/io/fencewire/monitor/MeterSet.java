@@ -50,7 +50,7 @@ public final class MeterSet {
     }
   }
 
-  /** Adds, updates and removes meters. Call it on a worker thread, one call at a time. */
+  /** Adds, updates and removes meters. Call it off the event loop, one call at a time. */
   public void update(SampleList list) {
     // Outside the lock, so that closing never waits for a replay.
     updateMeters(list)
