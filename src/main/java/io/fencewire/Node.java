@@ -58,8 +58,9 @@ public final class Node {
   }
 
   /**
-   * Checks that every part of the node replies, as {@code /health/ready} does for the standalone
-   * node. It takes at most 4 seconds, and never fails: a node that is closed or hangs is down.
+   * Checks that a server and the heartbeat, gossip and refresh roles reply, as {@code
+   * /health/ready} does for the standalone node. It does not check services such as readers and
+   * jobs. It takes at most 4 seconds, and never fails: a node that is closed or hangs is down.
    */
   public Future<NodeHealth> health() {
     return bus.call(() -> isClosed()

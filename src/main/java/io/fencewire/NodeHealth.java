@@ -23,7 +23,7 @@ public final class NodeHealth {
     this.details = Collections.unmodifiableMap(all);
   }
 
-  /** Whether the node runs, and all its parts reply. A node without peers is up. */
+  /** Whether the node runs, and a server and the roles reply. A node without peers is up. */
   public boolean isUp() {
     return isUp;
   }
