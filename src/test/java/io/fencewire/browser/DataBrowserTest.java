@@ -125,6 +125,17 @@ class DataBrowserTest {
   }
 
   @Test
+  void aHubWhoseOnlyPeerHasNoFolderSaysNoReplica() {
+    Node till = await(Fencewire.start(vertx, options("till").set("gossip.folder", null)));
+    await(till.network().connect(hub.address()));
+    publish(hub, "orders", 1, DataBrowserTest::order);
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
+
+    awaitText("#t-sync", "no replica");
+    awaitText("#topics tbody", "no replica");
+  }
+
+  @Test
   void aPageOfAnotherOriginUsesTheStandardWebSocket() throws IOException {
     Path token = Files.writeString(folder.resolve("token"), TOKEN);
     int port = openAdmin(AdminOptions.at(0).withTokenFile(token.toString()));

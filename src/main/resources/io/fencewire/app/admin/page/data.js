@@ -10,8 +10,13 @@ const SYNC = { in_sync: ['in sync', 'good'], syncing: ['syncing', 'warn'], alone
 
 const count = number => number?.toLocaleString() ?? '–';
 
-function sync(cell, { state, missingBatches }) {
-  const [text, tone] = SYNC[state] ?? [state, 'plain'];
+// With peers but no replica, the state is in_sync: there is nothing to compare with.
+const describe = ({ state, replicas }) =>
+  state === 'in_sync' && replicas === 0 ? ['no replica', 'warn'] : SYNC[state] ?? [state, 'plain'];
+
+function sync(cell, status) {
+  const { missingBatches } = status;
+  const [text, tone] = describe(status);
   badge(cell, missingBatches > 0 ? `${text}, ${words.count(missingBatches, 'batch', 'batches')} missing` : text, tone);
 }
 
@@ -83,7 +88,7 @@ export class Data {
   }
 
   topics(all, { sync: status, isAll = true }) {
-    set(find('t-sync'), status ? SYNC[status.state]?.[0] ?? status.state : '–');
+    set(find('t-sync'), status ? describe(status)[0] : '–');
     set(find('t-replicas'), status?.replicas > 0 ? `with ${words.count(status.replicas, 'replica')}` : 'sync status');
     this.last = all.at(-1)?.topic;
     find('topics-next').disabled = isAll;
