@@ -1,5 +1,9 @@
 # Alert rules for Prometheus; docs/OPERATING.md says what to do about each. Each JVM of a node exports
-# only its own metrics, so scrape all of them, in a job named fencewire.
+# only its own metrics, so scrape all of them. Name the job of standalone nodes fencewire.
+# The rules aggregate by node, so different nodes need different names.
+#
+# A gauge is missing from a scrape if its part replies late. last_over_time keeps that from
+# restarting a long "for".
 #
 # The sum of two series is empty if one is missing, so the metrics of several roles are compared
 # one by one. AlertsTest checks the rules.
@@ -7,11 +11,28 @@ groups:
   - name: fencewire
     rules:
       - alert: FencewireNoMetrics
-        expr: up{job="fencewire"} == 0 or absent(up{job="fencewire"})
+        expr: |
+          up{job="fencewire"} == 0
+          or (
+            absent(up{job="fencewire"})
+            unless on () last_over_time({__name__=~"fencewire_(server_held|gossip_connections|heartbeat_generations)"}[1d])
+          )
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "no metrics come from {{ or $labels.instance \"any target: there is no job fencewire\" }}"
+      # An application stays up when its embedded node closes. A target that raises FencewireNoMetrics is left out.
+      - alert: FencewireNodeGone
+        expr: |
+          count by (node) (
+            last_over_time({__name__=~"fencewire_(server_held|gossip_connections|heartbeat_generations)"}[1d])
+            unless on (job, instance) up{job="fencewire"} == 0
+          )
+          unless on (node) {__name__=~"fencewire_(server_held|gossip_connections|heartbeat_generations)"}
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} has reported no metrics for 5 minutes"
       # Where no JVM that has a server is seen, the others still know how many connections there are.
       - alert: FencewireNoPeers
         expr: |
@@ -64,9 +85,9 @@ groups:
       # Each JVM of a clustered node may know a reader, hence max. A small lag counts if it never falls.
       - alert: FencewireReaderLag
         expr: |
-          max by (node, topic, reader) (fencewire_history_reader_lag) > 1000
+          max by (node, topic, reader) (last_over_time(fencewire_history_reader_lag[3m])) > 1000
           or max by (node, topic, reader) (
-            fencewire_history_reader_lag > 0 and resets(fencewire_history_reader_lag[10m]) == 0
+            last_over_time(fencewire_history_reader_lag[3m]) > 0 and resets(fencewire_history_reader_lag[10m]) == 0
           )
         for: 15m
         labels: {severity: warning}
@@ -78,14 +99,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "reader {{ $labels.reader }} of {{ $labels.topic }} on {{ $labels.node }} has {{ $value }} dead letters"
-      # A busy publisher always has some new messages without a copy, so those are subtracted.
       # Nodes without gossip.folder are left out: a network may have no replica at all.
       - alert: FencewireMessagesWithoutCopy
         expr: |
-          sum by (node) (fencewire_gossip_unreplicated)
-            - sum by (node) (increase(fencewire_gossip_published_total[10m])) > 0
-          and sum by (node) (fencewire_gossip_disk_bytes) > 0
-        for: 5m
+          max by (node) (last_over_time(fencewire_gossip_unreplicated_age_seconds[3m])) > 900
+          and sum by (node) (last_over_time(fencewire_gossip_disk_bytes[3m])) > 0
+        for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has had messages without a copy for 15 minutes"
@@ -98,11 +117,24 @@ groups:
           summary: "{{ $labels.node }} has evicted messages that had no copy"
       # A node that is alone raises FencewireNoPeers.
       - alert: FencewireOutOfSync
-        expr: max by (node) (fencewire_history_sync_state{state="syncing"}) > 0
+        expr: max by (node) (last_over_time(fencewire_history_sync_state{state="syncing"}[3m])) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has not been in sync with the replicas for 15 minutes"
+      # A node counts replicas only while it has a folder or reads history.
+      - alert: FencewireNoReplica
+        expr: |
+          max by (node) (last_over_time(fencewire_history_sync_replicas[3m])) == 0
+          and max by (node) (max_over_time(fencewire_history_sync_replicas[1d])) > 0
+          and (
+            sum by (node) (last_over_time(fencewire_gossip_disk_bytes[3m])) > 0
+            or sum by (node) (last_over_time(fencewire_gossip_cursors[3m])) > 0
+          )
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has lost its last replica"
       - alert: FencewireBookNotWritten
         expr: sum by (node) (increase(fencewire_refresh_book_write_failures_total[10m])) > 0
         labels: {severity: warning}

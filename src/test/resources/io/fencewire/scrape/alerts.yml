@@ -170,18 +170,21 @@ tests:
             exp_annotations: {summary: reader stuck of orders on alpha has 2 dead letters}
       - {eval_time: 20m, alertname: FencewireDeadLetters}
 
-  - name: alpha gets no copies, beta gets them a moment late, and gamma has no folder
+  - name: one topic of a busy alpha gets no copies, beta gets them a moment late, and gamma has no folder
     interval: 1m
     input_series:
-      - {series: 'fencewire_gossip_unreplicated{node="alpha"}', values: 0+60x30}
-      - {series: 'fencewire_gossip_published_total{node="alpha"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_unreplicated{node="alpha"}', values: 5000x30}
+      - {series: 'fencewire_gossip_unreplicated_age_seconds{node="alpha"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_published_total{node="alpha"}', values: 5000+600x30}
       - {series: 'fencewire_gossip_disk_bytes{node="alpha"}', values: 9x30}
       - {series: 'fencewire_gossip_unreplicated_evicted_total{node="alpha"}', values: 0x24 5x6}
       - {series: 'fencewire_gossip_unreplicated{node="beta"}', values: 20x30}
+      - {series: 'fencewire_gossip_unreplicated_age_seconds{node="beta"}', values: 2x30}
       - {series: 'fencewire_gossip_published_total{node="beta"}', values: 0+60x30}
       - {series: 'fencewire_gossip_disk_bytes{node="beta"}', values: 9x30}
       - {series: 'fencewire_gossip_unreplicated_evicted_total{node="beta"}', values: 0x30}
       - {series: 'fencewire_gossip_unreplicated{node="gamma"}', values: 0+60x30}
+      - {series: 'fencewire_gossip_unreplicated_age_seconds{node="gamma"}', values: 0+60x30}
       - {series: 'fencewire_gossip_published_total{node="gamma"}', values: 0+60x30}
       - {series: 'fencewire_gossip_disk_bytes{node="gamma"}', values: 0x30}
       - {series: 'fencewire_gossip_unreplicated_evicted_total{node="gamma"}', values: 0+1x30}
@@ -208,6 +211,82 @@ tests:
     alert_rule_test:
       - {eval_time: 10m, alertname: FencewireOutOfSync}
       - eval_time: 20m
+        alertname: FencewireOutOfSync
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha has not been in sync with the replicas for 15 minutes}
+
+  - name: the embedded alpha is closed, beta restarts, and the JVM of gamma is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="fencewire", instance="one"}', values: 1x60}
+      - {series: 'up{job="fencewire", instance="two"}', values: 1x10 0x50}
+      - {series: 'fencewire_server_held{node="alpha", job="fencewire", instance="one"}', values: 3x10 stale}
+      - {series: 'fencewire_gossip_connections{node="alpha", job="fencewire", instance="one"}', values: 3x10 stale}
+      - {series: 'fencewire_server_held{node="beta", server="1", job="fencewire", instance="one"}', values: 3x10 stale}
+      - {series: 'fencewire_server_held{node="beta", server="2", job="fencewire", instance="one"}', values: _x13 3x50}
+      - {series: 'fencewire_server_held{node="gamma", job="fencewire", instance="two"}', values: 3x10 stale}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: FencewireNodeGone}
+      - eval_time: 50m
+        alertname: FencewireNodeGone
+        exp_alerts:
+          - exp_labels: {severity: critical, node: alpha}
+            exp_annotations: {summary: alpha has reported no metrics for 5 minutes}
+
+  - name: an application is scraped under its own job name, and then stops
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop"}', values: 1x30 0x30}
+      - {series: 'fencewire_server_held{node="alpha", job="shop"}', values: 3x30 stale}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: FencewireNoMetrics}
+      - {eval_time: 20m, alertname: FencewireNodeGone}
+      - {eval_time: 50m, alertname: FencewireNoMetrics}
+      - eval_time: 50m
+        alertname: FencewireNodeGone
+        exp_alerts:
+          - exp_labels: {severity: critical, node: alpha}
+            exp_annotations: {summary: alpha has reported no metrics for 5 minutes}
+
+  - name: alpha and beta lose their replica, gamma never had one, delta stops reading, and that of epsilon restarts
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_history_sync_replicas{node="alpha"}', values: 1x10 0x7 stale 0x30}
+      - {series: 'fencewire_gossip_disk_bytes{node="alpha"}', values: 9x18 stale 9x30}
+      - {series: 'fencewire_history_sync_replicas{node="beta"}', values: 1x10 0x40}
+      - {series: 'fencewire_gossip_cursors{node="beta"}', values: 1x50}
+      - {series: 'fencewire_history_sync_replicas{node="gamma"}', values: 0x50}
+      - {series: 'fencewire_gossip_disk_bytes{node="gamma"}', values: 9x50}
+      - {series: 'fencewire_history_sync_replicas{node="delta"}', values: 1x10 0x40}
+      - {series: 'fencewire_gossip_cursors{node="delta"}', values: 1x10 0x40}
+      - {series: 'fencewire_history_sync_replicas{node="epsilon"}', values: 1x18 0x3 1x30}
+      - {series: 'fencewire_gossip_disk_bytes{node="epsilon"}', values: 9x50}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: FencewireNoReplica}
+      - eval_time: 22m
+        alertname: FencewireNoReplica
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha}
+            exp_annotations: {summary: alpha has lost its last replica}
+          - exp_labels: {severity: warning, node: beta}
+            exp_annotations: {summary: beta has lost its last replica}
+
+  - name: the gauges are missing in one scrape every 12 minutes
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="far"}', values: 5000-1x10 stale 5000-1x10 stale 5000-1x10}
+      - {series: 'fencewire_history_reader_lag{node="alpha", topic="orders", reader="stuck"}', values: 3x10 stale 3x10 stale 3x10}
+      - {series: 'fencewire_history_sync_state{node="alpha", state="syncing"}', values: 1x10 stale 1x10 stale 1x10}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: FencewireReaderLag
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha, topic: orders, reader: far}
+            exp_annotations: {summary: reader far of orders on alpha is 4994 messages behind}
+          - exp_labels: {severity: warning, node: alpha, topic: orders, reader: stuck}
+            exp_annotations: {summary: reader stuck of orders on alpha is 3 messages behind}
+      - eval_time: 30m
         alertname: FencewireOutOfSync
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
