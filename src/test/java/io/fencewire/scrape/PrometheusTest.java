@@ -117,6 +117,9 @@ class PrometheusTest {
   void everyAlertHasSomethingToCompare() {
     for (JsonObject rule : prometheus.rules()) {
       String compared = rule.getString("query").replaceAll(" (==|>=?|<) [0-9.]+", "");
+      if (rule.getString("name").equals("FencewireNodeGone")) { // it compares by "unless"
+        compared = compared.replaceAll(" unless on \\([^)]*\\) \\w*\\{[^}]*}", "");
+      }
       assertThat(compared).isNotEqualTo(rule.getString("query"));
       assertThat(prometheus.query(compared)).as(compared).isNotEmpty();
     }
