@@ -136,13 +136,16 @@ class PageBrowserTest {
 
   @Test
   void theKeyboardIsEnough() {
-    for (int tabs = 0; tabs < 40 && !browser.is(IS_ROW); tabs++) {
-      browser.press(Keys.TAB);
+    boolean isOpen = false;
+    for (int keys = 0; keys < 400 && !isOpen; keys++) { // a row may close while it has the focus
+      boolean isOnRow = browser.is(IS_ROW + " && document.activeElement.matches(':focus-visible')");
+      browser.press(isOnRow ? Keys.ENTER : Keys.TAB);
+      isOpen = browser.is("document.getElementById('story').open");
     }
-    assertThat(browser.is(IS_ROW)).as("Tab leads to the rows").isTrue();
-    assertThat(browser.is("document.activeElement.matches(':focus-visible')")).isTrue();
+    assertThat(isOpen)
+        .as("Tab leads to a row with a visible focus, and Enter opens it")
+        .isTrue();
 
-    browser.press(Keys.ENTER);
     browser.until("document.querySelector('#story[open] #story-line li')");
     assertThat(browser.is("document.activeElement.closest('#story')")).isTrue();
 
