@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonConsumerCommands {
   private static final int READERS_MAX = 1_024;
 
+  /** The reader's own timeout must come before that of the bus: its error names the message. */
+  private static final long MARGIN_MILLIS = 100;
+
   private final Vertx vertx;
   private final NodeBus bus;
   private final JsonBus json;
@@ -59,7 +62,7 @@ final class JsonConsumerCommands {
     reader.clients.add(client);
     how.setGapHandler(gap -> bus.announce(reader.address, JsonCommands.gap(name.topic, gap)));
     long given = how.retryPolicy().timeoutMillis();
-    long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given;
+    long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given + MARGIN_MILLIS;
     return tasks
         .run(
             name,
