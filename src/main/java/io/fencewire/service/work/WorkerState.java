@@ -42,6 +42,7 @@ final class WorkerState {
   private double latency;
   private double lastLatency;
   private boolean hasAnswered;
+  private boolean hasNoHandler;
 
   // The requests in flight: their number, and the sum of their start times.
   private int open;
@@ -81,9 +82,9 @@ final class WorkerState {
     return isSure;
   }
 
-  /** Whether it has offered the service, or has proved it by replying. */
+  /** Whether it has offered the service, or has proved it with its last reply. */
   boolean isProvider() {
-    return isSure || (hasAnswered && failures == 0);
+    return isSure || (hasAnswered && failures == 0 && !hasNoHandler);
   }
 
   /** Whether it is known to take no further request now. */
@@ -215,6 +216,7 @@ final class WorkerState {
       }
       failures = 0;
       hasAnswered = true;
+      hasNoHandler = false;
       answeredAt = time;
       return;
     }
@@ -237,6 +239,7 @@ final class WorkerState {
       }
       case NO_HANDLER, UNSUPPORTED -> {
         isSure = false;
+        hasNoHandler = true;
         if (time - answeredAt < RESTART && !isRestarting(time)) { // it drained between two jobs
           drains(time);
         }

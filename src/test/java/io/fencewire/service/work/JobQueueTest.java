@@ -146,6 +146,26 @@ class JobQueueTest {
   }
 
   @Test
+  void aWorkerThatHasLostItsHandlerForGoodMeansNoHandler() {
+    caller.finishLongJob();
+    caller.hasWorker = false;
+    long end = caller.now + 5 * SECOND;
+    caller.request(5);
+
+    while (caller.failures().isEmpty()) {
+      for (JobQueue.Choice tried : List.copyOf(caller.choices)) {
+        caller.choices.remove(tried);
+        caller.jobs.ended(tried, Failure.NO_HANDLER, 0, caller.now);
+        caller.jobs.choose(
+            caller.choices::add, caller.now - end + 5 * SECOND, end - caller.now, caller.now);
+      }
+      caller.run(1);
+    }
+
+    assertThat(caller.failures()).containsExactly(Failure.NO_HANDLER);
+  }
+
+  @Test
   void aShortTimeoutEndsTheWaitForLateAnswers() {
     caller.hasWorker = false;
     caller.request(1);
