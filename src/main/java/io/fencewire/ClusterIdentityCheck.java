@@ -6,17 +6,18 @@ import io.fencewire.bus.message.RoleAnswer.Identified;
 import io.fencewire.bus.message.RoleQuestion.AskIdentity;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that all JVMs of a node use the same key. Peers see one node, and two identities of one
+ * Checks that all JVMs of a node use the same key, and are in the same private network or in none. Peers see one node, and two identities of one
  * node would connect to each other. A starting JVM asks a running one. After a timeout it starts
  * anyway: a hung JVM must not block the others, and the servers compare their identities later.
  */
-record ClusterIdentityCheck(NodeBus bus, PeerId own) {
+record ClusterIdentityCheck(NodeBus bus, PeerId own, Bytes privateNetwork) {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentityCheck.class);
   private static final long ANSWER_MILLIS = 1_500;
   private static final int TRIES = 2;
@@ -28,7 +29,7 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own) {
     return ask(TRIES).compose(agreed -> {
       MessageConsumer<BusRecord> consumer = bus.listen(bus.addresses().identity(), message -> {
         if (message.body() instanceof AskIdentity) {
-          NodeBus.answer(message, new Identified(own));
+          NodeBus.answer(message, new Identified(own, privateNetwork));
         }
       });
       return consumer.completion();
@@ -39,7 +40,8 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own) {
     return bus.ask(bus.addresses().identity(), new AskIdentity(), ANSWER_MILLIS, Identified.class)
         .transform(answer -> {
           if (answer.succeeded()) {
-            return compare(answer.result().identity());
+            return compare(answer.result().identity())
+                .compose(same -> compareNetwork(answer.result().privateNetwork()));
           }
           if (NodeBus.isAbsence(answer.cause())) {
             return Future.succeededFuture();
@@ -53,6 +55,16 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own) {
               TRIES * ANSWER_MILLIS);
           return Future.succeededFuture();
         });
+  }
+
+  /** A JVM without the policy would admit strangers to the whole node. */
+  private Future<Void> compareNetwork(Bytes theirs) {
+    return theirs.equals(privateNetwork)
+        ? Future.succeededFuture()
+        : Future.failedFuture(
+            new ConfigurationException(
+                "node '" + bus.addresses().node()
+                    + "' runs in this cluster in another network: all JVMs of a node need the same network.invitation"));
   }
 
   private Future<Void> compare(PeerId theirs) {

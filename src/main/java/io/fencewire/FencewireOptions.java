@@ -62,6 +62,14 @@ public final class FencewireOptions {
     return set("network.name", name);
   }
 
+  /**
+   * Joins a private network. The invitation names the network and its bootstrap peers. With a key
+   * file it is needed only once: the node stays a member, also without this option.
+   */
+  public FencewireOptions setInvitation(@Nullable String invitation) {
+    return set("network.invitation", invitation);
+  }
+
   /** Sets the listen address: {@code 0.0.0.0} for all interfaces, port 0 for a free port. */
   public FencewireOptions setListen(@Nullable String ip, int port) {
     return set("listen", new JsonObject().put("host", ip).put("port", port));

@@ -6,6 +6,7 @@ import io.fencewire.api.JsonGateway;
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.gossip.GossipOptions;
@@ -19,6 +20,8 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.Invitation;
+import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.StartCounter;
@@ -26,6 +29,9 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.refresh.RefreshVerticle;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.service.history.HistoryVerticle;
+import io.fencewire.service.members.MembershipFolder;
+import io.fencewire.service.members.MembershipStore;
+import io.fencewire.service.members.MembershipVerticle;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
 import io.fencewire.storage.journal.ConfiguredTableSpec;
@@ -60,7 +66,7 @@ import org.slf4j.LoggerFactory;
  * One whole node: the composition root. It deploys the node's verticles, which communicate only
  * over the event bus.
  *
- * <p>First come heartbeat, history, gossip and the configured tables, so that they are ready for
+ * <p>First come the membership of a private network, heartbeat, history, gossip and the configured tables, so that they are ready for
  * the first connection. Then come the servers, which share a port, and the refresher, which starts
  * to dial. Last come reach, work, the JSON gateway and the verticle that drains running jobs. They
  * are undeployed with this verticle, in reverse order.
@@ -77,6 +83,7 @@ public final class NodeVerticle extends VerticleBase {
   private @Nullable NodeReservations reservations;
   private @Nullable Closeable keyLock;
   private @Nullable DiskJournal journal;
+  private @Nullable MembershipStore membership;
   private @Nullable JobRegistry jobs;
   private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
@@ -167,14 +174,47 @@ public final class NodeVerticle extends VerticleBase {
     }
   }
 
-  private Future<?> begin(NodeOptions chosen, NodeReservations made) {
-    return identity(chosen).compose(known -> {
+  private Future<?> begin(NodeOptions given, NodeReservations made) {
+    boolean hasKeyFile = identity == null;
+    return identity(given).compose(known -> {
       identity = known;
       made.identity(known.peerId());
-      return agreed(chosen, known)
-          .compose(agreed -> openJournal(chosen, known))
-          .compose(opened -> deployAll(chosen, known))
+      return join(given, known, hasKeyFile)
+          .compose(chosen -> agreed(chosen, known)
+              .compose(agreed -> openJournal(chosen, known))
+              .compose(opened -> deployAll(chosen, known)))
           .recover(problem -> closeJournal().transform(closed -> Future.failedFuture(problem)));
+    });
+  }
+
+  /** A stored membership counts without an invitation, too. Returns the options for its network. */
+  private Future<NodeOptions> join(NodeOptions given, SigningIdentity known, boolean hasKeyFile) {
+    Invitation invitation = given.member().invitation();
+    boolean isOnDisk = hasKeyFile || given.member().folder() != null;
+    if (invitation == null && !isOnDisk) {
+      return Future.succeededFuture(given);
+    }
+    return vertx.executeBlocking(() -> {
+      if (invitation != null) {
+        given.in(invitation.network(), List.of()); // nothing is stored for a start that fails
+      } else if (!Files.exists(given.memberFolder())) {
+        return given;
+      }
+      try {
+        MembershipStore store = MembershipStore.open(
+            isOnDisk ? MembershipFolder.at(given.memberFolder()) : MembershipFolder.inMemory(),
+            invitation,
+            Ed25519Identity::fromSeed,
+            known,
+            given.journal().folder() != null);
+        membership = store;
+        return store == null ? given : given.in(store.state().network(), store.addresses());
+      } catch (FileSystemException problem) {
+        throw new ConfigurationException("network.folder = " + given.memberFolder() + " is wrong: "
+            + problem + "; set it to a directory that this node can write");
+      } catch (IOException problem) {
+        throw new ConfigurationException("can't join the private network: " + problem.getMessage());
+      }
     });
   }
 
@@ -210,6 +250,9 @@ public final class NodeVerticle extends VerticleBase {
       jobs = null;
     }
     if (reservations != null) {
+      if (membership != null) {
+        PolicyRegistry.set(vertx, reservations.node(), null); // also after a failed start
+      }
       reservations.release();
     }
     if (keyLock != null) {
@@ -304,7 +347,11 @@ public final class NodeVerticle extends VerticleBase {
 
   private Future<Void> agreed(NodeOptions chosen, SigningIdentity known) {
     return vertx.isClustered()
-        ? new ClusterIdentityCheck(new NodeBus(vertx, chosen.node()), known.peerId()).begin()
+        ? new ClusterIdentityCheck(
+                new NodeBus(vertx, chosen.node()),
+                known.peerId(),
+                membership == null ? Bytes.EMPTY : membership.state().network().id())
+            .begin()
         : Future.succeededFuture();
   }
 
@@ -312,6 +359,9 @@ public final class NodeVerticle extends VerticleBase {
     String node = chosen.node();
     Set<Role> roles = chosen.roles();
     ArrayDeque<Deployable> parts = new ArrayDeque<>();
+    if (membership != null) {
+      parts.add(new MembershipVerticle(node, membership));
+    }
     if (roles.contains(Role.HEARTBEAT)) {
       parts.add(new HeartbeatVerticle(node, chosen.heartbeat()));
     }

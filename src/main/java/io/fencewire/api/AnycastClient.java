@@ -13,6 +13,7 @@ import io.fencewire.bus.message.DirectMessage.Done;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -51,6 +52,7 @@ record AnycastClient(
 
   Future<Buffer> ask(String topic, Buffer body, Asking how) {
     RequestClient.check(topic, how.timeout());
+    PermissionCheck.require(bus, Right.REQUEST, topic);
     PeerException tooLarge = RequestClient.tooLarge(body);
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
@@ -252,6 +254,7 @@ record AnycastClient(
   /** Opens a stream to any node that accepts the topic. Retries on others until one accepts. */
   Future<PeerStream> open(String topic) {
     TopicMessage.check(topic);
+    PermissionCheck.require(bus, Right.REQUEST, topic);
     return open(new Service(topic, true), 0, nanoTime.getAsLong() + 5_000_000_000L);
   }
 

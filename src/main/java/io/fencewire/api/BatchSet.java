@@ -2,12 +2,14 @@ package io.fencewire.api;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A set of batch numbers, by log. */
 final class BatchSet {
@@ -41,6 +43,11 @@ final class BatchSet {
         logs.remove(range.log());
       }
     }
+  }
+
+  /** Removes all logs of these authors. */
+  void removeAuthors(Set<PeerId> authors) {
+    ranges().stream().filter(range -> authors.contains(range.log().author())).forEach(this::remove);
   }
 
   boolean has(LogRange range) {

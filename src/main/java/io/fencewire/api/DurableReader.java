@@ -12,6 +12,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.AsyncResult;
@@ -77,6 +78,7 @@ final class DurableReader<T> {
     private final int size;
     private @Nullable Gap gap;
     private @Nullable LogRange batches;
+    private @Nullable Batch source;
     private int attempts;
 
     // Set from the last attempt until the node has taken the dead letter.
@@ -131,9 +133,12 @@ final class DurableReader<T> {
       item.batches = stream.gapBatches();
       enqueue(gap.log(), item);
     });
-    stream.handler(message -> enqueue(
-        message.id().log(),
-        new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1))));
+    stream.handler(message -> {
+      Item item =
+          new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1));
+      item.source = stream.source();
+      enqueue(message.id().log(), item);
+    });
     late.refresh();
   }
 
@@ -165,6 +170,10 @@ final class DurableReader<T> {
         && !author.waiting.isEmpty()
         && !reserved.contains(peer)) {
       Item item = author.waiting.element();
+      if (stream.isVoid(item.source)) {
+        dropAll(author);
+        break;
+      }
       author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
       author.busySince = nanoTime.getAsLong();
       Future<?> step = call(item);
@@ -259,13 +268,7 @@ final class DurableReader<T> {
 
   private void finished(AuthorQueue author, Item item) {
     author.waiting.remove();
-    if (item.isCountedAsFailed) {
-      failedBytes -= item.size;
-      failedCount--;
-      hasReportedBudget &= failedCount > 0;
-    } else {
-      held -= item.size;
-    }
+    release(item);
     if (item.gap != null) {
       bookmark.skip(item.gap, item.batches);
       if (item.batches != null) {
@@ -273,6 +276,30 @@ final class DurableReader<T> {
       }
     }
     bookmark.put(item.next);
+  }
+
+  private void release(Item item) {
+    if (item.isCountedAsFailed) {
+      failedBytes -= item.size;
+      failedCount--;
+      hasReportedBudget &= failedCount > 0;
+    } else {
+      held -= item.size;
+    }
+  }
+
+  /** The author's next message is void. No offset moves, so what is or becomes valid comes again. */
+  private void dropAll(AuthorQueue author) {
+    Map<LogId, Position> missed = new LinkedHashMap<>();
+    for (Item item : author.waiting) {
+      missed.putIfAbsent(item.next.log(), first(item));
+      release(item);
+    }
+    author.waiting.clear();
+    if (author.missed != null) {
+      author.missed.forEach(missed::putIfAbsent);
+    }
+    author.missed = missed;
   }
 
   private void backOff(PeerId peer, AuthorQueue author, long millis) {

@@ -371,6 +371,28 @@ final class LastValueMap {
     drop(key, keys.getOrDefault(key, Map.of()).values());
   }
 
+  /** Removes versions as if they had never come. Returns the keys whose values have changed. */
+  Set<String> remove(Collection<Version> versions) {
+    Set<String> changed = new LinkedHashSet<>();
+    for (Version version : versions) {
+      Version before = winner(version.key);
+      AuthorVersions authored = Objects.requireNonNull(
+          Objects.requireNonNull(keys.get(version.key)).get(version.author()));
+      if (version.equals(authored.now)) {
+        authored.now = null;
+      } else {
+        takeAhead(authored);
+      }
+      release(version);
+      clocks.remove(version.author());
+      drop(version.key, List.of());
+      if (changeWinner(before, winner(version.key))) {
+        changed.add(version.key);
+      }
+    }
+    return changed;
+  }
+
   /** The first batch of a log, from this number on, of which it holds a message. */
   @Nullable
   Batch nextBatch(LogId log, long from) {

@@ -11,6 +11,7 @@ import io.fencewire.bus.message.ReaderCommand.ListGaps;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.peer.MessageId;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
@@ -133,7 +134,12 @@ final class LateMessageWatcher {
   }
 
   private void add(Batch batch, int from) {
-    if (!over) {
+    PolicyState policy = bus.policy();
+    if (policy != null && policy.current().isVoid(batch)) {
+      adding = null;
+      refreshSoon(); // the gap stays open
+      bus.run(context, this::addNext);
+    } else if (!over) {
       bookmark
           .call(new AddLate(generation, batch, from, handler.policy().retriesLate()))
           .onSuccess(reply -> bus.run(context, () -> added(batch, from, ((Done) reply).count())));

@@ -12,13 +12,17 @@ import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.MemberMessage.Invalidated;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -92,6 +96,7 @@ public final class Latest<T> {
   private final UndeployHook hook;
   private final LongSupplier wallMillis;
   private final TableReplica replica;
+  private final TablePolicyFilter filter;
   private final Map<String, T> decoded = new HashMap<>();
   private final TableService.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
@@ -162,6 +167,7 @@ public final class Latest<T> {
     this.replica = new TableReplica(
         REMOTE_BYTES_MAX,
         rule == null ? LastValueMap.LATER : ofMessages(rule).thenComparing(LastValueMap.LATER));
+    this.filter = new TablePolicyFilter(replica);
   }
 
   private Comparator<Version> ofMessages(Comparator<Message<T>> rule) {
@@ -230,7 +236,8 @@ public final class Latest<T> {
         replica.clear(); // what came before the file may lack the file's removals
         hasCaughtUp = false;
       }
-      replica.open(isRestored ? saved : null, bytesMax, wallMillis.getAsLong());
+      filter.open(isRestored ? saved : null, authorizer(), bytesMax, wallMillis.getAsLong());
+      filter.apply(authorizer(), wallMillis.getAsLong());
       hasCaughtUp &= !replica.progress().hasRefused();
       isLoaded = true;
       decoded.clear();
@@ -388,9 +395,55 @@ public final class Latest<T> {
     notifyListeners(changed);
   }
 
+  private Authorizer authorizer() {
+    PolicyState policy = bus.policy();
+    return policy == null ? Authorizer.OPEN : policy.current();
+  }
+
+  /** Drops the values that a new policy makes void. Returns whether the table has subscribed anew. */
+  private boolean applyPolicy(Authorizer authorizer) {
+    TablePolicyFilter.Result result;
+    synchronized (this) {
+      result = filter.apply(authorizer, wallMillis.getAsLong());
+      result.keys().forEach(decoded::remove);
+      isChanged |= result.wantsMore();
+      hasCaughtUp &= !result.wantsMore();
+    }
+    if (!result.wantsMore()) {
+      return false;
+    }
+    if (feed != null) {
+      subscribe();
+    }
+    if (!result.voided().isEmpty()) {
+      bus.publish(
+          bus.addresses().membership(),
+          new Invalidated(result.voided().stream().map(LogRange::messagesOf).toList()));
+    }
+    arm();
+    notifyListeners(result.keys());
+    return true;
+  }
+
+  /** Whether a part was sent under an older policy, and must not be applied. */
+  private boolean isOutdated(Delivery.Part part) {
+    Authorizer authorizer = authorizer();
+    if (applyPolicy(authorizer)) {
+      return true;
+    }
+    boolean isVoid = part.batch() != null && authorizer.isVoid(part.batch());
+    if (isVoid) {
+      subscribe(); // the cursor takes its number for applied
+    }
+    return isVoid;
+  }
+
   /** The node logs an error part, and retries. */
   private void take(Delivery.Part part, int readIn) {
     attached.tryComplete();
+    if (isOutdated(part)) {
+      return;
+    }
     List<Version> versions = versions(part.batch());
     update(readIn, wall -> {
       hasCaughtUp |= part.equals(SubscriptionClient.CAUGHT_UP);
@@ -460,6 +513,9 @@ public final class Latest<T> {
       audit = replica.audit();
     }
     auditFeed = newFeed(() -> audit.cursor(name), part -> {
+      if (isOutdated(part)) {
+        return;
+      }
       List<Version> versions = versions(part.batch());
       if (part.equals(SubscriptionClient.CAUGHT_UP)) {
         update(readIn, wall -> replica.finish(audit, !callers.isEmpty()));
@@ -722,7 +778,7 @@ public final class Latest<T> {
     @Override
     public Saved save() {
       synchronized (Latest.this) {
-        return replica.save();
+        return filter.save();
       }
     }
 
@@ -756,6 +812,7 @@ public final class Latest<T> {
         epoch.incrementAndGet();
         Collection<String> removed = replica.table().keys();
         replica.forget();
+        filter.forget();
         isChanged = false;
         decoded.clear();
         inTurn(() -> {
@@ -770,6 +827,11 @@ public final class Latest<T> {
     @Override
     public void nodeHasStarted() {
       bind();
+    }
+
+    @Override
+    public void policyChanged() {
+      inTurn(() -> applyPolicy(authorizer()));
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
@@ -88,6 +89,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private long demand = Long.MAX_VALUE;
   private long batch;
   private @Nullable LogRange gapBatches;
+  private @Nullable Batch source;
+  private @Nullable PolicyState policy;
   private boolean draining;
   private boolean isDrainScheduled;
   private volatile boolean over;
@@ -144,8 +147,18 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     feed.begin();
   }
 
-  /** A message for the application. The last one of a batch has the bytes of the whole batch. */
-  private record Waiting(MessageId name, long batch, Instant time, Buffer body, int bytes) {}
+  /**
+   * A message for the application. The last one of a batch has the bytes of the whole batch.
+   *
+   * @param source its batch, if a policy may make that void; else null
+   */
+  private record Waiting(
+      MessageId name,
+      long batch,
+      Instant time,
+      Buffer body,
+      int bytes,
+      @Nullable Batch source) {}
 
   /** A queued gap, the first unread batch before it, and its batches. */
   private record WaitingGap(Gap gap, long batch, @Nullable LogRange batches) {}
@@ -177,6 +190,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   private void take(List<Delivery.Part> parts) {
+    policy = bus.policy();
     for (Delivery.Part part : parts) {
       if (!over && !feed.isDiscarding()) {
         take(part);
@@ -257,6 +271,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         new Position(
             batch.log(), batch.number() + 1, Math.max(first, batch.first() + batch.count())));
     Instant time = Instant.ofEpochMilli(batch.time());
+    Batch judged = policy == null ? null : batch;
     for (int i = 0; i <= last; i++) {
       MessageId name = new MessageId(batch.log(), batch.first() + i);
       Buffer body = batch.message(i, MessageStream::copy);
@@ -267,12 +282,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       } else if (newest != null) {
         feed.took(bytes);
         newest.add(
-            new Waiting(name, batch.number(), time, body, 0),
+            new Waiting(name, batch.number(), time, body, 0, judged),
             batch.log(),
             publishTime,
             body.length());
       } else {
-        waiting.add(new Waiting(name, batch.number(), time, body, bytes));
+        waiting.add(new Waiting(name, batch.number(), time, body, bytes, judged));
       }
     }
   }
@@ -345,6 +360,17 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return batch;
   }
 
+  /** The batch of the message that is being delivered, if a policy may make that void. */
+  @Nullable
+  Batch source() {
+    return source;
+  }
+
+  /** Whether a policy has made this batch void since the node delivered it. */
+  boolean isVoid(@Nullable Batch delivered) {
+    return delivered != null && policy != null && policy.current().isVoid(delivered);
+  }
+
   /** The batches of the gap that is being delivered, if they are known. */
   @Nullable
   LogRange gapBatches() {
@@ -361,6 +387,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         Object next = waiting.remove();
         if (next == ALL) {
           catchUp();
+        } else if (next instanceof Waiting message && isVoid(message.source)) {
+          // Not skipped: a valid batch may have its number, and a later policy may permit it.
+          LogId log = message.name.log();
+          readAgain(Map.of(log, new Position(log, message.batch, message.name.number())));
         } else if (next instanceof Waiting message) {
           deliver(message, handler);
         } else if (next instanceof WaitingGap lost && gapHandler != null) {
@@ -388,6 +418,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private void deliver(Waiting next, Handler<Message<T>> taker) {
     feed.took(next.bytes);
     batch = next.batch;
+    source = next.source;
     T body;
     try {
       body = codec.decode(next.body);

@@ -468,6 +468,11 @@ public final class PeerNetwork {
     });
   }
 
+  /** The node's membership in a private network. */
+  public Membership membership() {
+    return new Membership(vertx, bus);
+  }
+
   /** The block API, for an application that has the chain of an Aleo network. */
   public Blocks blocks() {
     return blocks;

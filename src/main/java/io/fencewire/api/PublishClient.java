@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Role;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireLimits;
@@ -169,7 +170,10 @@ final class PublishClient {
         Promise<MessageId> result = messages.get(i).result;
         AwaitCopies wanted = messages.get(i).wanted;
         if (id.number() == 0) {
-          result.fail(new IllegalArgumentException(published.problem()));
+          result.fail(
+              published.isDenied()
+                  ? new PermissionDeniedException(published.problem())
+                  : new IllegalArgumentException(published.problem()));
         } else if (stored.failed()) {
           result.fail(new NotStoredException(id, stored.cause()));
         } else if (wanted == null) {
@@ -214,11 +218,15 @@ final class PublishClient {
             problem.getCause() instanceof ReplyException reply
                     && reply.failureType() == ReplyFailure.TIMEOUT
                 ? new IllegalStateException(
-                    "publish on '" + topic
-                        + "' timed out after 5 s: the peers can't keep up, the topic's"
-                        + " validator does not answer, or a JVM of the node hangs",
-                    problem)
+                    "publish on '" + topic + "' timed out after 5 s: " + timeoutCause(), problem)
                 : problem));
+  }
+
+  private String timeoutCause() {
+    PolicyState policy = bus.policy();
+    return policy != null && policy.current().policy() == null
+        ? "no member of the private network has admitted this node yet"
+        : "the peers can't keep up, the topic's validator does not answer, or a JVM of the node hangs";
   }
 
   /** The deadline is on the other JVM's clock, so that is read first. */

@@ -8,6 +8,7 @@ import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
@@ -62,6 +63,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
 
   Future<Buffer> ask(PeerId peer, String topic, Buffer body, Duration timeout) {
     check(topic, timeout);
+    PermissionCheck.require(bus, Right.REQUEST, topic);
     PeerException tooLarge = tooLarge(body);
     long until = nanoTime.getAsLong() + timeout.toNanos();
     long id = RuntimeEnvironment.of(vertx).random().nextLong();
@@ -90,6 +92,10 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
 
   /** Sends a request to this node's own handler. */
   Future<Buffer> askHere(Asked asked, long millis, Duration timeout) {
+    String denial = PermissionCheck.localDenial(bus, asked.topic());
+    if (denial != null) {
+      return Future.failedFuture(new PeerException(Failure.NO_HANDLER, denial));
+    }
     return bus.handle(asked.topic(), () -> asked, Math.max(1, millis))
         .map(body -> Buffer.buffer(body.toArray()))
         .recover(problem -> Future.failedFuture(
@@ -163,6 +169,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   Future<Subscription> handle(
       String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
     if (!TopicMessage.isInternal(topic)) {
+      PermissionCheck.requireToHandle(bus, topic);
       return new HandlerRegistration(
               vertx, bus, topic, limiter, message -> answer(message, limiter, handler))
           .start();

@@ -5,6 +5,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage.Accepted;
 import io.fencewire.bus.message.DirectMessage.Offered;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.StreamWindow;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
@@ -19,16 +20,22 @@ record StreamClient(
     Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier nanoTime, AtomicLong spare) {
   Future<PeerStream> open(PeerId peer, String topic) {
     TopicMessage.check(topic);
+    PermissionCheck.require(bus, Right.REQUEST, topic);
     PeerStream stream = new PeerStream(vertx, bus, peer, topic, nanoTime, spare);
     return stream
         .listen()
         .compose(listening -> peers.open(peer, topic, stream.number()))
         .compose(stream::opened)
+        .recover(
+            problem -> Future.failedFuture(PermissionCheck.explained(bus, peer, topic, problem)))
         .onFailure(problem -> stream.giveUp());
   }
 
   Future<Subscription> take(String topic, Handler<PeerStream> handler) {
     TopicMessage.check(topic);
+    if (!TopicMessage.isInternal(topic)) {
+      PermissionCheck.requireToHandle(bus, topic);
+    }
     return bus.listenAlone(
             bus.addresses().streams(topic),
             "a stream handler for '" + topic + "'",

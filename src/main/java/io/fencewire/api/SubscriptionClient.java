@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery;
@@ -156,6 +157,9 @@ final class SubscriptionClient {
         .onComplete(answer -> context.runOnContext(turn -> {
           asking = false;
           source = answer.succeeded() ? answer.result().instance() : null;
+          if (answer.succeeded() && answer.result().hasPolicy()) {
+            PolicyRegistry.follow(context.owner(), bus.addresses().node());
+          }
           announcedAt = nanoTime.getAsLong();
           if (!Objects.equals(before, source)) {
             unsubscribe(before); // it may still be running

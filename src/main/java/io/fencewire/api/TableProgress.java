@@ -3,9 +3,11 @@ package io.fencewire.api;
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Which batches a table has applied, which another table stood in for, and which it refused. */
 final class TableProgress {
@@ -139,6 +141,11 @@ final class TableProgress {
   void forget() {
     settled().ranges().forEach(forgotten::add);
     clear();
+  }
+
+  /** Wants the batches of these authors again. */
+  void reset(Set<PeerId> authors) {
+    List.of(known, applied, refused, refusedSinceOpen).forEach(set -> set.removeAuthors(authors));
   }
 
   /** Drops all but the forgotten ranges. */

@@ -14,6 +14,7 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
@@ -266,7 +267,63 @@ final class TableReplica {
     return new Saved(held(), progress.save(horizon, coveredAt, List.copyOf(stale)));
   }
 
-  private List<Kept> held() {
+  // A new policy.
+
+  long bytesMax() {
+    return bytesMax;
+  }
+
+  /** Removes the values of some held batches. Returns the keys that have changed. */
+  Set<String> remove(List<Kept> batches) {
+    Set<String> changed =
+        table.remove(batches.stream().flatMap(TableReplica::versions).toList());
+    stale.removeIf(key -> table.get(key) == null);
+    return changed;
+  }
+
+  /** Adds batches that were removed. Returns the keys that have changed. */
+  Set<String> add(List<Kept> batches, long wall) {
+    Set<String> changed = new LinkedHashSet<>();
+    table.limit(Long.MAX_VALUE);
+    for (Kept kept : batches) {
+      versions(kept)
+          .filter(version -> apply(version, false, wall))
+          .forEach(version -> changed.add(version.key()));
+      progress.cover(BatchSet.rangeOf(kept.batch()));
+    }
+    table.limit(bytesMax);
+    return changed;
+  }
+
+  /**
+   * Wants the batches of these authors again, and those that had no space. A dropped tombstone of
+   * theirs has taken other authors' values with it; then it wants all. Returns the changed keys.
+   */
+  Set<String> readAgain(Set<PeerId> authors, long wall) {
+    if (authors.isEmpty()) {
+      return Set.of();
+    }
+    List<Kept> held = held();
+    if (horizon.ranges().stream().anyMatch(range -> authors.contains(range.log().author()))) {
+      clear();
+      return add(held, wall);
+    }
+    progress.reset(authors);
+    progress.reopen();
+    held.stream()
+        .map(Kept::batch)
+        .filter(batch -> authors.contains(batch.log().author()))
+        .forEach(batch -> progress.cover(BatchSet.rangeOf(batch)));
+    return Set.of();
+  }
+
+  private static Stream<Version> versions(Kept kept) {
+    return kept.marks().stream()
+        .map(mark -> new Version(mark.key(), mark.isRemoved(), kept.batch(), mark.index()));
+  }
+
+  /** The batches of all versions. */
+  List<Kept> held() {
     Map<Batch, List<Mark>> marks = new LinkedHashMap<>();
     for (Version version : table.versions()) {
       marks
@@ -303,11 +360,7 @@ final class TableReplica {
     for (Kept kept : saved.batches()) {
       LogRange range = BatchSet.rangeOf(kept.batch());
       if (!settled.has(range)) {
-        kept.marks()
-            .forEach(mark -> apply(
-                new Version(mark.key(), mark.isRemoved(), kept.batch(), mark.index()),
-                isNews,
-                wall));
+        versions(kept).forEach(version -> apply(version, isNews, wall));
         if (coverage == null) {
           progress.cover(range);
         }

@@ -88,6 +88,21 @@ public record BusAddresses(String node) {
     return prefix() + "sync-status";
   }
 
+  /** Where the JVMs of a member announce their policies. */
+  public String policies() {
+    return prefix() + "policies";
+  }
+
+  /** Where one JVM serves its policy and manifests. */
+  public String policies(String jvm) {
+    return policies() + "." + jvm;
+  }
+
+  /** Where policy changes and void messages are announced to applications. */
+  public String membership() {
+    return prefix() + "membership";
+  }
+
   /** Peers' requests that only an application can serve. */
   public String requests() {
     return prefix() + "requests";

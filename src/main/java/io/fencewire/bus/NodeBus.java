@@ -11,6 +11,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -112,6 +113,16 @@ public final class NodeBus {
   /** The node's addresses. */
   public BusAddresses addresses() {
     return addresses;
+  }
+
+  /** What this JVM knows of the node's policy; null in an open network. */
+  public @Nullable PolicyState policy() {
+    return PolicyRegistry.find(vertx, addresses.node());
+  }
+
+  /** Publishes to the consumers in this JVM. */
+  public void publishHere(String address, BusRecord record) {
+    vertx.eventBus().publish(address, record, here);
   }
 
   /** Sends to one consumer, without a reply. */

@@ -52,6 +52,9 @@ public interface TableService extends Shareable {
     /** Its node now runs in this JVM. Called on any thread. */
     void nodeHasStarted();
 
+    /** The policy of its private network has changed. Called on any thread. */
+    void policyChanged();
+
     /** Its node has stopped: no more updates arrive. */
     void nodeHasEnded();
   }

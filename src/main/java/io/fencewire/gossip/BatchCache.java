@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.JournalRecord;
@@ -167,15 +168,34 @@ final class BatchCache {
     logs.of(topic).stream().flatMap(LogState::all).toList().forEach(this::remove);
   }
 
-  /** The ring has no holes, so the batches before this one leave it. */
+  /** Drops void batches of a log. Subscribers step over them without a gap. */
+  void removeVoid(LogState log, List<CachedBatch> entries) {
+    RangeSet numbers = new RangeSet();
+    for (CachedBatch entry : entries) {
+      unlink(entry);
+      release(entry);
+      log.dropVoid(entry);
+      numbers.add(entry.number());
+    }
+    store.removeVoid(log.id(), numbers);
+    if (!log.isHeld()) {
+      logs.emptied(log);
+    }
+  }
+
   private void remove(CachedBatch entry) {
+    unlink(entry);
+    drop(entry);
+  }
+
+  /** The ring has no holes, so the batches before this one leave it. */
+  private void unlink(CachedBatch entry) {
     while (begin <= entry.position()) {
       CachedBatch next = Objects.requireNonNull(ring[index(begin)]);
       ring[index(begin++)] = null;
       sparedOf(next.retention()).put(next.position(), next);
     }
     sparedOf(entry.retention()).remove(entry.position());
-    drop(entry);
   }
 
   /** Moves the batches of a topic that has come into use to the quota of such topics. */
@@ -306,9 +326,13 @@ final class BatchCache {
     return entry;
   }
 
-  private void drop(CachedBatch oldest) {
+  private void release(CachedBatch entry) {
     size--;
-    bytes[slot(oldest.retention())] -= oldest.cost();
+    bytes[slot(entry.retention())] -= entry.cost();
+  }
+
+  private void drop(CachedBatch oldest) {
+    release(oldest);
     oldest.log().drop(oldest);
     store.evict(oldest.log().id(), oldest.number());
     if (!oldest.log().isHeld()) {

@@ -10,17 +10,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The one validation path of live and fetched batches: the signature, then the topic's validator. */
+/** The one validation path of live and fetched batches: the signature, the policy, then the topic's validator. */
 final class BatchValidator {
   private static final int FETCHED_MAX = 4_096;
 
   private final GossipPort port;
+  private final PolicyEnforcer policy;
   private final GossipCounters counters;
 
   // The verdicts on fetched batches, by signature. Gossip may bring the same batch a moment later.
   private final Map<Bytes, ValidationResult> fetched = new BoundedMap<>(FETCHED_MAX);
 
-  BatchValidator(GossipPort port, GossipCounters counters) {
+  BatchValidator(GossipPort port, PolicyEnforcer policy, GossipCounters counters) {
+    this.policy = policy;
     this.port = port;
     this.counters = counters;
   }
@@ -61,6 +63,10 @@ final class BatchValidator {
    */
   void validateFetched(Batch batch, PeerId from, boolean isValidated, Consumer<Validity> listener) {
     verify(batch, (isSigned, now) -> {
+      if (isSigned && !policy.admits(batch)) {
+        listener.accept(Validity.DENIED);
+        return;
+      }
       if (!isSigned || isValidated) {
         listener.accept(isSigned ? Validity.ACCEPTED : Validity.FORGED);
         return;

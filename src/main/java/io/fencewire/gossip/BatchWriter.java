@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class BatchWriter {
   private long waitingBytes;
   private int waiting;
   private boolean hasSibling;
+  private Supplier<Bytes> certificate = () -> Bytes.EMPTY;
 
   /**
    * Without a signer nothing is signed, and batches never leave the node. Peers get their messages
@@ -103,6 +105,11 @@ final class BatchWriter {
           .mapToLong(body -> OVERHEAD + body.size())
           .sum();
     }
+  }
+
+  /** Sets what each batch ends with. */
+  void certify(Supplier<Bytes> supplier) {
+    certificate = supplier;
   }
 
   PeerId self() {
@@ -181,15 +188,21 @@ final class BatchWriter {
     return waiting;
   }
 
-  /** Writes the next draft of this topic; empty if there is none, or it is not validated yet. */
-  List<Batch> next(String topic, long now) {
+  /**
+   * Writes the next draft of this topic; empty if there is none, or it is not validated yet.
+   *
+   * @param denial if not null, the drafts fail with it
+   */
+  List<Batch> next(String topic, @Nullable String denial, long now) {
     LogTail tail = tail(topic);
     List<Batch> batches = List.of();
     while (batches.isEmpty() && !tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
       Draft draft = tail.drafts.remove();
       waitingBytes -= draft.size();
       waiting--;
-      if (now - draft.command.deadline() <= 0) { // else the caller was told that it failed
+      if (denial != null) {
+        draft.answer.accept(Published.denied(tail.log, draft.results.length, denial));
+      } else if (now - draft.command.deadline() <= 0) { // else the caller was told that it failed
         batches = write(topic, tail, draft);
       }
     }
@@ -234,7 +247,15 @@ final class BatchWriter {
       }
       List<Bytes> part = messages.subList(from, to);
       batches.add(Batch.signed(
-          network, tail.log, ++tail.batches, tail.messages + 1, time, topic, part, signer));
+          network,
+          tail.log,
+          ++tail.batches,
+          tail.messages + 1,
+          time,
+          topic,
+          part,
+          certificate.get(),
+          signer));
       tail.messages += part.size();
       from = to;
     }

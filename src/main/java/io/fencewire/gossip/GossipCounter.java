@@ -20,6 +20,8 @@ enum GossipCounter {
   STALE,
   /** Batches and items whose signature or id was wrong. */
   FORGED,
+  /** Batches that the policy of a private network has denied. */
+  DENIED,
   /** Batches and items that a validator has rejected. */
   REJECTED,
   /** Batches and items that a validator has ignored. */

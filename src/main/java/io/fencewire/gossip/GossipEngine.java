@@ -17,11 +17,14 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.JournalRecord;
 import io.fencewire.storage.journal.LogInventory;
@@ -93,6 +96,7 @@ final class GossipEngine {
   private final TopicFilterExchange filters;
   private final AleoItemRelay plain;
   private final SubscriptionRegistry subscriptions;
+  private final PolicyEnforcer policy;
   private final BatchValidator validator;
   private final GossipReceiver receiver;
   private final ReplicationEngine replication;
@@ -119,7 +123,9 @@ final class GossipEngine {
     this.turnAt = now;
     this.wanted = new WantedTopics(options.carry() == GossipOptions.Carry.WANTED);
     this.filters = new TopicFilterExchange(wanted, links, logs, now);
-    this.validator = new BatchValidator(port, counters);
+    this.policy = new PolicyEnforcer(port, counters);
+    writer.certify(policy::certificate);
+    this.validator = new BatchValidator(port, policy, counters);
     this.replication = engine.apply(new View());
     this.cache = new BatchCache(
         options.journalBytes(),
@@ -132,14 +138,15 @@ final class GossipEngine {
         this::isSubscribed,
         counters);
     this.items = new ItemDeduplicator(format);
-    this.validation = new ValidationPipeline(format, validator, logs, cache, items, counters);
+    this.validation =
+        new ValidationPipeline(format, validator, policy, logs, cache, items, counters);
     this.sources = new SourceSelector(links);
     MissingBatchIndex missing =
         new MissingBatchIndex(logs, cache, validation, wanted, this::neededFrom);
     this.repair = new RepairScheduler(missing, links, counters);
     this.singleCopies = new SingleCopyScheduler(links, cache);
     this.publishing = new PublishPipeline(
-        format, writer, port, logs, cache, items, links, singleCopies, usage, counters);
+        format, writer, policy, port, logs, cache, items, links, singleCopies, usage, counters);
     this.plain =
         new AleoItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
     this.subscriptions =
@@ -156,6 +163,7 @@ final class GossipEngine {
         joinTracker,
         plain,
         writer,
+        policy,
         counters);
   }
 
@@ -175,6 +183,24 @@ final class GossipEngine {
   void configure(StorageRules rules) {
     usage.configure(rules);
     wanted.configure(rules);
+  }
+
+  /** The network is private. What is restored from disk was judged by {@code applied}. */
+  void authorize(PolicyState state, Authorizer applied) {
+    policy.enable(state, applied);
+  }
+
+  private void applyPolicy(long now) {
+    Authorizer before = policy.update();
+    if (before != null) {
+      boolean mayVoid = policy.authorizer().mayVoid(before);
+      if (mayVoid) {
+        policy.sweep(logs, cache);
+        subscriptions.dropReadAhead();
+      }
+      replication.policyChanged(mayVoid);
+      receiver.retryDenied(now);
+    }
   }
 
   private void comesIntoUse(String topic) {
@@ -215,6 +241,7 @@ final class GossipEngine {
   void turn(Runnable event, long now) {
     turnAt = now;
     replication.setTime(now);
+    applyPolicy(now);
     event.run();
     fetchNewTopics(now);
     filters.turn(now);
@@ -225,6 +252,7 @@ final class GossipEngine {
     links.forEach(link -> link.turn(now));
     subscriptions.turn(cache.takeAdvanced(), now);
     replication.run();
+    policy.flush();
   }
 
   // Edge nodes.
@@ -309,6 +337,7 @@ final class GossipEngine {
     repair.left(link, now);
     singleCopies.left(link, now);
     filters.left(link);
+    policy.left(link);
     sources.left(link, logs.all(), now);
   }
 
@@ -528,6 +557,16 @@ final class GossipEngine {
         }
         result.accept(validity);
       });
+    }
+
+    @Override
+    public Authorizer authorizer() {
+      return policy.authorizer();
+    }
+
+    @Override
+    public void voided(VoidRange range) {
+      policy.voided(range);
     }
 
     @Override

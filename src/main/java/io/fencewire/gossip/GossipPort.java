@@ -3,7 +3,9 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
+import java.util.List;
 
 /** The I/O of {@link GossipEngine}. No method calls back in the same turn. */
 interface GossipPort {
@@ -18,7 +20,7 @@ interface GossipPort {
   /** Reports the total bytes consumed to the other end of a link, so that it may send more. */
   void taken(GossipLink link, long bytes);
 
-  /** Checks whether a batch was signed by its author. */
+  /** Checks the signatures of a batch: its author's, and that in its certificate. */
   void verify(Batch batch, Answer<Boolean> answer);
 
   /** Asks the validator of this topic. */
@@ -29,6 +31,9 @@ interface GossipPort {
 
   /** A batch was accepted. */
   void accepted(Batch batch);
+
+  /** These ranges of message numbers were accepted, and are void now. */
+  default void invalidated(List<LogRange> messages) {}
 
   /** This topic has come into use: its stored messages move to reserved storage. */
   void use(String topic);

@@ -24,6 +24,7 @@ final class GossipReceiver {
   private final JoinBacklogDetector joinTracker;
   private final AleoItemRelay plain;
   private final BatchWriter writer;
+  private final PolicyEnforcer policy;
   private final GossipCounters counters;
 
   GossipReceiver(
@@ -38,7 +39,9 @@ final class GossipReceiver {
       JoinBacklogDetector joinTracker,
       AleoItemRelay plain,
       BatchWriter writer,
+      PolicyEnforcer policy,
       GossipCounters counters) {
+    this.policy = policy;
     this.logs = logs;
     this.missing = missing;
     this.validation = validation;
@@ -130,6 +133,19 @@ final class GossipReceiver {
       repair.gone(link, new LogRange(batch.log(), batch.number(), batch.number()), now);
       repair.suspect(link, batch.log(), 0, now); // the true one may still be missing
     }
+
+    @Override
+    public void isDenied(GossipLink link, Batch batch, long now) {
+      isForged(link, batch, now);
+      if (link.isLive()) {
+        policy.denied(link, new LogRange(batch.log(), batch.number(), batch.number()));
+      }
+    }
+  }
+
+  /** The policy has changed: asks again for what it denied. */
+  void retryDenied(long now) {
+    policy.takeDenied((link, range) -> announced(link, range, now));
   }
 
   private void announced(GossipLink link, LogRange range, long now) {

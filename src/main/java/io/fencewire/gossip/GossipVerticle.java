@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
@@ -13,6 +14,7 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.GossipCommand.Unsubscribe;
 import io.fencewire.bus.message.HistoryMessage;
+import io.fencewire.bus.message.MemberMessage.Invalidated;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleQuestion;
@@ -31,10 +33,13 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
@@ -122,6 +127,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private TimerSet<Role> timer;
 
   private @Nullable MessageConsumer<BusRecord> others;
+  private @Nullable PolicyState policy;
+  private Runnable stopWatchingPolicy = () -> {};
   private long givePerSecond;
   private FailureLog failures;
   private long start;
@@ -204,12 +211,22 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   @Override
   public Future<?> start() {
     DiskJournal disk = journal;
+    policy = PolicyRegistry.ofNode(vertx, node);
+    Authorizer first = policy == null ? Authorizer.OPEN : policy.current();
     return disk == null
-        ? begin(RecoveredBatches.NONE, null, null)
+        ? begin(first, RecoveredBatches.NONE, null, null)
         : vertx
-            .executeBlocking(() -> new FolderContent(
-                disk.inventory(), disk.recover(options.journalBytes()), readCopies(disk)))
-            .compose(found -> begin(found.recovery, found.inventory, found.copies));
+            .executeBlocking(() -> read(disk))
+            .compose(found -> begin(first, found.recovery, found.inventory, found.copies));
+  }
+
+  private FolderContent read(DiskJournal disk) throws IOException {
+    if (policy != null) {
+      disk.authorize(policy::current);
+      disk.sweep(true);
+    }
+    return new FolderContent(
+        disk.inventory(), disk.recover(options.journalBytes()), readCopies(disk));
   }
 
   private record FolderContent(
@@ -227,7 +244,10 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   private Future<?> begin(
-      RecoveredBatches before, @Nullable Inventory inventory, @Nullable Bytes copies) {
+      Authorizer first,
+      RecoveredBatches before,
+      @Nullable Inventory inventory,
+      @Nullable Bytes copies) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
     timer = new TimerSet<>(vertx, nanoTime);
@@ -253,6 +273,10 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
     gossip.restore(before, lastUses(), wallMillis.getAsLong(), nanoTime.getAsLong());
+    if (policy != null) {
+      gossip.authorize(policy, first);
+      stopWatchingPolicy = policy.onChange(() -> inTurn(() -> {}));
+    }
     linger = new LingerTimer(context, node, options, gossip, nanoTime, this::inTurn);
     var announcerStart = new RoleAnnouncer.Start(Role.GOSSIP, instance, nanoTime);
     announcer = new RoleAnnouncer(vertx, bus, announcerStart, message -> {
@@ -307,6 +331,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       linger.logUndelivered(journal != null);
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       ended = true;
+      stopWatchingPolicy.run();
       timer.disarmAll();
       return Future.join(
           announcer.end(),
@@ -401,7 +426,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
             problem);
       }
       gossip.subscribe(asked, now);
-      return new RoleAnswer.Here(announcer.instance(), now);
+      return new RoleAnswer.Here(announcer.instance(), now, policy != null);
     }
     if (record instanceof Took took) {
       if (!gossip.taken(took, now)) {
@@ -509,7 +534,10 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     workers
         .executeBlocking(
             () -> identity.verify(
-                batch.log().author(), batch.digest(options.network()), batch.signature()),
+                    batch.log().author(), batch.digest(options.network()), batch.signature())
+                && (policy == null
+                    ? batch.issuer() == null
+                    : policy.hasAuthenticCertificate(batch)),
             false)
         .onComplete(done -> later(answer, done.succeeded() && done.result()));
   }
@@ -521,6 +549,11 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       validationTimes.add(nanoTime.getAsLong() - asked);
       later(answer, toResult(done, question.topic()));
     });
+  }
+
+  @Override
+  public void invalidated(List<LogRange> messages) {
+    bus.publish(bus.addresses().membership(), new Invalidated(messages));
   }
 
   @Override

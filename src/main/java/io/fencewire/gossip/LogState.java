@@ -401,6 +401,13 @@ final class LogState {
     numbers.remove(number, number);
   }
 
+  /** A cached batch has become void. */
+  void dropVoid(CachedBatch entry) {
+    count(held.remove(entry.number()), -1);
+    numbers.remove(entry.number(), entry.number());
+    stepOver(entry.batch(), entry.batch().first());
+  }
+
   private static int bit(long number) {
     return (int) (number & (WINDOW - 1));
   }

@@ -29,6 +29,7 @@ final class PublishPipeline {
 
   private final ItemFormat format;
   private final BatchWriter writer;
+  private final PolicyEnforcer policy;
   private final GossipPort port;
   private final LogRegistry logs;
   private final BatchCache cache;
@@ -58,6 +59,7 @@ final class PublishPipeline {
   PublishPipeline(
       ItemFormat format,
       BatchWriter writer,
+      PolicyEnforcer policy,
       GossipPort port,
       LogRegistry logs,
       BatchCache cache,
@@ -68,6 +70,7 @@ final class PublishPipeline {
       GossipCounters counters) {
     this.format = format;
     this.writer = writer;
+    this.policy = policy;
     this.port = port;
     this.logs = logs;
     this.cache = cache;
@@ -87,8 +90,14 @@ final class PublishPipeline {
   void publish(Publish command, String obstacle, long time, Consumer<Published> answer) {
     String problem =
         obstacle.isEmpty() ? format.problem(command.topic(), command.messages()) : obstacle;
-    Draft draft = problem.isEmpty() ? writer.draft(command, time, answer) : null;
     int all = command.messages().size();
+    String denial = problem.isEmpty() ? policy.denial(command.topic()) : null;
+    if (denial != null) {
+      counters.add(GossipCounter.UNPUBLISHED, all);
+      answer.accept(Published.denied(new LogId(writer.self(), 0), all, denial));
+      return;
+    }
+    Draft draft = problem.isEmpty() ? writer.draft(command, time, answer) : null;
     if (draft == null) {
       counters.add(GossipCounter.UNPUBLISHED, all);
       answer.accept(new Published(
@@ -139,8 +148,8 @@ final class PublishPipeline {
   void turn(int instances, long now) {
     for (String topic : List.copyOf(writing)) {
       boolean more = true;
-      while (more && hasCapacity(topic, now) && !own.isOver(now)) {
-        List<Batch> batches = writer.next(topic, now);
+      while (more && !policy.isJoining() && hasCapacity(topic, now) && !own.isOver(now)) {
+        List<Batch> batches = writer.next(topic, policy.denial(topic), now);
         for (Batch batch : batches) {
           usage.use(topic, now);
           counters.add(GossipCounter.PUBLISHED, batch.count());

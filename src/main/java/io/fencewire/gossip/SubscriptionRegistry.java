@@ -89,6 +89,11 @@ final class SubscriptionRegistry {
     byTopic.getOrDefault(topic, List.of()).forEach(one -> one.disk().clear());
   }
 
+  /** What was read ahead may be void. */
+  void dropReadAhead() {
+    all.values().forEach(one -> one.disk().clear());
+  }
+
   /** Removes the subscribers of all JVMs but these. */
   void unsubscribeAllBut(Collection<String> jvms) {
     List.copyOf(all.values()).stream()

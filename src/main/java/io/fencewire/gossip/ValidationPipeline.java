@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes incoming batches through deduplication, the signature check and the topic's validator. A
+ * Takes incoming batches through deduplication, the signature check, the policy and the topic's validator. A
  * valid batch goes into the {@link BatchCache}.
  */
 final class ValidationPipeline {
   private final ItemFormat format;
   private final BatchValidator validator;
+  private final PolicyEnforcer policy;
   private final LogRegistry logs;
   private final BatchCache cache;
   private final ItemDeduplicator items;
@@ -30,12 +31,14 @@ final class ValidationPipeline {
   ValidationPipeline(
       ItemFormat format,
       BatchValidator validator,
+      PolicyEnforcer policy,
       LogRegistry logs,
       BatchCache cache,
       ItemDeduplicator items,
       GossipCounters counters) {
     this.format = format;
     this.validator = validator;
+    this.policy = policy;
     this.logs = logs;
     this.cache = cache;
     this.items = items;
@@ -60,6 +63,9 @@ final class ValidationPipeline {
 
     /** Its author has not signed it. */
     void isForged(GossipLink link, Batch batch, long now);
+
+    /** The policy denies it. Its number stays open, because a valid batch may have it too. */
+    void isDenied(GossipLink link, Batch batch, long now);
   }
 
   /** A batch has arrived; returns whether it is a duplicate. */
@@ -112,7 +118,19 @@ final class ValidationPipeline {
     });
   }
 
+  private boolean isDenied(Candidate candidate, Arrivals arrivals, long now) {
+    if (policy.admits(candidate.batch)) {
+      return false;
+    }
+    withdraw(candidate);
+    candidate.holders.forEach(link -> arrivals.isDenied(link, candidate.batch, now));
+    return true;
+  }
+
   private void validate(Candidate candidate, Arrivals arrivals, long now) {
+    if (isDenied(candidate, arrivals, now)) {
+      return;
+    }
     LogState log = logOf(candidate, now);
     if (log == null) {
       withdraw(candidate);
@@ -128,7 +146,11 @@ final class ValidationPipeline {
       validator.validate(
           candidate.batch,
           candidate.first().peer(),
-          (result, then) -> decide(candidate, result, then),
+          (result, then) -> {
+            if (!isDenied(candidate, arrivals, then)) { // the policy may have changed meanwhile
+              decide(candidate, result, then);
+            }
+          },
           now);
     }
   }

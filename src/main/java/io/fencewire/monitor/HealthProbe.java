@@ -1,20 +1,28 @@
 package io.fencewire.monitor;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand.AskStats;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.Role;
+import io.fencewire.policy.PolicyState;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.ClusterManager;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** The health checks of a node. A part is up if it replies, even without peers. */
 public final class HealthProbe {
+  private static final long MEMBERSHIP_MILLIS = 2_000;
+
   private HealthProbe() {}
 
   /** The check of each part, by name. A part that does not reply in time is down. */
@@ -23,7 +31,42 @@ public final class HealthProbe {
     Map<String, Supplier<Future<PartHealth>>> checks = new LinkedHashMap<>();
     checks.put(Role.SERVER.word(), () -> servers(parts, node));
     PartClient.ROLES.forEach(role -> checks.put(role.word(), () -> role(parts, role)));
+    if (PolicyRegistry.ofNode(vertx, node) != null) {
+      checks.put("membership", () -> membership(new NodeBus(vertx, node)));
+    }
     return checks;
+  }
+
+  /** A node that is no member is still up: else the owner could not reach it to change that. */
+  private static Future<PartHealth> membership(NodeBus bus) {
+    return bus.askHere(
+            bus.addresses().policies(bus.jvm()), new AskStats(), MEMBERSHIP_MILLIS, RoleStats.class)
+        .map(stats -> {
+          PolicyState state = Objects.requireNonNull(bus.policy(), "the node has stopped");
+          MemberStatus self = state.status();
+          Map<String, Object> data = new LinkedHashMap<>();
+          data.put("network", state.network().name());
+          data.put("policy", state.current().version().toString());
+          data.put("name", self.name());
+          data.put("role", self.role());
+          data.put("state", EnumNames.of(self.state()));
+          Map.of(
+                  "refusals_in_a_row",
+                  "peers refuse this node; it may be suspended or removed",
+                  "missing_manifests",
+                  "a manifest is missing, so replays may wait",
+                  "disk_failing",
+                  "the policy can't be saved; see the log for the cause")
+              .entrySet()
+              .stream()
+              .filter(one -> stats.gauges().getOrDefault(one.getKey(), 0L) > 0)
+              .map(Map.Entry::getValue)
+              .sorted()
+              .reduce((one, other) -> one + ". " + other)
+              .ifPresent(problems -> data.put("problem", problems));
+          return new PartHealth(true, data);
+        })
+        .otherwise(problem -> PartHealth.down(String.valueOf(problem.getMessage())));
   }
 
   /** Whether this JVM is a cluster member. A single member passes: it may be the first. */

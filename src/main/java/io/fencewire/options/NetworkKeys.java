@@ -9,6 +9,7 @@ import io.fencewire.common.TextFileDecoder;
 import io.fencewire.gossip.GossipOptions.Carry;
 import io.fencewire.peer.NodeType;
 import io.fencewire.peer.Transport;
+import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.handshake.HandshakeKind;
 import io.fencewire.protocol.handshake.NetworkParameters;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
@@ -42,6 +43,19 @@ final class NetworkKeys {
       text("a string of 1 to 255 characters", ".{1,255}"),
       NAME_DEFAULT,
       "the network's name; peers of other networks are refused");
+  static final OptionKey<String> INVITATION = OptionKey.of(
+      "network.invitation",
+      OptionType.invitation(),
+      "",
+      "the invitation to a private network; it is a secret");
+
+  static final OptionKey<String> FOLDER = new OptionKey<>(
+      "network.folder",
+      OptionType.fileOrNone(),
+      all -> "",
+      "beside the key",
+      "where a member of a private network stores its certificate and the policy");
+
   static final OptionKey<String> GENESIS = new OptionKey<>(
       "network.genesis",
       text("a file with the first block, or its first 345 bytes in hexadecimal", "[^\0]*"),
@@ -87,7 +101,23 @@ final class NetworkKeys {
   }
 
   static List<OptionKey<?>> all() {
-    return List.of(PROFILE, NAME, GENESIS, NODE_TYPE, HANDSHAKE, MESSAGE_VERSION);
+    return List.of(
+        PROFILE, NAME, INVITATION, FOLDER, GENESIS, NODE_TYPE, HANDSHAKE, MESSAGE_VERSION);
+  }
+
+  /** How the node joins a private network. */
+  static MemberOptions member(NodeSettings all) {
+    String text = all.get(INVITATION);
+    Invitation invitation =
+        text.isEmpty() ? null : Invitation.parse(text, Invitation.Kind.INVITATION);
+    if (invitation != null
+        && !all.get(NAME).equals(NAME_DEFAULT)
+        && !all.get(NAME).equals(invitation.network().name())) {
+      throw all.wrong(
+          NAME, all.get(NAME), "network.invitation is for the network " + invitation.network());
+    }
+    return new MemberOptions(
+        invitation, all.get(FOLDER).isEmpty() ? null : Path.of(all.get(FOLDER)));
   }
 
   /** Whether the peers are snarkOS's. */

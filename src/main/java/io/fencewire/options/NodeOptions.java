@@ -7,7 +7,9 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.peer.Transport;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.handshake.ProtocolFamily;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFormat;
@@ -24,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -41,6 +45,7 @@ import org.slf4j.LoggerFactory;
  * @param reach routes to peers that are not connected
  * @param journal persistence
  * @param drain how long a drain waits for running jobs
+ * @param member how the node joins a private network
  */
 public record NodeOptions(
     String node,
@@ -52,7 +57,34 @@ public record NodeOptions(
     RefreshOptions refresh,
     ReachOptions reach,
     JournalOptions journal,
-    Duration drain) {
+    Duration drain,
+    MemberOptions member) {
+  /** The options of a node without an invitation. */
+  public NodeOptions(
+      String node,
+      Set<Role> roles,
+      Path key,
+      ServerOptions server,
+      HeartbeatOptions heartbeat,
+      GossipOptions gossip,
+      RefreshOptions refresh,
+      ReachOptions reach,
+      JournalOptions journal,
+      Duration drain) {
+    this(
+        node,
+        roles,
+        key,
+        server,
+        heartbeat,
+        gossip,
+        refresh,
+        reach,
+        journal,
+        drain,
+        MemberOptions.NONE);
+  }
+
   /** The default of {@link #drain}. */
   public static final Duration DRAIN = Duration.ofSeconds(10);
 
@@ -126,7 +158,8 @@ public record NodeOptions(
             all.get(OptionKeys.REACH_PASS),
             all.get(OptionKeys.REACH_CARD)),
         journal(all),
-        all.get(OptionKeys.WORK_DRAIN));
+        all.get(OptionKeys.WORK_DRAIN),
+        NetworkKeys.member(all));
   }
 
   private static JournalOptions journal(NodeSettings all) {
@@ -145,7 +178,61 @@ public record NodeOptions(
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
     return new NodeOptions(
-        name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain);
+        name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain, member);
+  }
+
+  /**
+   * The same for a member of this private network.
+   *
+   * @param addresses are added to the bootstrap peers
+   * @throws ConfigurationException if an option rules that out
+   */
+  public NodeOptions in(PrivateNetwork network, List<DialTarget> addresses) {
+    if (!gossip.signs()) {
+      throw new ConfigurationException("network.profile is wrong: a member of network " + network
+          + " needs the profile private");
+    }
+    if (server.transport() != Transport.TLS) {
+      throw new ConfigurationException("listen.transport = plain is wrong: a member of network "
+          + network + " needs tls, which protects its handshake");
+    }
+    List<DialTarget> bootstrap = refresh.trustedOnly()
+        ? refresh.bootstrap()
+        : Stream.concat(refresh.bootstrap().stream(), addresses.stream())
+            .distinct()
+            .toList();
+    return new NodeOptions(
+        node,
+        roles,
+        key,
+        server.withProfile(
+            server.profile().renamed(network.name(), network.id()), server.nodeType()),
+        heartbeat,
+        new GossipOptions(
+            gossip.journalBytes(),
+            gossip.validate(),
+            gossip.form(),
+            network.id(),
+            gossip.linger(),
+            gossip.carry()),
+        new RefreshOptions(
+            refresh.dialled(),
+            refresh.interval(),
+            bootstrap,
+            refresh.trusted(),
+            refresh.book(),
+            refresh.trustedOnly()),
+        reach,
+        journal,
+        drain,
+        member);
+  }
+
+  /** The folder of a private network's member, if it has a key file. */
+  public Path memberFolder() {
+    return member.folder() != null
+        ? member.folder()
+        : key.resolveSibling(key.getFileName() + ".network");
   }
 
   /** What the node's key looks like. */

@@ -3,6 +3,7 @@ package io.fencewire.options;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.policy.Invitation;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +34,9 @@ public final class NodeSettings {
   private static final String DEFAULT = "default";
 
   private static final String CONFIGURATION = "configuration";
+
+  /** Stands for a secret. */
+  private static final String MASK = "***";
 
   /** Variables that Kubernetes sets in every container if a service is named fencewire. */
   private static final Pattern SERVICE_LINK =
@@ -131,14 +136,14 @@ public final class NodeSettings {
     return given.containsKey(key.name());
   }
 
-  /** All values. */
+  /** All values, with secrets masked. */
   public JsonObject toJson() {
-    return toJson(key -> written(key));
+    return toJson(key -> shown(key));
   }
 
   /** All values but the timeouts that follow the link, so that reading them gives these settings. */
   public JsonObject toConfiguration() {
-    JsonObject json = toJson();
+    JsonObject json = toJson(key -> written(key));
     OptionKeys.SERVER_TIMES.stream()
         .filter(key -> !isGiven(key))
         .forEach(
@@ -148,8 +153,7 @@ public final class NodeSettings {
 
   /** All values, each with where it came from. */
   public JsonObject toJsonWithOrigins() {
-    return toJson(
-        key -> new JsonObject().put("value", written(key)).put("from", origin(key.name())));
+    return toJson(key -> new JsonObject().put("value", shown(key)).put("from", origin(key.name())));
   }
 
   /**
@@ -169,7 +173,7 @@ public final class NodeSettings {
         "  takes     " + key.kind().form(),
         "  default   " + (key.standard().isEmpty() ? "\"\"" : key.standard()),
         "  variable  " + key.variable(),
-        "  here      " + written(key) + ", from " + origin(name));
+        "  here      " + shown(key) + ", from " + origin(name));
   }
 
   private static Optional<OptionKey<?>> keys(String name) {
@@ -239,6 +243,12 @@ public final class NodeSettings {
     return wrong(variables.getOrDefault(key.name(), key.name()), value, right);
   }
 
+  private Object shown(OptionKey<?> key) {
+    return key.equals(NetworkKeys.INVITATION) && !get(NetworkKeys.INVITATION).isEmpty()
+        ? MASK
+        : written(key);
+  }
+
   private <T> Object written(OptionKey<T> key) {
     return key.kind().write().apply(get(key));
   }
@@ -272,7 +282,10 @@ public final class NodeSettings {
   }
 
   private static IllegalArgumentException wrong(String name, @Nullable Object value, String right) {
-    String text = value == null ? "" : String.valueOf(value);
+    String given = value == null ? "" : String.valueOf(value);
+    boolean isSecret = !given.isEmpty()
+        && (name.toLowerCase(Locale.ROOT).contains("invitation") || Invitation.mayBeIn(given));
+    String text = isSecret ? MASK : given;
     String hint = InvisibleCharacters.hint(name);
     return new IllegalArgumentException(InvisibleCharacters.shown(name)
         + (value == null ? "" : " = " + (text.isEmpty() ? "\"\"" : InvisibleCharacters.shown(text)))

@@ -6,6 +6,7 @@ import io.fencewire.common.QuantityParser;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.policy.Invitation;
 import io.vertx.core.json.JsonArray;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -62,6 +63,19 @@ record OptionType<T>(
   static OptionType<String> text(String form, String pattern) {
     Pattern right = Pattern.compile(pattern);
     return asGiven(form, text -> require(right.matcher(text).matches(), text));
+  }
+
+  /** An invitation, or an empty string for none. */
+  static OptionType<String> invitation() {
+    return asGiven("an invitation, as 'member invite' prints it", text -> {
+      try {
+        return text.isEmpty()
+            ? text
+            : Invitation.parse(text, Invitation.Kind.INVITATION).encode(Invitation.Kind.INVITATION);
+      } catch (IllegalArgumentException wrong) {
+        throw new WrongItem(String.valueOf(wrong.getMessage()), wrong);
+      }
+    });
   }
 
   /** A file name, validated by the file system. */

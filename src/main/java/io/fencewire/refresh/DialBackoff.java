@@ -23,6 +23,9 @@ final class DialBackoff {
   private static final long SHORT_NANOS = 2 * FIRST_NANOS;
   private static final long WITHOUT_PEERS_NANOS = 3 * FIRST_NANOS;
 
+  /** With the delay of a tick, a node that is being admitted retries within 30 s. */
+  private static final long ADMISSION_NANOS = 24 * FIRST_NANOS;
+
   private final RandomGenerator random;
   private final BoundedMap<DialTarget, Wait> waits = new BoundedMap<>(SIZE_MAX);
 
@@ -101,6 +104,19 @@ final class DialBackoff {
     touch(address, now).atLeast(until, until);
   }
 
+  /** One side does not admit the other, and that may change at any moment. */
+  void notAdmittedYet(DialTarget address, long now) {
+    Wait wait = touch(address, now);
+    long ceiling = Math.min(ceilingNanos(++wait.denials + 1), ADMISSION_NANOS);
+    long until = now + ceiling / 2 + jittered(ceiling / 2);
+    wait.atLeast(until, until);
+  }
+
+  /** Ends the backoffs of {@link #notAdmittedYet}. */
+  void retryNotAdmitted() {
+    waits.values().removeIf(wait -> wait.denials > 0);
+  }
+
   /** One side has banned the other. Then a node without any peer waits as long as others do. */
   void banned(DialTarget address, long now) {
     Wait wait = touch(address, now);
@@ -120,6 +136,7 @@ final class DialBackoff {
     if (wait != null) {
       wait.failures = 0;
       wait.refusals = 0;
+      wait.denials = 0;
       if (isOver(address, now)) {
         waits.remove(address);
       }
@@ -153,6 +170,7 @@ final class DialBackoff {
   private static final class Wait {
     private int failures;
     private int refusals;
+    private int denials;
     private long until;
     private long untilWithoutPeers;
     private long cooldownUntil;

@@ -65,6 +65,9 @@ final class PeerSelector {
   /** The cooldown after a deliberate close is two rotation intervals, but at most this. */
   private static final long COOLDOWN_NANOS = 600_000_000_000L;
 
+  /** For this long after its start, a node expects that an operator is about to list it. */
+  private static final long NEW_NODE_NANOS = 600_000_000_000L;
+
   /** How long an edge node looks for a full node before it warns. */
   private static final long EDGE_WARNING_NANOS = 10_000_000_000L;
 
@@ -87,6 +90,8 @@ final class PeerSelector {
   private List<DialTarget> bootstrap;
   private int missing;
   private boolean lacksReplacement; // for a peer that is to be rotated away
+  private final long startedAt;
+  private boolean isPrivate;
   private long candidateAt;
   private long probedAt;
   private long edgeWarningAt;
@@ -108,6 +113,7 @@ final class PeerSelector {
     this.rotation = new PeerRotation(options, random, peers, new RotationPort(log), now);
     this.bootstrap = options.bootstrap();
     this.missing = options.dialled();
+    this.startedAt = now;
     this.candidateAt = now;
     this.probedAt = now;
     this.edgeWarningAt = now + EDGE_WARNING_NANOS;
@@ -119,6 +125,12 @@ final class PeerSelector {
             options.bootstrap().stream(), found.stream().filter(AddressRules::isDialable))
         .distinct()
         .toList();
+  }
+
+  /** The network has a policy, or a new one. Any refusal may end with the next version. */
+  void policyChanged() {
+    isPrivate = true;
+    backoff.retryNotAdmitted();
   }
 
   /** Whether the node would dial more peers if it knew where. */
@@ -556,7 +568,13 @@ final class PeerSelector {
       case SOON -> backoff.refused(address, AGAIN_NANOS, now);
       case AT_ONCE -> backoff.broken(address, now);
       case AFTER_COOLDOWN -> backoff.coolDown(address, cooldownNanos, now);
-      case RARELY -> backoff.notAdmitted(address, now);
+      case RARELY -> {
+        if (isPrivate || now - startedAt < NEW_NODE_NANOS) {
+          backoff.notAdmittedYet(address, now);
+        } else {
+          backoff.notAdmitted(address, now);
+        }
+      }
       case AFTER_BAN -> backoff.banned(address, now);
       case BACK_OFF -> backoff.failed(address, now);
     }

@@ -1,6 +1,7 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
@@ -18,6 +19,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.AddressRequest;
 import io.fencewire.protocol.wire.AddressResponse;
 import io.vertx.core.Future;
@@ -83,6 +85,7 @@ public final class RefreshVerticle extends VerticleBase {
 
   private NextTick nextTick = NextTick.NONE;
   private long discoveredAt;
+  private Runnable stopWatchingPolicy = () -> {};
 
   /** How the next tick comes about. */
   private enum NextTick {
@@ -129,6 +132,14 @@ public final class RefreshVerticle extends VerticleBase {
     bus = new NodeBus(vertx, node);
     client = new ServerClient(bus, nanoTime);
     timers = new TimerSet<>(vertx, nanoTime);
+    PolicyState policy = PolicyRegistry.ofNode(vertx, node);
+    if (policy != null) {
+      selector.policyChanged();
+      stopWatchingPolicy = policy.onChange(() -> bus.run(context, () -> {
+        selector.policyChanged();
+        tickSoon();
+      }));
+    }
     AddressBookFile file = options.book() == null ? null : new AddressBookFile(options.book());
     saver = new AddressBookSaver(vertx, selector.book(), file, nanoTime.getAsLong());
     return saver.load().compose(saved -> {
@@ -150,6 +161,7 @@ public final class RefreshVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+    stopWatchingPolicy.run();
     stopTicks();
     Future<?> left = failover == null ? Future.succeededFuture() : failover.end();
     return Future.join(left, announcer.end()).eventually(() -> saver.close(nanoTime.getAsLong()));

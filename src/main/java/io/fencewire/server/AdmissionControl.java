@@ -91,7 +91,10 @@ final class AdmissionControl {
       return null;
     }
     Map<PeerEvictionPolicy.Slot, ServerConnection> inFlight = new HashMap<>();
-    table.listPending().forEach(one -> inFlight.put(one.slot(one.isProven(), 0), one));
+    table
+        .listPending()
+        .forEach(one ->
+            inFlight.put(one.slot(one.isProven() && !one.membership().owesPolicy(), 0), one));
     return inFlight.get(PeerEvictionPolicy.forHandshake(inFlight.keySet()));
   }
 

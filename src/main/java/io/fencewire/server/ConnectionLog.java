@@ -144,6 +144,9 @@ final class ConnectionLog {
     LoggingEventBuilder told = line.addKeyValue("event", event)
         .addKeyValue("direction", EnumNames.of(connection.direction()))
         .addKeyValue("address", connection.remote());
+    if (!connection.membership().name().isEmpty()) {
+      told = told.addKeyValue("member", connection.membership().name());
+    }
     if (!connection.hasToken()) {
       return told;
     }

@@ -20,6 +20,7 @@ import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.exchange.ConnectionDrain;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +33,21 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeRouter {
   private final ConnectionTable table;
   private final MessageSender sender;
+  private final MemberGate members;
   private final ServerPort port;
   private final ServerCounters counters;
   private boolean stopping;
   private boolean isWorker;
 
   ExchangeRouter(
-      ConnectionTable table, MessageSender sender, ServerPort port, ServerCounters counters) {
+      ConnectionTable table,
+      MessageSender sender,
+      MemberGate members,
+      ServerPort port,
+      ServerCounters counters) {
     this.table = table;
     this.sender = sender;
+    this.members = members;
     this.port = port;
     this.counters = counters;
   }
@@ -90,6 +97,11 @@ final class ExchangeRouter {
       asker.accept(Answer.failed(refusal == null ? Failure.NOT_CONNECTED : refusal, ""));
       return;
     }
+    String denial = members.denial(connection, true, ask.topic());
+    if (denial != null) {
+      asker.accept(Answer.failed(Failure.NO_HANDLER, denial));
+      return;
+    }
     connection.exchanged(now, TopicMessage.isInternal(ask.topic()));
     if (connection.requests().ask(ask, asker)) {
       writeRequests(connection, now);
@@ -122,6 +134,9 @@ final class ExchangeRouter {
     Failure refusal = now - open.deadline() >= 0 ? Failure.TIMEOUT : refusal(connection);
     if (refusal != null || connection == null) {
       return new Opened(refusal, null, 0, now);
+    }
+    if (members.denial(connection, true, open.topic()) != null) {
+      return new Opened(Failure.NO_HANDLER, null, 0, now);
     }
     if (!connection.streams().mayOpen()) {
       return new Opened(Failure.BUSY, null, 0, now);
@@ -164,7 +179,17 @@ final class ExchangeRouter {
     connection.exchanged(now, connection.requests().isInternal(message));
     if (message instanceof Request request) {
       connection.requests().drain().received(request, now);
-      if (!stopping && connection.requests().begin(request)) {
+      String denial = members.denial(connection, false, request.topic());
+      if (denial != null) {
+        connection.rate().take(size, now);
+        // REFUSED would mean that it may have been processed.
+        reject(
+            connection,
+            new Reply(
+                request.id(),
+                Failure.NO_HANDLER,
+                Bytes.wrap(denial.getBytes(StandardCharsets.UTF_8))));
+      } else if (!stopping && connection.requests().begin(request)) {
         counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
         port.requested(connection, request);
       } else {
@@ -183,6 +208,9 @@ final class ExchangeRouter {
       boolean there = connection.streams().opened(open);
       if (!there) {
         connection.rate().take(size, now);
+      } else if (members.denial(connection, false, open.topic()) != null) {
+        connection.rate().take(size, now);
+        connection.streams().refuse(open.id(), Failure.NO_HANDLER);
       } else if (stopping) {
         connection.streams().refuse(open.id(), Failure.BUSY);
       } else {
@@ -221,6 +249,10 @@ final class ExchangeRouter {
     Reply refusal = stopping && !TopicMessage.isInternal(request.topic())
         ? connection.requests().drain().handBack(request)
         : new Reply(request.id(), Failure.BUSY, Bytes.EMPTY);
+    reject(connection, refusal);
+  }
+
+  private void reject(ServerConnection connection, Reply refusal) {
     if (!isWritten(connection, refusal)) {
       counters.count(ServerCounters.Event.EXCHANGE_REPLIES_DROPPED); // the peer does not read
     }
@@ -278,6 +310,18 @@ final class ExchangeRouter {
         .requests()
         .deadline()
         .ifPresent(at -> connection.deadlines().set(TimeoutKind.REQUEST, at));
+  }
+
+  /** Ends the unsent requests and the open streams that a new policy denies. */
+  void revoke(ServerConnection connection) {
+    connection
+        .requests()
+        .revoke(topic -> members.denial(connection, true, topic), connection.queue()::withdraw);
+    connection
+        .streams()
+        .revoke((isOurs, topic) -> members.denial(connection, isOurs, topic))
+        .forEach(port::ended);
+    sender.touch(connection);
   }
 
   /** The connection ends. */

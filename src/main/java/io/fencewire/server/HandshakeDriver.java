@@ -25,6 +25,7 @@ final class HandshakeDriver {
   private final RandomGenerator random;
   private final ServerOptions.Times times;
   private final AdmissionControl admission;
+  private final MemberGate members;
   private final DuplicateConnectionResolver duplicates;
   private final ConnectionPromoter promoter;
   private final ConnectionCloser closer;
@@ -36,6 +37,7 @@ final class HandshakeDriver {
       RandomGenerator random,
       ServerOptions.Times times,
       AdmissionControl admission,
+      MemberGate members,
       DuplicateConnectionResolver duplicates,
       ConnectionPromoter promoter,
       ConnectionCloser closer,
@@ -46,6 +48,7 @@ final class HandshakeDriver {
     this.random = random;
     this.times = times;
     this.admission = admission;
+    this.members = members;
     this.duplicates = duplicates;
     this.promoter = promoter;
     this.closer = closer;
@@ -67,8 +70,9 @@ final class HandshakeDriver {
     connection.become(ConnectionState.HANDSHAKING, "socket open");
     connection.opened(now);
     connection.deadlines().set(TimeoutKind.HANDSHAKE, now + timeoutNanos(connection, now));
-    connection.begin(
-        (dialled && admission.hasEnoughPeers() ? modest : settings).begin(dialled, random));
+    connection.begin(members
+        .present(dialled && admission.hasEnoughPeers() ? modest : settings)
+        .begin(dialled, random));
     write(connection, connection.handshake().opening());
   }
 
@@ -83,6 +87,11 @@ final class HandshakeDriver {
     return times.nanos(ServerOptions.Time.HANDSHAKE, allowance);
   }
 
+  /** A verdict may wait for the probe of an older connection. */
+  private long verdictNanos(ServerConnection connection, long now) {
+    return timeoutNanos(connection, now) + DuplicateConnectionResolver.newProbeNanos(times);
+  }
+
   /** Processes the next handshake message, and returns whether there was one. */
   boolean take(ServerConnection connection, long now) throws WireException {
     FrameDecoder stream = connection.received().stream();
@@ -94,11 +103,22 @@ final class HandshakeDriver {
     try {
       Handshake.Taken taken = connection.handshake().take(stream);
       if (taken == null) {
+        if (connection.isProven() && connection.membership().owesPolicy()) {
+          connection
+              .deadlines()
+              .set(
+                  TimeoutKind.HANDSHAKE,
+                  connection.handshakeDueAt() + MemberGate.allowanceNanos(connection));
+        }
         return false;
+      }
+      if (taken.policy() != null) {
+        members.received(connection, taken.policy());
+        connection.deadlines().set(TimeoutKind.HANDSHAKE, now + verdictNanos(connection, now));
       }
       if (taken.proof() != null
           && checkAdmission(connection.handshake().claimed(), connection, now)) {
-        port.prove(connection, taken.proof());
+        port.prove(connection, members.checking(connection, taken.proof()));
       }
       decideIfComplete(connection, now);
     } catch (HandshakeException e) {
@@ -125,14 +145,18 @@ final class HandshakeDriver {
       }
       write(connection, answer);
       if (connection.direction() == Direction.OUTBOUND && connection.isProven()) {
-        // Its verdict may wait for the probe of an older connection.
-        long last =
-            now + timeoutNanos(connection, now) + DuplicateConnectionResolver.newProbeNanos(times);
-        connection.deadlines().set(TimeoutKind.HANDSHAKE, last);
+        if (!connection.membership().owesPolicy()) {
+          members.sendPolicy(connection);
+        }
+        connection.handshakeDueAt(now + verdictNanos(connection, now));
       } else {
-        long last = connection.openedAt() + timeoutNanos(connection, now);
-        connection.deadlines().set(TimeoutKind.HANDSHAKE, last);
+        connection.handshakeDueAt(connection.openedAt() + timeoutNanos(connection, now));
       }
+      connection
+          .deadlines()
+          .set(
+              TimeoutKind.HANDSHAKE,
+              connection.handshakeDueAt() + MemberGate.allowanceNanos(connection));
     } catch (HandshakeException e) {
       fail(connection, e, now);
       return;
@@ -162,13 +186,23 @@ final class HandshakeDriver {
     } else if (refusal != null) {
       closer.close(connection, refusal, "not admitted", now);
     } else {
-      return false;
+      return !connection.membership().owesPolicy() && closeIfNoMember(connection, now);
     }
     return true;
   }
 
+  private boolean closeIfNoMember(ServerConnection connection, long now) {
+    String refusal = members.refusal(connection);
+    if (refusal != null) {
+      closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
+    }
+    return refusal != null;
+  }
+
   private void decideIfComplete(ServerConnection connection, long now) {
-    if (connection.handshake().isComplete()) {
+    boolean awaitsPolicy =
+        connection.direction() == Direction.INBOUND && connection.membership().owesPolicy();
+    if (connection.handshake().isComplete() && !awaitsPolicy && !closeIfNoMember(connection, now)) {
       connection.provenAt(now);
       connection.deadlines().clear(TimeoutKind.HANDSHAKE); // it may have to wait for an older one
       if (connection.direction() == Direction.INBOUND) {
@@ -200,7 +234,7 @@ final class HandshakeDriver {
 
   private void admit(ServerConnection connection, long now) {
     AuthenticatedPeer proven = connection.handshake().proven();
-    if (!checkAdmission(proven.peer(), connection, now)) {
+    if (closeIfNoMember(connection, now) || !checkAdmission(proven.peer(), connection, now)) {
       return;
     }
     ServerConnection evicted = admission.evicted(proven.peer(), connection, now);
@@ -214,6 +248,7 @@ final class HandshakeDriver {
       connection.contender(null);
       closer.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
     }
+    members.admitted(connection);
     write(connection, connection.handshake().welcome());
     promoter.begin(connection, now);
   }

@@ -13,6 +13,7 @@ import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
 import io.fencewire.protocol.wire.Ping;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.Pong;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireException;
@@ -30,6 +31,7 @@ record MessageReceiver(
     DuplicateConnectionResolver duplicates,
     ConnectionCloser closer,
     ExchangeRouter exchanges,
+    MemberGate members,
     MessageSender sender,
     ServerPort port,
     ServerCounters counters) {
@@ -89,6 +91,7 @@ record MessageReceiver(
 
   private void handle(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now)
       throws WireException {
+    members.check(arrived.message());
     switch (connection.state()) {
       case PREPARING -> early(connection, arrived, now);
       case LIVE -> live(connection, arrived, now);
@@ -106,7 +109,7 @@ record MessageReceiver(
   private void early(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now)
       throws WireException {
     switch (arrived.message().type()) {
-      case PING, NONCE_PING -> live(connection, arrived, now);
+      case PING, NONCE_PING, POLICY -> live(connection, arrived, now);
       case DISCONNECT, VERDICT -> {
         releaseHeldGossip(connection);
         live(connection, arrived, now);
@@ -158,6 +161,7 @@ record MessageReceiver(
         exchanges.received(connection, message, arrived.size(), now);
       case PUZZLE_REQUEST, BLOCK_REQUEST -> request(connection, message, now);
       case TOPICS -> filter(connection, arrived);
+      case POLICY -> members.received(connection, (PolicyMessage) message);
       case BLOCK_RESPONSE, PUZZLE_RESPONSE, CHALLENGE_REQUEST, CHALLENGE_RESPONSE, FRAGMENT ->
         violation(connection, message.type() + " was not requested", now);
     }

@@ -160,6 +160,12 @@ final class MessageSender {
     return queued(connection, connection.queue().offerControl(frame));
   }
 
+  /** Queues a policy. It is never refused, and precedes all that was accepted under it. */
+  void policy(ServerConnection connection, byte[] frame) {
+    connection.queue().offerPolicy(frame);
+    touched.add(connection);
+  }
+
   /** Queues a ping: ahead of all data, unless it is too long for that. */
   Outcome ping(ServerConnection connection, WireMessage ping) {
     return queued(connection, connection.queue().offerPing(Frame.encode(ping)));

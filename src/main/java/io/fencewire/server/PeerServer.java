@@ -15,6 +15,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.aleo.AleoProtocol;
 import io.fencewire.protocol.handshake.FencewireProtocol;
 import io.fencewire.protocol.handshake.HandshakeComputation;
@@ -59,6 +60,7 @@ final class PeerServer {
   private final PeerTakeover takeover;
   private final DialRules dials;
   private final MessageSender sender;
+  private final MemberGate members;
   private final ExchangeRouter exchanges;
   private final ConnectionCloser closer;
   private final DuplicateConnectionResolver duplicates;
@@ -103,7 +105,8 @@ final class PeerServer {
         jvm);
     this.dials = new DialRules(table, siblings, admission, protocol);
     this.sender = new MessageSender(table, port, counters, times.stallNanos());
-    this.exchanges = new ExchangeRouter(table, sender, port, counters);
+    this.members = new MemberGate(sender);
+    this.exchanges = new ExchangeRouter(table, sender, members, port, counters);
     this.closer = new ConnectionCloser(
         table,
         sender,
@@ -141,9 +144,9 @@ final class PeerServer {
         counters,
         times);
     this.handshakes = new HandshakeDriver(
-        settings, random, times, admission, duplicates, promoter, closer, sender, port);
-    this.receiver =
-        new MessageReceiver(handshakes, duplicates, closer, exchanges, sender, port, counters);
+        settings, random, times, admission, members, duplicates, promoter, closer, sender, port);
+    this.receiver = new MessageReceiver(
+        handshakes, duplicates, closer, exchanges, members, sender, port, counters);
     this.timeouts =
         new TimeoutHandler(times, closer, promoter, duplicates, receiver, exchanges, sender);
     this.shutdown = new ServerShutdown(table, closer, takeover);
@@ -159,12 +162,29 @@ final class PeerServer {
     }
     inTurn = true;
     try {
+      applyPolicy(now); // before any batch that gossip has accepted under it
       T result = event.get();
+      applyPolicy(now);
       settle(now);
       sender.flush(now);
       return result;
     } finally {
       inTurn = false;
+    }
+  }
+
+  /** Passes a new policy on. A peer that it excludes gets it too, and is closed. */
+  private void applyPolicy(long now) {
+    if (members.takeChanged()) {
+      for (ServerConnection connection : table.listHeld()) {
+        members.sendPolicy(connection);
+        String refusal = members.refusal(connection);
+        if (refusal != null) {
+          closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
+        } else {
+          exchanges.revoke(connection);
+        }
+      }
     }
   }
 
@@ -379,6 +399,16 @@ final class PeerServer {
         () -> table.listHeld().stream()
             .filter(held -> !admission.mayConnect(held.facts().peer()))
             .forEach(held -> closer.close(held, CloseReason.NOT_ADMITTED, "", now)));
+  }
+
+  /** The network is private. To be called before the first connection. */
+  void authorize(PolicyState state) {
+    members.enable(state);
+  }
+
+  /** The policy has changed. */
+  void policyChanged(long now) {
+    turn(now, () -> {});
   }
 
   /** An application says which blocks there are; answers what is wrong with them, or nothing. */

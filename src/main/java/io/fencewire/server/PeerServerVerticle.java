@@ -2,6 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
@@ -12,6 +13,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.flight.FlightEvent;
 import io.fencewire.server.net.HostResolver;
@@ -76,6 +78,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   private @Nullable ListedPeers listed;
   private long tickTimer;
+  private Runnable stopWatchingPolicy = () -> {};
 
   /** A server of this node that proves itself with this identity. */
   public PeerServerVerticle(String node, ServerOptions options, SigningIdentity identity) {
@@ -218,6 +221,12 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     bus = new ServerBus(nodeBus, context, nanoTime, options, serverId, address, network, witness);
     PeerServer made = new PeerServer(
         options, options.terms(identity, address), serverId, bus, random, nodeBus.jvm(), now());
+    PolicyState policy = PolicyRegistry.ofNode(vertx, node);
+    if (policy != null) {
+      made.authorize(policy);
+      stopWatchingPolicy =
+          policy.onChange(() -> nodeBus.run(context, () -> made.policyChanged(now())));
+    }
     server = made;
     bus.serve(made);
     resolver = new HostResolver(vertx, lookup);
@@ -318,6 +327,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     }
     return bus.whenHeard() // peers confirm messages by answering requests
         .compose(delivered -> drain())
+        .andThen(drained -> stopWatchingPolicy.run())
         .compose(empty -> network.close())
         .compose(closed -> Future.join(consumer.unregister(), membership.end(), resolver.close()));
   }

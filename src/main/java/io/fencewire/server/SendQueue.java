@@ -38,6 +38,9 @@ final class SendQueue {
   private final FrameLane exchange = new FrameLane();
   private final FrameLane gossip = new FrameLane();
   private byte @Nullable [] last;
+  // The last policy, and the bytes of policies in the control lane. Its bound does not count them.
+  private byte @Nullable [] policy;
+  private int policyBytes;
   private boolean inFlight;
   private long sent;
   private long batches;
@@ -166,11 +169,21 @@ final class SendQueue {
 
   /** Accepts a frame of the control lane, or says FULL. */
   Outcome offerControl(byte[] frame) {
-    if (control.bytes + frame.length > limits.controlBytes()) {
+    if (control.bytes - policyBytes + frame.length > limits.controlBytes()) {
       return Outcome.FULL;
     }
     control.add(frame);
     return Outcome.WRITTEN;
+  }
+
+  /** Accepts a policy, ahead of all data. It replaces one that has not begun to leave. */
+  void offerPolicy(byte[] frame) {
+    if (policy != null && control.withdraw(policy)) {
+      policyBytes -= policy.length;
+    }
+    policy = frame;
+    policyBytes += frame.length;
+    control.add(frame);
   }
 
   /** Accepts a ping. One that names thousands of blocks is too long for the control lane. */
@@ -270,6 +283,8 @@ final class SendQueue {
   /** The write in flight has left for the kernel. */
   void written() {
     control.written();
+    policy = control.frames.contains(policy) ? policy : null;
+    policyBytes = policy == null ? 0 : policy.length;
     total.give(urgent.written() + exchange.written() + gossip.written());
     batchesWritten = Math.max(batchesWritten, batches - gossip.bytes);
     inFlight = false;

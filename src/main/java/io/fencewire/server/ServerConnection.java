@@ -46,6 +46,7 @@ final class ServerConnection {
   private final ConnectionRoleAssignments leases = new ConnectionRoleAssignments();
   private final ConnectionRequests requests = new ConnectionRequests();
   private final ConnectionStreams streams;
+  private final MemberGate.PeerMembership membership = new MemberGate.PeerMembership();
   private final Set<Role> awaited = EnumSet.noneOf(Role.class);
   private final Set<ConnectionToken> rivals = new LinkedHashSet<>();
 
@@ -66,6 +67,7 @@ final class ServerConnection {
   private long exchangedAt;
   private long lingerNanos;
   private long provenAt;
+  private long handshakeDueAt;
   private long tokenAt;
   private long number;
 
@@ -234,6 +236,11 @@ final class ServerConnection {
     handshake = begun;
   }
 
+  /** What the peer has shown in a private network. */
+  MemberGate.PeerMembership membership() {
+    return membership;
+  }
+
   /** Whether the peer is authenticated. */
   boolean isProven() {
     return handshake != null && handshake.isProven();
@@ -246,6 +253,15 @@ final class ServerConnection {
       return handshake().proven().peer();
     }
     return socket.greeted();
+  }
+
+  /** When its handshake times out, without the allowance for a policy. */
+  long handshakeDueAt() {
+    return handshakeDueAt;
+  }
+
+  void handshakeDueAt(long deadline) {
+    handshakeDueAt = deadline;
   }
 
   /** When both sides of the handshake were done, here. */
@@ -457,6 +473,7 @@ final class ServerConnection {
   @Override
   public String toString() {
     String name = facts == null ? "" : " " + facts.peer().brief() + " " + facts.token();
-    return direction + " " + remote + name;
+    String member = membership.name().isEmpty() ? "" : " (" + membership.name() + ")";
+    return direction + " " + remote + name + member;
   }
 }

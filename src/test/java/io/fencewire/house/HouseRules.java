@@ -71,6 +71,7 @@ final class HouseRules {
       "io.fencewire.storage.journal.StartupReader",
       "io.fencewire.storage.journal.StateFile",
       "io.fencewire.storage.journal.TopicPurger",
+      "io.fencewire.storage.journal.VoidBatchSweeper",
       "io.fencewire.storage.journal.TopicSizeReader",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.LingerTimer",
@@ -84,6 +85,9 @@ final class HouseRules {
       "io.fencewire.refresh.AddressBookFile",
       "io.fencewire.refresh.AddressBookSaver",
       "io.fencewire.ClusterIdentityCheck",
+      "io.fencewire.service.members.MembershipFolder",
+      "io.fencewire.service.members.MembershipStore",
+      "io.fencewire.service.members.OwnerStore",
       "io.fencewire.server.flight.FlightFormatter",
       "io.fencewire.server.flight.FlightParser",
       "io.fencewire.server.flight.FlightFile",
@@ -102,6 +106,7 @@ final class HouseRules {
       room("protocol.wire", "peer"),
       room("bus.message", "peer protocol.wire"),
       room("server.flight", "peer"),
+      room("policy", "protocol.identity peer protocol.wire"),
       room("protocol.identity", "protocol.identity.ed25519 peer protocol.wire"),
       room("protocol.identity.ed25519", "peer"),
       room("protocol.identity.aleo", "protocol.identity peer protocol.wire"),
@@ -109,25 +114,28 @@ final class HouseRules {
       room("protocol.aleo", "protocol.handshake peer protocol.wire"),
       room("server.net", "protocol.identity peer"),
       room("server.exchange", "bus.message peer protocol.wire"),
-      room("bus", "bus.message peer protocol.wire"),
-      room("api", "bus bus.message peer protocol.wire"),
+      room("bus", "bus.message peer policy protocol.wire"),
+      room("api", "bus bus.message peer policy protocol.wire"),
       // Roles meet on the bus and nowhere else.
       room(
           "server",
-          "protocol.aleo bus server.exchange server.flight protocol.handshake protocol.identity bus.message server.net peer protocol.wire"),
+          "protocol.aleo bus server.exchange server.flight protocol.handshake protocol.identity bus.message server.net peer policy protocol.wire"),
       room("heartbeat", "bus bus.message peer protocol.wire"),
       room(
           "gossip",
-          "bus protocol.identity storage.journal bus.message peer storage.replica protocol.wire"),
-      room("storage.replica", "storage.journal bus.message peer protocol.wire"),
-      room("refresh", "bus bus.message peer protocol.wire"),
-      room("storage.journal", "bus.message peer protocol.wire"),
+          "bus protocol.identity storage.journal bus.message peer policy storage.replica protocol.wire"),
+      room("storage.replica", "storage.journal bus.message peer policy protocol.wire"),
+      room("refresh", "bus bus.message peer policy protocol.wire"),
+      room("storage.journal", "bus.message peer policy protocol.wire"),
       room(
           "service.history",
           "api bus protocol.identity storage.journal bus.message peer protocol.wire"),
-      room("service.reach", "api bus bus.message peer protocol.wire"),
+      room("service.reach", "api bus bus.message peer policy protocol.wire"),
+      room(
+          "service.members",
+          "api bus bus.message peer policy protocol.identity protocol.wire service.history"),
       room("service.work", "bus bus.message peer"),
-      room("monitor", "bus bus.message peer"),
+      room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
       room("app.admin", "api bus bus.message monitor options peer protocol.wire"),
@@ -135,7 +143,7 @@ final class HouseRules {
       room(
           "options",
           "server.flight gossip protocol.handshake heartbeat protocol.identity protocol.identity.aleo storage.journal server.net peer service.reach refresh"
-              + " server protocol.wire"));
+              + " server policy protocol.wire"));
 
   private static Map.Entry<String, Set<String>> room(String name, String others) {
     return Map.entry(name, Set.of(others.split(" ")));
@@ -195,13 +203,13 @@ final class HouseRules {
               + " ReaderAdmin ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " TableProgress TableReplica TableSubscription Topic UndeployHook"
-              + " ValidatorRegistration Work"),
+              + " ValidatorRegistration Work Membership PermissionCheck"),
       room(
           "bus",
           "BusCodec JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
-              + " SingleTimer TimerSet VertxInternals WorkerSelector"),
+              + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
           "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
@@ -212,6 +220,9 @@ final class HouseRules {
           "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
+      room(
+          "service.members",
+          "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey OwnerSession PolicyPublisher"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(
@@ -249,7 +260,7 @@ final class HouseRules {
       .because("the time and the random generator are arguments");
 
   static final ArchRule ADAPTERS_USE_THE_ENVIRONMENT = noClasses()
-      .that(inRooms("api", "service.history", "service.reach", "service.work"))
+      .that(inRooms("api", "service.history", "service.members", "service.reach", "service.work"))
       .should()
       .accessTargetWhere(describe(
           "reads the system's clock or randomness",

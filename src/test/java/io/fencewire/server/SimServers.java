@@ -20,8 +20,10 @@ import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ public final class SimServers implements ReachVerticle.Guests {
   private final SimRelayNetwork relayed = new SimRelayNetwork();
   private final Map<Purpose, Future<PeerServerVerticle>> guests = new EnumMap<>(Purpose.class);
   private final Map<PeerConnection, Long> connectedAt = new HashMap<>();
+  private final Set<PeerConnection> live = new HashSet<>();
 
   /** Starts verticles. */
   public interface Deployer {
@@ -93,6 +96,11 @@ public final class SimServers implements ReachVerticle.Guests {
         .orElse(Long.MAX_VALUE);
   }
 
+  /** Whether any server has a LIVE connection to this peer. */
+  public boolean isConnected(PeerId peer) {
+    return live.stream().anyMatch(one -> one.peer().equals(peer));
+  }
+
   private void noted(
       Actor actor, Purpose purpose, @Nullable ServerConnection connection, FlightEvent note) {
     if (connection == null || !(note instanceof FlightEvent.Became became)) {
@@ -107,6 +115,11 @@ public final class SimServers implements ReachVerticle.Guests {
               702,
               () -> actor + (isLive ? ": connected to " : ": disconnected from ") + peer.brief()
                   + ": " + became.why());
+      if (isLive) {
+        live.add(connection.facts());
+      } else {
+        live.remove(connection.facts());
+      }
       if (purpose != Purpose.RELAYED) {
         connectedAt.put(connection.facts(), isLive ? actor.world().now() : Long.MAX_VALUE);
       }

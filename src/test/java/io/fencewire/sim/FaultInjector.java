@@ -38,6 +38,11 @@ final class FaultInjector {
     }
   }
 
+  /** Whether this schedule has any fault to inject. */
+  boolean hasFaults() {
+    return !enabled.isEmpty();
+  }
+
   /** Injects one fault, if the host runs. */
   void inject(ReplicaHost host) {
     if (!enabled.isEmpty() && host.app() != null && !network.isHealed()) {

@@ -79,6 +79,11 @@ final class MessageLedger {
     return body;
   }
 
+  /** Tells bodies apart, also two that were signed under one id. */
+  static int serial(Buffer body) {
+    return Integer.parseInt(body.getString(26, 32)) - SERIAL_BASE;
+  }
+
   static Key key(Buffer body) {
     return isRemoval(body) ? Key.removed(keyText(body)) : Key.of(keyText(body));
   }
@@ -115,7 +120,7 @@ final class MessageLedger {
 
   /** D5: a message has one id, and the topic and body with which it was published. */
   void saw(Message<Buffer> message) {
-    Write write = writes.get(Integer.parseInt(message.body().getString(26, 32)) - SERIAL_BASE);
+    Write write = writes.get(serial(message.body()));
     if ((write.id != null && !write.id.equals(message.id()))
         || !write.topic.equals(message.topic())
         || !Arrays.equals(write.body.getBytes(), message.body().getBytes())) {

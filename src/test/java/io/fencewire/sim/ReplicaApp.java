@@ -13,6 +13,7 @@ import io.fencewire.api.Reading;
 import io.fencewire.peer.MessageId;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,6 +65,10 @@ final class ReplicaApp {
 
   PeerNetwork peers() {
     return peers;
+  }
+
+  Vertx vertx() {
+    return context.jvm().vertx();
   }
 
   void stop() {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A machine with a clock and a folder, on which one JVM of a node starts, stops and crashes. */
 final class ReplicaHost {
-  private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+  static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
   final Node node;
   final int address;
@@ -32,6 +32,10 @@ final class ReplicaHost {
 
   /** Its rules may change with each start. */
   JournalOptions journal;
+
+  /** Null in an open network. */
+  @Nullable
+  MemberHost member;
 
   private final ReplicaNetwork network;
   private final World world;
@@ -103,7 +107,11 @@ final class ReplicaHost {
       disturb(0);
       checkAcknowledged();
       app = new ReplicaApp(network, this, context);
-      app.start(plan);
+      if (member == null) {
+        app.start(plan);
+      } else {
+        member.started(app);
+      }
     });
   }
 
@@ -195,6 +203,11 @@ final class ReplicaHost {
         : Math.max(calm, Math.max(connectedAt(other), other.connectedAt(this)));
   }
 
+  /** Whether it runs and has any connection to this node, also a relayed one. */
+  boolean isConnectedTo(Node other) {
+    return process != null && process.servers.isConnected(other.identity().peerId());
+  }
+
   private long connectedAt(ReplicaHost other) {
     return Objects.requireNonNull(process)
         .servers
@@ -228,6 +241,9 @@ final class ReplicaHost {
   private void written(Batch batch) {
     network.ledger.saw(batch);
     storage.written(batch);
+    if (member != null) {
+      member.written(batch);
+    }
   }
 
   private void deleted(Batch batch) {

@@ -117,7 +117,19 @@ final class ReplicaNetwork {
     }
   }
 
-  private JournalOptions journalOptions(boolean needsFolder) {
+  /** A network without hosts, for a schedule that lays out its own. */
+  ReplicaNetwork(World world, int hostsMax, Set<Fault> possible) {
+    this.world = world;
+    this.net = new SimNet(world, new Weather(world), hostsMax, 16 * 1024);
+    Stream.of(Fault.values())
+        .filter(fault -> possible.contains(fault) && world.choices().oneIn(3))
+        .forEach(faults::add);
+    this.scale = 1;
+    this.ledger = new MessageLedger(world, scale);
+    world.note(703, () -> "faults: " + faults);
+  }
+
+  JournalOptions journalOptions(boolean needsFolder) {
     if (!needsFolder && draws(Fault.NO_FOLDER)) {
       return JournalOptions.NONE;
     }

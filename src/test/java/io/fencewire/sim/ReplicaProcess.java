@@ -8,12 +8,14 @@ import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.server.SimServers;
 import io.fencewire.service.history.HistoryVerticle;
+import io.fencewire.service.members.MembershipVerticle;
 import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
@@ -61,6 +63,11 @@ final class ReplicaProcess implements SimServers.Deployer {
         : DEFAULTS.reach();
     this.main = jvm.newContext("main");
     ServerOptions options = SimServers.options(SimNet.address(host.address), host.node.isEdge());
+    if (host.member != null) {
+      PrivateNetwork joined = host.member.network();
+      options = options.withProfile(
+          options.profile().renamed(joined.name(), joined.id()), options.nodeType());
+    }
     this.servers = new SimServers(
         host.node.name(), options, host.node.identity(), network.net, host.address, this);
   }
@@ -69,15 +76,19 @@ final class ReplicaProcess implements SimServers.Deployer {
   void start(long start, Consumer<SimContext> application) {
     String node = host.node.name();
     SigningIdentity identity = host.node.identity();
+    MemberHost member = host.member;
     GossipOptions gossip = new GossipOptions(
         host.memoryBytes,
         GossipOptions.VALIDATE,
         ItemFormat.PRIVATE,
-        DEFAULTS.gossip().network(),
+        member == null ? DEFAULTS.gossip().network() : member.network().id(),
         GossipOptions.LINGER,
         host.node.isEdge() ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL);
     main.executeBlocking(() -> journal = openJournal(gossip), true)
         .onSuccess(opened -> scheduleWriter())
+        .compose(done -> member == null
+            ? Future.succeededFuture()
+            : deploy("membership", actor -> new MembershipVerticle(node, member.open())))
         .compose(done ->
             deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor)))
         .compose(done -> deploy(

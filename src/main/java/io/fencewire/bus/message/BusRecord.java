@@ -18,4 +18,5 @@ public sealed interface BusRecord
         HistoryMessage,
         SyncMessage,
         StoreMessage,
+        MemberMessage,
         Undecodable {}

@@ -7,6 +7,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,11 +20,17 @@ public sealed interface RoleAnswer extends BusRecord {
    * Which instance of the role there is in this JVM.
    *
    * @param reading the monotonic clock of the JVM
+   * @param hasPolicy to a subscriber: whether the network is private
    */
-  record Here(RoleInstance instance, long reading) implements RoleAnswer {}
+  record Here(RoleInstance instance, long reading, boolean hasPolicy) implements RoleAnswer {
+    /** One that says nothing of a policy. */
+    public Here(RoleInstance instance, long reading) {
+      this(instance, reading, false);
+    }
+  }
 
-  /** The identity of this JVM of the node. */
-  record Identified(PeerId identity) implements RoleAnswer {}
+  /** The identity of this JVM of the node, and the id of its private network or nothing. */
+  record Identified(PeerId identity, Bytes privateNetwork) implements RoleAnswer {}
 
   /** The state for this connection is set up. */
   record Prepared(ConnectionToken token, Lease lease) implements RoleAnswer {}
@@ -70,22 +78,29 @@ public sealed interface RoleAnswer extends BusRecord {
    * @param keeper the instance that confirms their fsync, by {@link HistoryMessage.AskKept}; null
    *     if they are only in memory
    * @param writer what counts their copies; null from a JVM of a release
+   * @param isDenied whether the problem is the policy
    */
   record Published(
       LogId log,
       List<Long> numbers,
       String problem,
       @Nullable RoleInstance keeper,
-      @Nullable RoleInstance writer)
+      @Nullable RoleInstance writer,
+      boolean isDenied)
       implements RoleAnswer {
     /** One that names no writer. */
     public Published(LogId log, List<Long> numbers, String problem, @Nullable RoleInstance keeper) {
-      this(log, numbers, problem, keeper, null);
+      this(log, numbers, problem, keeper, null, false);
+    }
+
+    /** The policy denies so many messages. */
+    public static Published denied(LogId log, int count, String denial) {
+      return new Published(log, Collections.nCopies(count, 0L), denial, null, null, true);
     }
 
     /** The same from this instance, which may be writing them to disk. */
     public Published writtenBy(RoleInstance instance, boolean isStored) {
-      return new Published(log, numbers, problem, isStored ? instance : null, instance);
+      return new Published(log, numbers, problem, isStored ? instance : null, instance, isDenied);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.fencewire.protocol.handshake;
 
+import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
@@ -12,6 +13,7 @@ import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.protocol.wire.HandshakeVerdict;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import java.nio.ByteBuffer;
@@ -86,6 +88,10 @@ final class ChallengeHandshake implements Handshake {
   @Override
   public @Nullable Taken take(FrameDecoder stream) throws HandshakeException, WireException {
     WireMessage message = stream.next();
+    if (message instanceof PolicyMessage policy
+        && (phase == Phase.EXPECT_VERDICT || phase == Phase.COMPLETE)) {
+      return new Taken(null, policy);
+    }
     return message == null ? null : new Taken(handle(message));
   }
 
@@ -115,12 +121,17 @@ final class ChallengeHandshake implements Handshake {
         case EXPECT_RESPONSE -> onResponse(expect(message, ChallengeResponse.class));
         case EXPECT_REQUEST -> onRequest(expect(message, ChallengeRequest.class));
         case EXPECT_VERDICT -> onVerdict(expect(message, HandshakeVerdict.class));
-        case PROVING, COMPLETE, FAILED ->
+        case COMPLETE ->
+          throw HandshakeException.judged(
+              CloseReason.PROTOCOL_VIOLATION, "expected a policy, got " + message.type());
+        case PROVING, FAILED ->
           throw new IllegalStateException(
               "the handshake is " + phase + " and does not accept " + message.type());
       };
     } catch (HandshakeException e) {
-      become(Phase.FAILED, e.reason().name());
+      if (!phase.isOver()) {
+        become(Phase.FAILED, e.reason().name());
+      }
       throw e;
     }
   }
@@ -149,6 +160,15 @@ final class ChallengeHandshake implements Handshake {
     byte[] answer = Frame.encode(new ChallengeResponse(
         profile.genesis(), profile.restrictionsId(), signature, ourResponseNonce));
     return responds ? List.of(answer, Frame.encode(ourRequest)) : List.of(answer);
+  }
+
+  @Override
+  public @Nullable Credentials credentials() {
+    return request == null || response == null
+        ? null
+        : new Credentials(
+            request.address(),
+            response.genesis().slice(ProtocolFamily.CREDENTIALS, ChallengeResponse.GENESIS_SIZE));
   }
 
   @Override

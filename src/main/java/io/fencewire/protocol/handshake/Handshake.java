@@ -3,7 +3,9 @@ package io.fencewire.protocol.handshake;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,14 @@ public interface Handshake {
     return null;
   }
 
+  /** What the peer says of its membership; null until both of its messages have come. */
+  default @Nullable Credentials credentials() {
+    return null;
+  }
+
+  /** The unverified credentials of a peer. */
+  record Credentials(PeerId peer, Bytes bytes) {}
+
   /** Whether the peer has enough other peers, and takes a free place or none. */
   default boolean isModest() {
     return false;
@@ -99,6 +109,13 @@ public interface Handshake {
    *
    * @param proof the costly part of this step, after which {@link #goOn} goes on; null if there is
    *     none
+   * @param policy what an authenticated peer has sent before the verdict; mostly null
    */
-  record Taken(@Nullable HandshakeComputation proof) {}
+  record Taken(
+      @Nullable HandshakeComputation proof, @Nullable PolicyMessage policy) {
+    /** A step without a policy. */
+    public Taken(@Nullable HandshakeComputation proof) {
+      this(proof, null);
+    }
+  }
 }

@@ -40,6 +40,12 @@ public record HandshakeSettings(
     return new HandshakeSettings(identity, profile.modestly(), listenPort, nodeType);
   }
 
+  /** These settings for a member of a private network. */
+  public HandshakeSettings withCredentials(Bytes credentials) {
+    return new HandshakeSettings(
+        identity, profile.with(ProtocolFamily.CREDENTIALS, credentials), listenPort, nodeType);
+  }
+
   /** Our ping for peers without extensions, unless an application reports more blocks. */
   public Ping ping() {
     return profile.ping(nodeType);

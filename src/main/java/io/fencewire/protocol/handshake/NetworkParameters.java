@@ -95,6 +95,21 @@ public record NetworkParameters(
     return protocol.isEdge(genesis);
   }
 
+  /** The same parameters with these bytes in the genesis field. */
+  NetworkParameters with(int offset, Bytes bytes) {
+    byte[] changed = genesis.toArray();
+    bytes.copyTo(changed, offset);
+    return new NetworkParameters(
+        network, protocol, Bytes.wrap(changed), restrictionsId, firstBlock, opening, version);
+  }
+
+  /** The same parameters for a network whose id does not follow from its name. */
+  public NetworkParameters renamed(String name, Bytes id) {
+    return new NetworkParameters(
+            name, protocol, genesis, restrictionsId, firstBlock, opening, version)
+        .with(0, id);
+  }
+
   /** The private network with this name. */
   public static NetworkParameters ofPrivate(String network) {
     ByteWriter genesis = new ByteWriter(ChallengeResponse.GENESIS_SIZE)

@@ -17,11 +17,14 @@ public enum ProtocolFamily {
   ALEO(AleoNetwork.VERSION, WireLimits.ALEO);
 
   // The genesis field of a private network has a digest of its name, the extension version (u16),
-  // a 1 if no peer should be evicted for the sender, and a 1 if it is an edge node. The rest is
-  // unused.
+  // a 1 if no peer should be evicted for the sender, and a 1 if it is an edge node. The rest has
+  // the credentials of a member, or zeros.
   private static final int NETWORK_SIZE = 32;
   private static final int MODEST = NETWORK_SIZE + 2;
   private static final int EDGE = MODEST + 1;
+
+  /** The offset of the credentials. */
+  static final int CREDENTIALS = EDGE + 1;
 
   private final long version;
   private final WireLimits limits;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * and peers forward it byte for byte.
  *
  * <p>Layout: signature (64 bytes), author, run, batch number, number of the first message, time,
- * topic, message count, and each message with its length. In front of all that is the batch's age,
+ * topic, message count, and each message with its length. In a private network, the author's
+ * certificate may follow. In front of all that is the batch's age,
  * which each peer updates when it forwards the batch. So a node with a wrong clock can still tell
  * old from new.
  */
@@ -30,6 +31,9 @@ public final class Batch implements WireMessage {
 
   /** What a node may publish in a second, in kibibytes; see {@link #cost}. */
   public static final int AUTHOR_KIB_PER_SECOND = 32 * 1024;
+
+  /** The bytes of a certificate: an invitation key, and its signature over the author's key. */
+  public static final int CERTIFICATE_SIZE = PeerId.SIZE + 64;
 
   private static final int SIGNATURE = 64;
   private static final int TOPIC = SIGNATURE + PeerId.SIZE + 4 * Long.BYTES;
@@ -49,6 +53,7 @@ public final class Batch implements WireMessage {
   private final int begin;
   private final int[] ends;
   private final long age;
+  private final @Nullable PeerId issuer;
 
   private Batch(byte[] bytes, long age) throws WireException {
     ByteReader in = new ByteReader(bytes, 0, bytes.length);
@@ -77,6 +82,9 @@ public final class Batch implements WireMessage {
       in.part(in.u32("length of a message"), "message");
       ends[i] = bytes.length - in.remaining();
     }
+    this.issuer = in.remaining() == CERTIFICATE_SIZE
+        ? PeerId.of(in.part(CERTIFICATE_SIZE, "certificate").array(PeerId.SIZE, "issuer"))
+        : null;
     in.end();
   }
 
@@ -89,6 +97,7 @@ public final class Batch implements WireMessage {
     this.topic = other.topic;
     this.begin = other.begin;
     this.ends = other.ends;
+    this.issuer = other.issuer;
     this.age = age;
   }
 
@@ -120,15 +129,29 @@ public final class Batch implements WireMessage {
       String topic,
       List<Bytes> messages,
       Signer signer) {
+    return signed(network, log, number, first, time, topic, messages, Bytes.EMPTY, signer);
+  }
+
+  /** The same with the author's certificate, unless that is empty. The signature covers it. */
+  public static Batch signed(
+      Bytes network,
+      LogId log,
+      long number,
+      long first,
+      long time,
+      String topic,
+      List<Bytes> messages,
+      Bytes certificate,
+      Signer signer) {
     byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
     int size =
         messages.stream().mapToInt(message -> Integer.BYTES + message.size()).sum();
-    ByteWriter out = new ByteWriter(HEADER + utf8.length + size);
+    ByteWriter out = new ByteWriter(HEADER + utf8.length + size + certificate.size());
     out.bytes(new byte[SIGNATURE]);
     LogRange.encode(log, out);
     out.u64(number).u64(first).u64(time).u8(utf8.length).bytes(utf8).u16(messages.size());
     messages.forEach(message -> out.u32(message.size()).bytes(message));
-    byte[] bytes = out.toArray();
+    byte[] bytes = out.bytes(certificate).toArray();
     signer.sign(digest(network, bytes)).copyTo(bytes, 0);
     try {
       return new Batch(bytes, 0);
@@ -203,7 +226,17 @@ public final class Batch implements WireMessage {
 
   /** How many bytes its messages have, without what stands around them. */
   public int bodyBytes() {
-    return bytes.length - begin - ends.length * Integer.BYTES;
+    return ends[ends.length - 1] - begin - ends.length * Integer.BYTES;
+  }
+
+  /** The invitation key in its certificate; null if it has none. */
+  public @Nullable PeerId issuer() {
+    return issuer;
+  }
+
+  /** Its author's certificate; empty if it has none. */
+  public Bytes certificate() {
+    return Bytes.wrap(Arrays.copyOfRange(bytes, ends[ends.length - 1], bytes.length));
   }
 
   /** A copy of one of its messages. */

@@ -21,6 +21,11 @@ public final class ByteReader {
     this.at = from;
   }
 
+  /** A reader of all these bytes. */
+  public static ByteReader of(Bytes bytes) {
+    return new ByteReader(bytes.unwrap(), 0, bytes.size());
+  }
+
   /** How many bytes are left. */
   public int remaining() {
     return to - at;

@@ -59,4 +59,10 @@ public record LogRange(LogId log, long from, long to) {
     FieldRangeCheck.check(ranges.size(), 1, RANGES_MAX, "the number of ranges");
     return List.copyOf(ranges);
   }
+
+  /** The numbers of a batch's messages. */
+  public static LogRange messagesOf(Batch batch) {
+    return new LogRange(
+        batch.log(), batch.first(), Math.min(batch.first() + batch.count() - 1, NUMBER_MAX));
+  }
 }

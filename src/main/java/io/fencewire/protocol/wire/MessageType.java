@@ -53,7 +53,9 @@ public enum MessageType {
   /** A part of a long frame. */
   FRAGMENT(270, FrameFragment.class, FrameFragment::decode),
   /** The topics that an edge node wants. */
-  TOPICS(271, TopicFilter.class, TopicFilter::decode);
+  TOPICS(271, TopicFilter.class, TopicFilter::decode),
+  /** The policy of a private network. */
+  POLICY(272, PolicyMessage.class, PolicyMessage::decode);
 
   /** Reads the body of a message. */
   private interface Decoder {

@@ -20,7 +20,8 @@ public enum WireLimits implements FrameLimits {
         case UNCONFIRMED_TRANSACTION -> ID + 32 + DATA + PRIVATE_BODY_MAX;
         case VERDICT -> ID + 1 + 1 + 1 + 255 * (1 + 16 + 2);
         case NONCE_PING, NONCE_PONG -> ID + 8;
-        case BATCH -> ID + Batch.HEADER_MAX + Integer.BYTES + PRIVATE_BODY_MAX;
+        case BATCH ->
+          ID + Batch.HEADER_MAX + Integer.BYTES + PRIVATE_BODY_MAX + Batch.CERTIFICATE_SIZE;
         case HAVE, GONE -> ID + 2 + LogRange.RANGES_MAX * LogRange.SIZE;
         case WANT -> ID + 1 + 2 + LogRange.RANGES_MAX * LogRange.SIZE;
         case STOP -> ID + 2 + LogRange.RANGES_MAX * (32 + 8);
@@ -32,6 +33,7 @@ public enum WireLimits implements FrameLimits {
         case STREAM_RESET -> ID + 4 + 1 + 4;
         case FRAGMENT -> ID + FrameFragment.BODY_MAX;
         case TOPICS -> ID + TopicFilter.BYTES_MAX;
+        case POLICY -> ID + 4 + PolicyMessage.BYTES_MAX;
       };
     }
   },

@@ -34,7 +34,8 @@ public sealed interface WireMessage
         StreamCredit,
         StreamReset,
         FrameFragment,
-        TopicFilter {
+        TopicFilter,
+        PolicyMessage {
 
   /** Which message this is. */
   default MessageType type() {

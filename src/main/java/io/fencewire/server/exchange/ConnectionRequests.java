@@ -17,8 +17,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -182,6 +184,25 @@ public final class ConnectionRequests {
 
   private static Answer handedBack() {
     return Answer.failed(Failure.BUSY, DrainNotice.HANDED_BACK);
+  }
+
+  /**
+   * Ends the requests that are denied now, and have not begun to leave.
+   *
+   * @param denials why a topic is denied, or null
+   */
+  public void revoke(Function<String, @Nullable String> denials, Predicate<byte[]> withdrawn) {
+    Predicate<Waiting> isDenied = one -> denials.apply(one.ask.topic()) != null;
+    List<Waiting> denied = new ArrayList<>(line.stream().filter(isDenied).toList());
+    line.removeIf(isDenied);
+    new LinkedHashMap<>(asked).forEach((id, one) -> {
+      if (isDenied.test(one.what) && withdrawn.test(one.frame)) {
+        over(id);
+        denied.add(one.what);
+      }
+    });
+    denied.forEach(one -> one.asker.accept(Answer.failed(
+        Failure.NO_HANDLER, Objects.requireNonNullElse(denials.apply(one.ask.topic()), ""))));
   }
 
   /** When the next one has waited long enough. */

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +107,7 @@ public final class ConnectionStreams {
 
   private static final class Stream {
     private final boolean ours;
+    private final String topic;
     private final boolean passes;
     private final boolean isOurSync;
     private final ArrayDeque<StreamData> waiting = new ArrayDeque<>();
@@ -116,6 +118,7 @@ public final class ConnectionStreams {
 
     private Stream(boolean ours, String topic, @Nullable Long end) {
       this.ours = ours;
+      this.topic = topic;
       this.passes = topic.startsWith(TopicMessage.OF_NODES);
       this.isOurSync = ours && topic.startsWith(TopicMessage.OF_KEEPERS);
       this.end = end;
@@ -351,6 +354,25 @@ public final class ConnectionStreams {
   /** Bytes that wait for the peer. */
   public long waitingBytes() {
     return waitingBytes;
+  }
+
+  /**
+   * Resets the streams that are denied now, and returns the reason for each of our ends.
+   *
+   * @param denials why a stream of ours or of the peer is denied on a topic, or null
+   */
+  public Map<Long, String> revoke(BiFunction<Boolean, String, @Nullable String> denials) {
+    Map<Long, String> ends = new LinkedHashMap<>();
+    new LinkedHashMap<>(streams).forEach((id, stream) -> {
+      String denial = denials.apply(stream.ours, stream.topic);
+      if (denial != null) {
+        write(new StreamReset(id, Failure.REFUSED, 0));
+        if (stream.end != null) {
+          ends.put(stream.end, denial);
+        }
+      }
+    });
+    return ends;
   }
 
   /** The connection ends, and with it all streams; answers their ends of ours. */

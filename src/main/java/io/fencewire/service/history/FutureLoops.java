@@ -12,15 +12,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Loops over futures of one context. Neither the stack nor a chain of futures grows. */
-final class FutureLoops {
+public final class FutureLoops {
   private FutureLoops() {}
 
   /** Decodes a peer's bytes. */
-  interface Decoding<T> {
+  public interface Decoding<T> {
     T run() throws WireException;
   }
 
-  static <T> Future<T> decode(Decoding<T> decoding) {
+  /** Turns malformed bytes into a failed future. */
+  public static <T> Future<T> decode(Decoding<T> decoding) {
     try {
       return Future.succeededFuture(decoding.run());
     } catch (WireException malformed) {
@@ -28,14 +29,14 @@ final class FutureLoops {
     }
   }
 
-  static Future<Void> delay(Vertx vertx, long millis) {
+  public static Future<Void> delay(Vertx vertx, long millis) {
     Promise<Void> due = Promise.promise();
     vertx.setTimer(millis, fired -> due.complete());
     return due.future();
   }
 
   /** Repeats a step while it returns true. */
-  static Future<Void> repeat(Supplier<Future<Boolean>> step) {
+  public static Future<Void> repeat(Supplier<Future<Boolean>> step) {
     Promise<Void> end = Promise.promise();
     resume(Future.succeededFuture(true), step, end);
     return end.future();
@@ -61,7 +62,7 @@ final class FutureLoops {
   }
 
   /** Runs a task for each item, this many at a time. After a failure it starts no more. */
-  static <T> Future<Void> forEach(List<T> items, int parallel, Function<T, Future<?>> task) {
+  public static <T> Future<Void> forEach(List<T> items, int parallel, Function<T, Future<?>> task) {
     Queue<T> left = new ArrayDeque<>(items);
     List<Future<Void>> lanes = new ArrayList<>();
     for (int i = 0; i < parallel; i++) {

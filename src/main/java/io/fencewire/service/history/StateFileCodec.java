@@ -14,18 +14,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The header, checksum and fields that the files of tables and readers share. */
-final class StateFileCodec {
+/** The header, checksum and fields that the files of tables, readers and members share. */
+public final class StateFileCodec {
   private static final int FORMAT = 1;
 
   private StateFileCodec() {}
 
-  static ByteWriter begin(String head) {
+  /** Starts a file with this magic. */
+  public static ByteWriter begin(String head) {
     return new ByteWriter(256).bytes(head.getBytes(StandardCharsets.US_ASCII)).u32(FORMAT);
   }
 
   /** Appends the checksum. */
-  static byte[] finish(ByteWriter out) {
+  public static byte[] finish(ByteWriter out) {
     byte[] all = out.u32(0).toArray();
     int length = all.length - Integer.BYTES;
     ByteBuffer.wrap(all).order(ByteOrder.LITTLE_ENDIAN).putInt(length, (int) checksum(all, length));
@@ -33,7 +34,7 @@ final class StateFileCodec {
   }
 
   /** Checks a file, and returns what lies between its header and its checksum. */
-  static ByteReader open(byte[] all, String head) throws WireException {
+  public static ByteReader open(byte[] all, String head) throws WireException {
     int length = all.length - Integer.BYTES;
     if (length <= 0
         || new ByteReader(all, length, all.length).u32("checksum") != checksum(all, length)) {

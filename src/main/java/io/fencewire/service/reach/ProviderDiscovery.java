@@ -14,6 +14,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.service.reach.ReachOptions.Ask;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -94,12 +95,21 @@ final class ProviderDiscovery {
           .map(true)
           .otherwise(false);
     }
+    if (!mayProvide(self, service)) {
+      return Future.succeededFuture(false);
+    }
     Future<Knock> answer = service.isStream()
         ? bus.askHere(
             bus.addresses().streams(service.topic()), new Knock(), PROBE_MILLIS, Knock.class)
         : bus.askNear(
             bus.addresses().handler(service.topic()), new Knock(), PROBE_MILLIS, Knock.class);
     return answer.map(true).otherwise(NodeBus::isTimeout); // a slow handler is still a handler
+  }
+
+  /** The server checks it again before a request leaves. */
+  private boolean mayProvide(PeerId node, Service service) {
+    PolicyState policy = bus.policy();
+    return policy == null || policy.handlerDenial(node, service.topic()) == null;
   }
 
   /** A JVM with a store may have no server, and so no reach verticle. */
@@ -171,7 +181,9 @@ final class ProviderDiscovery {
   }
 
   private void report(NodeBus.RemoteListener asker, PeerId peer, Service service, boolean isSure) {
-    bus.tell(asker, new Provides(peer, service, isSure));
+    if (mayProvide(peer, service)) {
+      bus.tell(asker, new Provides(peer, service, isSure));
+    }
   }
 
   /** A peer has connected, and may provide any service. */
@@ -277,7 +289,8 @@ final class ProviderDiscovery {
           dispatch(one -> one.failed(neighbour, now()));
           return;
         }
-        boolean does = ReachRequestCodec.isYes(answer.result());
+        boolean does =
+            ReachRequestCodec.isYes(answer.result()) && mayProvide(neighbour, wanted.service());
         if (does && answered.add(neighbour)) {
           report(wanted, neighbour, true);
         }

@@ -5,16 +5,22 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +33,13 @@ final class BatchIndex {
     /** Evicted, expired or purged. This raises the floor. */
     DISCARDED,
     /** Damaged or never written. They may be fetched again. */
-    LOST
+    LOST,
+    /** Void under the policy. {@link #voided} reports them. */
+    VOID
   }
+
+  /** The void batches of one log, and what their author's right depends on. */
+  record HiddenLog(String topic, Set<@Nullable PeerId> issuers, RangeSet numbers) {}
 
   private final @Nullable PeerId self;
   private final ObjLongConsumer<LogId> raiseFloor;
@@ -38,6 +49,8 @@ final class BatchIndex {
   private final Map<RetentionClass, Long> written = new HashMap<>();
   private final Map<RetentionClass, Long> queued = new HashMap<>();
   private Map<LogId, RangeSet> removed = new LinkedHashMap<>();
+  private final Map<LogId, HiddenLog> hidden = new LinkedHashMap<>();
+  private List<VoidRange> voided = new ArrayList<>();
   private Consumer<String> topicListener = topic -> {};
   private Runnable removedListener = () -> {};
 
@@ -125,6 +138,7 @@ final class BatchIndex {
     IndexEntry entry = record.entry();
     entries.add(batch, entry);
     LogLocations log = logs.get(batch.log());
+
     if (log != null && log.has(batch.number())) { // else it has expired in the queue
       log.append(segment, entries, entry);
       log.dequeue(batch.number(), record);
@@ -227,7 +241,7 @@ final class BatchIndex {
     if (log.isEmpty()) {
       forget(log);
     }
-    if (!numbers.isEmpty()) {
+    if (!numbers.isEmpty() && why != Removal.VOID) {
       if (why == Removal.DISCARDED) {
         raiseFloor.accept(log.id, numbers.last());
       }
@@ -264,6 +278,92 @@ final class BatchIndex {
     if (!removed.isEmpty()) {
       listener.run();
     }
+  }
+
+  // Void batches.
+
+  /** These batches of one log, in their order, have left the index as {@link Removal#VOID}. */
+  synchronized void voided(List<VoidRange> ranges, Set<@Nullable PeerId> issuers) {
+    boolean isFirst = voided.isEmpty();
+    for (VoidRange range : ranges) {
+      HiddenLog one = hidden.computeIfAbsent(
+          range.batches().log(),
+          log -> new HiddenLog(range.topic(), new HashSet<>(2), new RangeSet()));
+      one.issuers.addAll(issuers);
+      one.numbers.add(range.batches().from(), range.batches().to());
+      VoidRange.append(voided, range);
+    }
+    if (isFirst) {
+      removedListener.run();
+    }
+  }
+
+  /** A queued batch is void. It is still written. */
+  synchronized void hideVoid(QueuedRecord record) {
+    Batch batch = Objects.requireNonNull(record.batch);
+    hide(record, Removal.VOID);
+    voided(List.of(VoidRange.of(batch)), Collections.singleton(batch.issuer()));
+  }
+
+  synchronized List<VoidRange> takeVoided() {
+    if (voided.isEmpty()) {
+      return List.of();
+    }
+    List<VoidRange> all = voided;
+    voided = new ArrayList<>();
+    return all;
+  }
+
+  /** Copies of the hidden batch numbers of some logs. */
+  synchronized Map<LogId, RangeSet> hidden(BiPredicate<LogId, HiddenLog> filter) {
+    Map<LogId, RangeSet> some = new LinkedHashMap<>();
+    hidden.forEach((log, one) -> {
+      if (filter.test(log, one)) {
+        some.put(log, one.numbers.copy());
+      }
+    });
+    return some;
+  }
+
+  /** These batches are in the index again, or their segments are gone. */
+  synchronized void unhide(Map<LogId, RangeSet> restored) {
+    restored.forEach((log, numbers) -> hidden.computeIfPresent(log, (same, one) -> {
+      one.numbers.removeAll(numbers);
+      return one.numbers.isEmpty() ? null : one;
+    }));
+  }
+
+  /** Indexes those of a segment's entries again that have one of these numbers. */
+  synchronized void restore(
+      LogId id,
+      String topic,
+      SegmentInfo segment,
+      List<IndexEntry> entries,
+      int slot,
+      RangeSet numbers) {
+    List<SegmentBatchRange> extents = SegmentBatchRange.of(
+        segment,
+        entries,
+        slot,
+        entry -> numbers.has(entry.number()) && extentAt(id, segment, entry.number()) == null);
+    if (extents.isEmpty() || !isListed(segment)) {
+      return;
+    }
+    LogLocations log = logFor(id, topic, Long.MAX_VALUE, 0);
+    for (SegmentBatchRange extent : extents) {
+      log.add(extent);
+      segment.oldestIndexed = Math.min(segment.oldestIndexed, extent.oldest());
+    }
+    if (!segment.logs.contains(id)) {
+      segment.logs = Stream.concat(segment.logs.stream(), Stream.of(id)).toList();
+      segment.ownLogs =
+          segment.logs.stream().filter(one -> one.author().equals(self)).toList();
+    }
+  }
+
+  synchronized RangeSet batches(LogId id) {
+    LogLocations log = logs.get(id);
+    return log == null ? new RangeSet() : batches(log, kind -> true);
   }
 
   // Own batches.

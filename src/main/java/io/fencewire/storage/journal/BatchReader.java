@@ -1,25 +1,31 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.LogLocations.Location;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads batches through the index, and removes those that have expired or are damaged. It blocks.
+ * Reads batches through the index, and removes those that have expired, are damaged or are void. It blocks.
  */
 final class BatchReader {
   /** How many index entries are read at a time. */
@@ -60,6 +66,8 @@ final class BatchReader {
 
     // Each segment is checked once, or a read would never catch up with a log that is expiring.
     private final Set<SegmentInfo> checked = new HashSet<>();
+    private final Authorizer authorizer = store.authorizer.get();
+    private boolean hasMetVoid;
     private long next;
     private long bytesLeft;
 
@@ -97,6 +105,8 @@ final class BatchReader {
       long age = retention.age(record);
       if (age > store.options.keepMillis(record.kind.retentionClass())) {
         index.hide(record, Removal.DISCARDED);
+      } else if (authorizer.isVoid(Objects.requireNonNull(record.batch))) {
+        index.hideVoid(record);
       } else if (found.isEmpty() || record.size() <= bytesLeft) {
         add(Objects.requireNonNull(record.batch), record.entry(), record.kind, age);
       } else {
@@ -123,21 +133,62 @@ final class BatchReader {
       }
       IndexEntry damaged;
       try (StorageDirectory.Input file = store.disk.open(segment.name())) {
-        damaged = readRecords(file, segment, entries.subList(0, count));
+        damaged = readRecords(file, segment, entries.subList(0, count), (batch, entry) -> {
+          hasMetVoid |= authorizer.isVoid(batch);
+          if (!hasMetVoid) {
+            add(batch, entry, segment.kind, retention.age(segment, entry.time()));
+          }
+        });
+        if (hasMetVoid && damaged == null) {
+          damaged = hideVoid(file, segment, entries.get(0).number());
+        }
       } catch (NoSuchFileException problem) {
         store.missing(segment, problem);
         return;
       }
       if (damaged != null) {
         removeDamaged(log, segment, damaged);
-      } else if (count < entries.size()) {
+      } else if (count < entries.size() && !hasMetVoid) {
         bytesLeft = 0;
       }
+      hasMetVoid = false;
+    }
+
+    /** Judges the whole extent of a batch, up to a damaged record, whose entry it returns. */
+    private @Nullable IndexEntry hideVoid(
+        StorageDirectory.Input file, SegmentInfo segment, long number) throws IOException {
+      SegmentBatchRange extent = index.extentAt(log, segment, number);
+      List<IndexEntry> entries =
+          extent == null ? null : store.entries(log, extent, extent.from(), extent.to());
+      List<VoidRange> ranges = new ArrayList<>();
+      RangeSet numbers = new RangeSet();
+      Set<@Nullable PeerId> issuers = new LinkedHashSet<>();
+      IndexEntry damaged =
+          readRecords(file, segment, entries == null ? List.of() : entries, (batch, entry) -> {
+            if (authorizer.isVoid(batch)) {
+              VoidRange.append(ranges, VoidRange.of(batch));
+              numbers.add(batch.number());
+              issuers.add(batch.issuer());
+            }
+          });
+      if (!ranges.isEmpty()) {
+        remove(
+            log,
+            segment,
+            one -> numbers.next(one.from()) <= one.to(),
+            entry -> numbers.has(entry.number()),
+            Removal.VOID);
+        index.voided(ranges, issuers);
+      }
+      return damaged;
     }
 
     /** Reads up to the first damaged record, and returns its entry. */
     private @Nullable IndexEntry readRecords(
-        StorageDirectory.Input file, SegmentInfo segment, List<IndexEntry> entries)
+        StorageDirectory.Input file,
+        SegmentInfo segment,
+        List<IndexEntry> entries,
+        BiConsumer<Batch, IndexEntry> taker)
         throws IOException {
       int from = 0;
       while (from < entries.size()) {
@@ -155,7 +206,7 @@ final class BatchReader {
           if (batch == null || batch.number() != entry.number() || !batch.log().equals(log)) {
             return entry;
           }
-          add(batch, entry, segment.kind, retention.age(segment, entry.time()));
+          taker.accept(batch, entry);
         }
         from = to;
       }

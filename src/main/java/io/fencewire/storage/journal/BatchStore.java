@@ -46,6 +46,37 @@ public interface BatchStore {
    */
   record Inventory(long store, List<LogSummary> logs, List<RefusedBatch> refused) {}
 
+  /** Consecutive batches that are void under the policy, and the numbers of their messages. */
+  record VoidRange(String topic, LogRange batches, LogRange messages) {
+    /** That of one batch. */
+    public static VoidRange of(Batch batch) {
+
+      return new VoidRange(
+          batch.topic(),
+          new LogRange(batch.log(), batch.number(), batch.number()),
+          LogRange.messagesOf(batch));
+    }
+
+    /** Adds a range to a list, or joins it with the last one. */
+    public static void append(List<VoidRange> ranges, VoidRange next) {
+      VoidRange last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+      LogId log = next.batches.log();
+      if (last != null
+          && last.batches.log().equals(log)
+          && last.batches.to() + 1 == next.batches.from()
+          && last.messages.to() + 1 == next.messages.from()) {
+        ranges.set(
+            ranges.size() - 1,
+            new VoidRange(
+                next.topic,
+                new LogRange(log, last.batches.from(), next.batches.to()),
+                new LogRange(log, last.messages.from(), next.messages.to())));
+      } else {
+        ranges.add(next);
+      }
+    }
+  }
+
   /** Whether a fetched batch was stored. */
   enum AddResult {
     STORED,
@@ -84,7 +115,20 @@ public interface BatchStore {
   /** Batches that have left the index since the last call: evicted, expired, purged or damaged. */
   List<LogRange> takeRemoved();
 
-  /** Sets what is called, on any thread, when {@link #takeRemoved} has something. */
+  /** Copies of batches that have left the index since the last call, because they are void. */
+  List<VoidRange> takeVoided();
+
+  /**
+   * Applies the present policy. Returns the logs with batches that were void and are valid again.
+   *
+   * @param mayVoid whether to look for batches that have become void
+   */
+  List<LogSummary> sweep(boolean mayVoid) throws IOException;
+
+  /** The numbers of a log's batches. The caller may change the result. */
+  RangeSet storedBatches(LogId log);
+
+  /** Sets what is called, on any thread, when batches have left the index. */
   void onRemoved(Runnable listener);
 
   /** The highest batch of a log that was evicted, expired or purged; 0 if none. It is saved. */

@@ -4,9 +4,17 @@ import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore.AddResult;
+import io.fencewire.storage.journal.BatchStore.BatchMark;
+import io.fencewire.storage.journal.BatchStore.Inventory;
+import io.fencewire.storage.journal.BatchStore.LogSummary;
+import io.fencewire.storage.journal.BatchStore.RefusedBatch;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +45,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final SegmentStore store;
   private final BatchIndex index;
   private final BatchReader reader;
+  private final VoidBatchSweeper sweeper;
   private final JournalWriter writer;
   private final @Nullable Thread thread;
 
@@ -90,6 +100,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     store = new SegmentStore(disk, options, context);
     index = store.index;
     reader = new BatchReader(store);
+    sweeper = new VoidBatchSweeper(store, reader);
     reader.expire();
     writer = new JournalWriter(store, reader, retryNanos, listener == null ? () -> {} : listener);
     long free = disk.freeBytes();
@@ -330,6 +341,26 @@ public final class DiskJournal implements BatchStore, Closeable {
   @Override
   public List<LogRange> takeRemoved() {
     return index.takeRemoved();
+  }
+
+  /** The network is private: from now on a read hides void batches. */
+  public void authorize(Supplier<Authorizer> authorizer) {
+    store.authorizer = authorizer;
+  }
+
+  @Override
+  public List<VoidRange> takeVoided() {
+    return index.takeVoided();
+  }
+
+  @Override
+  public List<LogSummary> sweep(boolean mayVoid) throws IOException {
+    return sweeper.sweep(mayVoid);
+  }
+
+  @Override
+  public RangeSet storedBatches(LogId log) {
+    return index.batches(log);
   }
 
   @Override

@@ -87,6 +87,10 @@ final class SegmentIndex {
     return logs.keySet();
   }
 
+  String topic(LogId log) {
+    return Objects.requireNonNull(logs.get(log)).topic;
+  }
+
   /** A view of a log's entries. */
   List<IndexEntry> entries(LogId log) {
     return Objects.requireNonNull(logs.get(log));

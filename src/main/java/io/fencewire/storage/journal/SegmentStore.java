@@ -3,6 +3,7 @@ package io.fencewire.storage.journal;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,9 @@ final class SegmentStore {
   final StateFile state;
   final BatchIndex index;
   final EvictionPolicy eviction;
+
+  /** Judges each batch that is read. */
+  volatile Supplier<Authorizer> authorizer = () -> Authorizer.OPEN;
 
   // Guarded by the index.
   private final Map<String, Bytes> metadata;

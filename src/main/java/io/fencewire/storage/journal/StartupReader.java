@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a node needs of its journal at the start. */
 final class StartupReader {
@@ -29,24 +30,33 @@ final class StartupReader {
 
   Inventory inventory(BatchReader reader) throws IOException {
     index.takeRemoved(); // no other node knows of these batches
+    index.takeVoided();
     List<LogSummary> logs = new ArrayList<>();
     for (LogLocations log : index.logs()) {
-      long time = log.firstTime;
-      LogLocations.Location first = index.locate(log.id, 1);
-      if (first != null && first.from() != log.firstNumber) {
-        for (BatchReader.Found one :
-            reader.read(new LogRange(log.id, 1, LogLocations.NUMBER_MAX), 0)) {
-          time = one.stored().batch().time();
-        }
-      }
-      BatchMark last = reader.lastUpTo(log.id, Long.MAX_VALUE);
-      RangeSet batches = index.batches(log, kind -> true);
-      if (last != null && !batches.isEmpty()) {
-        logs.add(
-            new LogSummary(log.id, log.topic, time, batches, last.nextMessage(), last.order()));
+      LogSummary summary = summary(log, reader);
+      if (summary != null) {
+        logs.add(summary);
       }
     }
     return new Inventory(store.state.id(), logs, store.state.refused());
+  }
+
+  /** Null if the log has no batch left. */
+  @Nullable
+  LogSummary summary(LogLocations log, BatchReader reader) throws IOException {
+    long time = log.firstTime;
+    LogLocations.Location first = index.locate(log.id, 1);
+    if (first != null && first.from() != log.firstNumber) {
+      for (BatchReader.Found one :
+          reader.read(new LogRange(log.id, 1, LogLocations.NUMBER_MAX), 0)) {
+        time = one.stored().batch().time();
+      }
+    }
+    BatchMark last = reader.lastUpTo(log.id, Long.MAX_VALUE);
+    RangeSet batches = index.batches(log, kind -> true);
+    return last == null || batches.isEmpty()
+        ? null
+        : new LogSummary(log.id, log.topic, time, batches, last.nextMessage(), last.order());
   }
 
   RecoveredBatches recover(long bytes) throws IOException {
@@ -120,7 +130,9 @@ final class StartupReader {
     try (SegmentReader reader = new SegmentReader(store.disk.open(segment.name()))) {
       while (reader.next()) {
         Batch batch = reader.batch();
-        if (batch != null && index.extentAt(batch.log(), segment, batch.number()) != null) {
+        if (batch != null
+            && index.extentAt(batch.log(), segment, batch.number()) != null
+            && !store.authorizer.get().isVoid(batch)) {
           into.add(new JournalRecord(batch, reader.time(), reader.order()));
         }
       }

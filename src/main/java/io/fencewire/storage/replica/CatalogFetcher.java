@@ -83,6 +83,18 @@ final class CatalogFetcher {
     task.soon();
   }
 
+  /** The policy has changed, and may permit what it denied. */
+  void relistDenied() {
+    for (ReplicaState replica : replicas.all()) {
+      if (!replica.denied.isEmpty()) {
+        replica.denied.clear();
+        replica.lacksTopics = true;
+        relist(replica);
+        task.soon();
+      }
+    }
+  }
+
   private void relist(ReplicaState replica) {
     replica.isListed = false;
     replica.connectedTick = clock.tick();
@@ -245,6 +257,11 @@ final class CatalogFetcher {
       LogIndex log = store.log(entry.topic(), entry.log(), entry.time());
       RangeSet ranges = new RangeSet();
       entry.ranges().forEach(range -> ranges.add(range.from(), range.to()));
+      RangeSet denied = entry.table() == null ? replica.denied.get(log.id) : null;
+      if (denied != null) {
+        denied.removeAll(denied.minus(ranges));
+        ranges.removeAll(denied);
+      }
       log.list(new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0));
       log.holeTick = clock.tick();
       BatchStore disk = store.disk();

@@ -3,9 +3,11 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,8 @@ public interface GossipView {
     ACCEPTED,
     /** It is correctly signed, and the validator has refused it. */
     REFUSED,
+    /** It is correctly signed, and was not valid under the policy. */
+    DENIED,
     FORGED,
     TIMED_OUT
   }
@@ -59,6 +63,12 @@ public interface GossipView {
   /** The topics of a peer; null unless it is a connected edge node. */
   @Nullable
   TopicFilter filterOf(PeerId peer);
+
+  /** The policy that this turn applies. */
+  Authorizer authorizer();
+
+  /** Stored batches have become void. */
+  void voided(VoidRange range);
 
   /** A cursor reads this topic. */
   void use(String topic);

@@ -5,6 +5,7 @@ import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -14,8 +15,10 @@ import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.LogSummary;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -81,20 +84,33 @@ public final class LocalStore {
   /** Takes over what the directory holds. */
   void open(BatchStore folder, Inventory inventory) {
     disk = folder;
-    for (LogSummary summary : inventory.logs()) {
-      LogIndex log = prove(
-          summary.topic(),
-          summary.log(),
-          summary.time(),
-          summary.batches().last(),
-          summary.nextMessage());
-      if (log != null) {
-        log.onDisk.addAll(summary.batches());
-        log.topic.expose(summary.lastOrder());
-        update(log, false, () -> log.stored.addAll(summary.batches()));
-      }
-    }
+    inventory.logs().forEach(summary -> addStored(summary, summary.batches()));
     inventory.refused().forEach(batch -> remember(batch, 0));
+  }
+
+  private void addStored(LogSummary summary, RangeSet batches) {
+    LogIndex log = prove(
+        summary.topic(),
+        summary.log(),
+        summary.time(),
+        summary.batches().last(),
+        summary.nextMessage());
+    if (log != null) {
+      log.onDisk.addAll(batches);
+      log.topic.expose(summary.lastOrder());
+      update(log, false, () -> log.stored.addAll(batches));
+    }
+  }
+
+  /** Batches on disk that were void are valid again. */
+  void restore(LogSummary summary) {
+    applyRemovals();
+    RangeSet batches =
+        summary.batches().intersect(Objects.requireNonNull(disk).storedBatches(summary.log()));
+    if (!batches.isEmpty()) {
+      addStored(summary, batches);
+      gossip.stored(summary.log());
+    }
   }
 
   // Lookups.
@@ -237,7 +253,10 @@ public final class LocalStore {
         () -> folder.read(ranges, bytesMax),
         batches -> {
           applyRemovals();
-          result.accept(batches);
+          Authorizer authorizer =
+              gossip.authorizer(); // the policy may have changed during the read
+          result.accept(
+              batches.stream().filter(one -> !authorizer.isVoid(one.batch())).toList());
         },
         failure);
   }
@@ -386,20 +405,65 @@ public final class LocalStore {
         remove(log, range.from(), range.to());
       }
     }
+    if (disk != null) {
+      for (VoidRange range : disk.takeVoided()) {
+        removeVoid(range, disk);
+      }
+    }
+  }
+
+  private void removeVoid(VoidRange range, BatchStore folder) {
+    LogIndex log = signed.get(range.batches().log());
+    RangeSet gone = new RangeSet();
+    gone.add(range.batches().from(), range.batches().to());
+    gone.removeAll(folder.storedBatches(range.batches().log())); // these have a valid copy
+    gone = log == null ? new RangeSet() : gone.intersect(log.onDisk);
+    if (log != null && !gone.isEmpty()) {
+      log.onDisk.removeAll(gone);
+      gossip.voided(range);
+      removeVoid(log, gone);
+    }
+  }
+
+  /** These batches have left memory because they are void. */
+  public void removeVoid(LogId id, RangeSet numbers) {
+    LogIndex log = signed.get(id);
+    if (log != null) {
+      removeVoid(log, numbers.minus(log.onDisk));
+    }
+  }
+
+  /** The log is as if they had never come: they raise no floor, and leave no gap at its end. */
+  private void removeVoid(LogIndex log, RangeSet numbers) {
+    log.holeTick = clock.tick();
+    log.liveAt = TaskScheduler.NEVER;
+    log.received = null;
+    log.refused = Collections.emptyNavigableMap();
+    update(log, true, () -> {
+      numbers.all().forEach((from, to) -> removeUnlessHeld(log, from, to));
+      log.highest = log.stored.last();
+      StoredBatch last = inMemory(log.id, log.highest);
+      long lastMessage = last != null
+          ? last.batch().first() + last.batch().count() - 1
+          : disk == null ? 0 : disk.storedMessages(log.id).last();
+      log.nextMessage = log.highest == 0 ? 0 : lastMessage + 1;
+    });
   }
 
   private void remove(LogIndex log, long from, long to) {
     log.evicted = Math.max(log.evicted, to);
     log.evictedAt = clock.now();
     log.holeTick = clock.tick();
-    update(log, true, () -> {
-      log.stored.remove(from, to);
-      StoredBatch held = gossip.heldFrom(log.id, from);
-      while (held != null && held.batch().number() <= to) {
-        log.stored.add(held.batch().number());
-        held = gossip.heldFrom(log.id, held.batch().number() + 1);
-      }
-    });
+    update(log, true, () -> removeUnlessHeld(log, from, to));
+  }
+
+  private void removeUnlessHeld(LogIndex log, long from, long to) {
+    log.stored.remove(from, to);
+    StoredBatch held = gossip.heldFrom(log.id, from);
+    while (held != null && held.batch().number() <= to) {
+      log.stored.add(held.batch().number());
+      held = gossip.heldFrom(log.id, held.batch().number() + 1);
+    }
   }
 
   private @Nullable LogIndex prove(Batch batch) {

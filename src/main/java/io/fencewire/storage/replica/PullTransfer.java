@@ -14,6 +14,7 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.TableName;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.AddResult;
@@ -43,6 +44,7 @@ final class PullTransfer {
   private final Map<LogId, AskedLog> asked = new LinkedHashMap<>();
   private final Set<LogId> timedOut = new HashSet<>();
   private final Set<LogId> lackedSpace = new HashSet<>();
+  private final Set<LogId> denied = new HashSet<>();
   private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
   private final Map<RetentionClass, Long> ageLimits = new HashMap<>();
   private @Nullable RetentionClass retentionClass;
@@ -230,6 +232,15 @@ final class PullTransfer {
           replica.address.peer() + " sent a batch with a wrong signature or topic");
       return false;
     }
+    Authorizer.Verdict verdict = gossip.authorizer().judge(batch); // it may have changed since
+    if (verdict == Authorizer.Verdict.VOID) {
+      deny(log, one);
+      return true;
+    }
+    if (verdict == Authorizer.Verdict.UNDECIDED || validity == GossipView.Validity.DENIED) {
+      timedOut.add(log.id); // cursors wait for it
+      return false;
+    }
     if (validity == GossipView.Validity.TIMED_OUT) {
       timedOut.add(log.id);
       port.report("validate a fetched batch", "the validator of '" + batch.topic() + "' timed out");
@@ -253,6 +264,21 @@ final class PullTransfer {
     return true;
   }
 
+  /** The replica is not blamed: it may have another policy. Another one may have a valid batch. */
+  private void deny(LogIndex log, AgedBatch one) {
+    bytes += one.batch().size();
+    denied.add(log.id);
+    if (table != null) {
+      table.deny(log, asked(log.id).listing, rangeOf(one));
+    } else {
+      replica
+          .denied
+          .computeIfAbsent(log.id, none -> new RangeSet())
+          .add(one.batch().number());
+      unlist(rangeOf(one));
+    }
+  }
+
   private void takeRanges(PullReply reply) {
     if (!replica.isDown()) {
       replica.up();
@@ -274,14 +300,18 @@ final class PullTransfer {
       AskedLog known = asked(range.log());
       if (cursor == null) {
         known.log.markTooOld(replica, range.to());
+      } else if (denied.contains(range.log())) {
+        cursor.deny(known.log, known.listing, range);
       } else {
         cursor.cover(known.log, known.listing, range);
       }
     }
-    if (cursor != null && !reply.omitted().isEmpty()) {
+    List<LogRange> covered =
+        reply.omitted().stream().filter(range -> !denied.contains(range.log())).toList();
+    if (cursor != null && !covered.isEmpty()) {
       Compaction compaction = reply.compaction();
       cursor.send(new RangesCovered(
-          reply.omitted(), compaction == null ? Compaction.NO_HORIZON : compaction.horizon()));
+          covered, compaction == null ? Compaction.NO_HORIZON : compaction.horizon()));
     }
   }
 

@@ -3,6 +3,9 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +19,7 @@ final class ReplicaState {
   /** For this long after a disconnect, what it listed holds back gaps and "caught up". */
   static final long GRACE_MILLIS = 30_000;
 
+  private static final int DENIED_LOGS_MAX = 4_096;
   private static final long BACKOFF_MIN = 250;
   private static final long BACKOFF_CONNECTED_MAX = 5_000;
   private static final long BACKOFF_MAX = 600_000;
@@ -86,6 +90,9 @@ final class ReplicaState {
 
   /** When all topics of a released node are listed next. */
   long pollAt;
+
+  /** What it has sent that the policy denies. That is not pulled again while it lists it. */
+  final Map<LogId, RangeSet> denied = new BoundedMap<>(DENIED_LOGS_MAX);
 
   /** No request is sent before this time. */
   long retryAt;

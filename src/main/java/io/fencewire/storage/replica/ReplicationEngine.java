@@ -73,6 +73,7 @@ public final class ReplicationEngine {
   private final StatusMonitor status;
   private final CopyTracker copies;
   private final AckServer acks;
+  private final StoreSweeper sweeper;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
   /** Whether the application has waited for copies at any node. Those have to be found. */
@@ -106,6 +107,7 @@ public final class ReplicationEngine {
     this.copies = new CopyTracker(self, context);
     this.catalogs =
         new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
+    this.sweeper = new StoreSweeper(clock, store, port);
     this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
   }
 
@@ -174,6 +176,20 @@ public final class ReplicationEngine {
   /** This edge node wants more topics, so it reads all catalogs again. */
   public void topicsAdded() {
     catalogs.relistAll();
+  }
+
+  /**
+   * The policy has changed. What was denied is fetched again.
+   *
+   * @param mayVoid whether stored batches may have become void
+   */
+  public void policyChanged(boolean mayVoid) {
+    if (mayVoid) {
+      store.cache().clear();
+    }
+    cursors.values().forEach(cursor -> cursor.policyChanged(mayVoid));
+    catalogs.relistDenied();
+    sweeper.request(mayVoid);
   }
 
   /** Whether a replay, a reader or a table reads this topic. */

@@ -139,6 +139,14 @@ abstract class StoreCursor {
     recheck.soon();
   }
 
+  /** The policy has changed. What was read ahead may be void. */
+  void policyChanged(boolean mayVoid) {
+    if (mayVoid) {
+      buffer.clear();
+      topic.logs.values().forEach(this::changed);
+    }
+  }
+
   /** What is stored or listed of a log has changed. */
   void changed(LogIndex log) {
     CursorLogState track = tracks.get(log.id);

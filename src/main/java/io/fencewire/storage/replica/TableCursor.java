@@ -38,6 +38,8 @@ final class TableCursor extends StoreCursor {
   /** For each log, how many batches it lacks that only tables with stale keys cover. */
   private final Map<LogId, Long> unserved = new HashMap<>();
 
+  private boolean hasDenied;
+
   /** What the table has of one log. */
   private static final class LogCoverage {
     private final RangeSet applied = new RangeSet();
@@ -97,6 +99,15 @@ final class TableCursor extends StoreCursor {
     unreachable.remove(log.id);
     unserved.remove(log.id);
     super.forgotten(log);
+  }
+
+  @Override
+  void policyChanged(boolean mayVoid) {
+    if (hasDenied) {
+      logs.values().forEach(coverage -> coverage.merged.clear());
+    }
+    super.policyChanged(mayVoid || hasDenied);
+    hasDenied = false;
   }
 
   String name() {
@@ -381,6 +392,15 @@ final class TableCursor extends StoreCursor {
             0));
       }
     }
+  }
+
+  /**
+   * A replica's table holds a denied batch in this range, which may have replaced valid ones. So it
+   * covers nothing, and is asked again after its next revision or our next policy.
+   */
+  void deny(LogIndex log, LogIndex.Listing listing, LogRange range) {
+    hasDenied = true;
+    merged(log, listing).add(range.from(), range.to());
   }
 
   /** A replica's table has given all that it holds of a range. */

@@ -6,6 +6,7 @@ import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
+import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
@@ -36,6 +37,8 @@ final class Schedules {
       ReaderSchedule::new,
       "copies",
       CopySchedule::new,
+      "members",
+      MemberSchedule::new,
       "links",
       LinkSchedule::new,
       "loops",

@@ -1,0 +1,223 @@
+package io.fencewire;
+
+import static io.fencewire.FencewireOptions.given;
+
+import io.fencewire.api.NetworkReport;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
+import io.fencewire.policy.Invitation;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PrivateNetwork;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.refresh.RefreshOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner of a private network: it invites and removes members, and sets roles. It needs the
+ * owner's folder, and is no permanent part of the network. Each call starts a short-lived node, and
+ * completes when a member has stored the new policy. Calls run one after the other.
+ *
+ * <p>A member is named by its name, or one of its nodes by the identity. A wrong argument fails with
+ * an {@link IllegalArgumentException}, and all else with an {@link IllegalStateException}.
+ */
+public final class NetworkOwner {
+  /** The member name of the invitation that {@link #create} returns. */
+  private static final String FIRST = "first";
+
+  private final OwnerFolder folder;
+  private final OwnerOptions options;
+
+  private NetworkOwner(OwnerFolder folder, OwnerOptions options) {
+    this.folder = folder;
+    this.options = options;
+  }
+
+  /**
+   * Creates a network and its folder. Move {@code root.key} from there to a safe place.
+   *
+   * @param bootstrap where members will listen, as {@code ip:port} or {@code name:port}; 1 to 16
+   * @return the first invitation: member {@code first}, with all rights. It carries the policy
+   */
+  public static Future<String> create(
+      Vertx vertx, String folder, String name, String... bootstrap) {
+    return OwnerFolder.call(
+        vertx,
+        folder,
+        files -> files.exclusive(() -> {
+          List<DialTarget> addresses = addresses(bootstrap);
+          Bytes rootSeed = OwnerFolder.newSeed();
+          Bytes ownerSeed = OwnerFolder.newSeed();
+          Bytes seed = OwnerFolder.newSeed();
+          SigningIdentity root = OwnerFolder.key(rootSeed);
+          SigningIdentity owner = OwnerFolder.key(ownerSeed);
+          PrivateNetwork network = new PrivateNetwork(
+              PolicyEditor.name("the network name", given(name, "name")), root.peerId());
+          Policy policy = PolicyEditor.first(network, root, owner.peerId())
+              .add(OwnerFolder.key(seed).peerId(), true, FIRST, PolicyEditor.MEMBER_ROLE)
+              .sign(owner);
+          return files
+              .create(policy, addresses, rootSeed, ownerSeed)
+              .map(new Invitation(network, seed, policy.version(), addresses, policy.bytes())
+                  .encode(Invitation.Kind.INVITATION));
+        }));
+  }
+
+  private static List<DialTarget> addresses(String... typed) {
+    List<DialTarget> addresses =
+        Stream.of(given(typed, "bootstrap")).map(DialTarget::parse).distinct().toList();
+    if (addresses.isEmpty() || addresses.size() > Invitation.ADDRESSES_MAX) {
+      throw new IllegalArgumentException("a network needs 1 to " + Invitation.ADDRESSES_MAX
+          + " bootstrap addresses, not " + addresses.size());
+    }
+    return new RefreshOptions(0, Duration.ZERO, addresses, List.of(), null, false)
+        .bootstrap(); // it refuses what can't be dialled
+  }
+
+  /** Opens the folder of a network. */
+  public static Future<NetworkOwner> open(Vertx vertx, String folder) {
+    return OwnerFolder.call(
+        vertx, folder, files -> files.read().map(new NetworkOwner(files, new OwnerOptions())));
+  }
+
+  /**
+   * Replaces a lost or leaked owner key. Members and invitations stay, and no node is touched. It
+   * starts from the folder's last policy. Without one it fails with the network's policy and a
+   * fingerprint, for {@link OwnerOptions#setApproval}.
+   *
+   * @param rootKey the file {@code root.key}
+   */
+  public static Future<OwnerReport> recover(
+      Vertx vertx, String folder, String rootKey, OwnerOptions options) {
+    return OwnerFolder.call(
+        vertx,
+        folder,
+        files -> files.recover(Path.of(given(rootKey, "rootKey")), given(options, "options")));
+  }
+
+  /** The same owner, whose calls use these options. */
+  public NetworkOwner with(OwnerOptions other) {
+    return new NetworkOwner(folder, given(other, "options"));
+  }
+
+  // Members.
+
+  /**
+   * Adds a member, and returns its invitation. Any number of nodes can join with it, until it is
+   * pinned or removed. It is not stored, and can't be shown again.
+   */
+  public Future<String> invite(String name, String role) {
+    Bytes seed = OwnerFolder.newSeed();
+    return add(
+        seed,
+        draft -> draft.add(
+            OwnerFolder.key(seed).peerId(), true, given(name, "name"), given(role, "role")));
+  }
+
+  /** Adds one node by its identity. The invitation has no secret, and works only with that key. */
+  public Future<String> add(PeerId node, String name, String role) {
+    return add(
+        null,
+        draft -> draft.add(given(node, "node"), false, given(name, "name"), given(role, "role")));
+  }
+
+  private Future<String> add(@Nullable Bytes seed, UnaryOperator<PolicyEditor> change) {
+    return folder.run(
+        options,
+        (store, session) -> session.add(change).map(report -> {
+          Policy policy = store.policy();
+          return new Invitation(
+                  policy.network(),
+                  seed,
+                  policy.version(),
+                  store.addresses(),
+                  report.isDelivered() ? Bytes.EMPTY : policy.bytes())
+              .encode(Invitation.Kind.INVITATION);
+        }));
+  }
+
+  /** Ends a member's invitation, and lists the nodes that have used it. They stay members. */
+  public Future<OwnerReport> pin(String member) {
+    return folder.run(options, (store, session) -> session.pin(given(member, "member")));
+  }
+
+  /** Gives a member another role. Its earlier messages stay valid, unless they are purged. */
+  public Future<OwnerReport> assign(String member, String role) {
+    return folder.run(
+        options, (store, session) -> session.assign(given(member, "member"), given(role, "role")));
+  }
+
+  /** Closes a member's connections, and refuses new ones. Its messages stay valid. */
+  public Future<OwnerReport> suspend(String member) {
+    return folder.run(options, (store, session) -> session.suspend(given(member, "member")));
+  }
+
+  /** Ends a suspension. */
+  public Future<OwnerReport> resume(String member) {
+    return folder.run(options, (store, session) -> session.resume(given(member, "member")));
+  }
+
+  /**
+   * Removes a member. Its messages that the answering nodes hold stay valid, and whatever else it
+   * signs is void. While a known replica is silent, this fails and leaves the member suspended,
+   * unless it is forced. It can be repeated.
+   */
+  public Future<OwnerReport> remove(String member) {
+    return folder.run(options, (store, session) -> session.remove(given(member, "member")));
+  }
+
+  // Roles.
+
+  /**
+   * Adds or replaces a role. A new right to publish also covers earlier messages. Those that lose
+   * their permission stay valid, unless they are purged.
+   */
+  public Future<OwnerReport> setRole(RoleRights role) {
+    return folder.run(options, (store, session) -> {
+      UnaryOperator<PolicyEditor> change = draft -> draft.setRole(given(role, "role"));
+      String name = PolicyEditor.name("the role name", given(role, "role").name());
+      return store.policy().content().entries().stream()
+              .anyMatch(entry -> entry.member().role().equals(name))
+          ? session.change(change)
+          : session.add(change);
+    });
+  }
+
+  /** Removes a role that no member has. */
+  public Future<OwnerReport> removeRole(String name) {
+    return folder.run(
+        options, (store, session) -> session.add(draft -> draft.removeRole(given(name, "name"))));
+  }
+
+  // The network.
+
+  /** Lists the roles and members, and asks all nodes that it can reach for their policy versions. */
+  public Future<NetworkReport> list() {
+    return folder.run(options, (store, session) -> session.list());
+  }
+
+  /**
+   * Makes space in the policy: drops removed members, and the oldest manifests.
+   *
+   * @param manifests how many to drop. The messages that they have kept valid become void
+   */
+  public Future<OwnerReport> prune(int manifests) {
+    return folder.run(options, (store, session) -> session.prune(manifests));
+  }
+
+  /** Sets the addresses that later commands dial, and that later invitations name. */
+  public Future<Void> setBootstrap(String... bootstrap) {
+    return folder.setAddresses(() -> addresses(bootstrap));
+  }
+}

@@ -1,0 +1,307 @@
+package io.fencewire;
+
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.bus.VertxInternals;
+import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.TextFileDecoder;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Invitation;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.PrivateNetwork;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.service.members.MembershipFile;
+import io.fencewire.service.members.MembershipFolder;
+import io.fencewire.service.members.NetworkRecovery;
+import io.fencewire.service.members.OwnerSession;
+import io.fencewire.service.members.OwnerStore;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The owner's folder on disk: its keys, its lock, and the short-lived node of each command. */
+final class OwnerFolder {
+  private static final String LOCK = "lock";
+  private static final long KEY_BYTES_MAX = 64 * 1024;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Vertx vertx;
+  private final Path path;
+  private final MembershipFolder files;
+  private final Context context;
+  private Future<?> last = Future.succeededFuture();
+
+  /** What a command needs. */
+  record Content(OwnerStore store, Bytes ownerSeed) {}
+
+  private OwnerFolder(Vertx vertx, Path path) {
+    this.vertx = vertx;
+    this.path = path;
+    this.files = MembershipFolder.at(path);
+    this.context = VertxInternals.createEventLoopContext(vertx);
+  }
+
+  /** Calls a function with a folder. Any error fails the future. */
+  static <T> Future<T> call(Vertx vertx, String folder, Function<OwnerFolder, Future<T>> call) {
+    return Future.succeededFuture()
+        .compose(begun -> call.apply(new OwnerFolder(
+            FencewireOptions.given(vertx, "vertx"),
+            Path.of(FencewireOptions.given(folder, "folder")))));
+  }
+
+  static Bytes newSeed() {
+    byte[] seed = new byte[Ed25519Identity.SEED_SIZE];
+    RANDOM.nextBytes(seed);
+    return Bytes.wrap(seed);
+  }
+
+  static SigningIdentity key(Bytes seed) {
+    return Ed25519Identity.fromSeed(seed.toArray());
+  }
+
+  /** Runs a task after the earlier ones, on the folder's context. Its result comes on the caller's. */
+  synchronized <T> Future<T> exclusive(Supplier<Future<T>> task) {
+    Promise<T> result = VertxInternals.promise(vertx.getOrCreateContext());
+    Promise<Void> ended = Promise.promise();
+    last.onComplete(earlier -> context.runOnContext(turn -> Future.succeededFuture()
+        .compose(begun -> task.get())
+        .recover(problem -> Future.failedFuture(
+            problem instanceof IOException
+                ? new IllegalStateException(
+                    problem instanceof FileSystemException
+                        ? "can't use " + path + ": " + problem
+                        : problem.getMessage(),
+                    problem)
+                : problem))
+        .onComplete(end -> {
+          ended.complete();
+          result.handle(end);
+        })));
+    last = ended.future();
+    return result.future();
+  }
+
+  /** Two commands at once would sign one version number twice. */
+  private <T> Future<T> locked(Supplier<Future<T>> task) {
+    return vertx
+        .executeBlocking(this::lock, false)
+        .compose(lock -> Future.succeededFuture()
+            .compose(begun -> task.get())
+            .eventually(() -> vertx.executeBlocking(
+                () -> {
+                  lock.close();
+                  return path;
+                },
+                false)));
+  }
+
+  private Closeable lock() throws IOException {
+    Files.createDirectories(path, AtomicFiles.mode(path, "rwx------"));
+    FileChannel channel =
+        FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    boolean isLocked = false;
+    try {
+      isLocked = channel.tryLock() != null;
+    } catch (OverlappingFileLockException inThisJvm) {
+      // reported below
+    } finally {
+      if (!isLocked) {
+        channel.close();
+      }
+    }
+    if (!isLocked) {
+      throw new IOException("another command is using " + path + "; retry when it has ended");
+    }
+    return channel;
+  }
+
+  Future<?> create(Policy policy, List<DialTarget> addresses, Bytes rootSeed, Bytes ownerSeed) {
+    return locked(() -> vertx.executeBlocking(
+        () -> {
+          for (String name :
+              List.of(OwnerStore.ROOT_KEY, OwnerStore.OWNER_KEY, MembershipFile.NAME)) {
+            if (Files.exists(path.resolve(name))) {
+              throw new IllegalArgumentException(
+                  path + " has a network already (" + name + "); choose another folder");
+            }
+          }
+          saveKey(
+              OwnerStore.ROOT_KEY, Invitation.Kind.ROOT_KEY, policy.network(), rootSeed, addresses);
+          saveKey(
+              OwnerStore.OWNER_KEY,
+              Invitation.Kind.OWNER_KEY,
+              policy.network(),
+              ownerSeed,
+              List.of());
+          return OwnerStore.create(files, policy, List.of(), addresses, key(ownerSeed)::verify);
+        },
+        false));
+  }
+
+  private void saveKey(
+      String name,
+      Invitation.Kind kind,
+      PrivateNetwork network,
+      Bytes seed,
+      List<DialTarget> addresses)
+      throws IOException {
+    String text =
+        new Invitation(network, seed, PolicyVersion.NONE, addresses, Bytes.EMPTY).encode(kind);
+    files.replace(name, (text + "\n").getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static Invitation readKey(Path file, Invitation.Kind kind) throws IOException {
+    try {
+      if (Files.size(file) > KEY_BYTES_MAX) {
+        throw new IllegalArgumentException("it is too long for a key");
+      }
+      Invitation key = Invitation.parse(TextFileDecoder.loosely(Files.readAllBytes(file)), kind);
+      if (key.seed() == null) {
+        throw new IllegalArgumentException("it has no key");
+      }
+      return key;
+    } catch (NoSuchFileException missing) {
+      throw new IllegalArgumentException("there is no file " + file, missing);
+    } catch (IllegalArgumentException wrong) {
+      throw new IllegalArgumentException(file + " is wrong: " + wrong.getMessage(), wrong);
+    }
+  }
+
+  /** Checks that the folder has a network. */
+  Future<Content> read() {
+    return exclusive(this::load);
+  }
+
+  private Future<Content> load() {
+    return vertx.executeBlocking(
+        () -> {
+          if (Files.notExists(path.resolve(MembershipFile.NAME))) {
+            throw new IllegalArgumentException(
+                path.toAbsolutePath().normalize()
+                    + " is not the folder of a network's owner; name the folder that 'network create' has made");
+          }
+          if (Files.notExists(path.resolve(OwnerStore.OWNER_KEY))) {
+            throw new IllegalArgumentException(path + " has no " + OwnerStore.OWNER_KEY
+                + "; if it is lost, recover with the root key");
+          }
+          Bytes seed = Objects.requireNonNull(
+              readKey(path.resolve(OwnerStore.OWNER_KEY), Invitation.Kind.OWNER_KEY)
+                  .seed());
+          OwnerStore store = OwnerStore.open(files, key(seed)::verify);
+          if (store == null
+              || !store.policy().content().owner().key().equals(key(seed).peerId())) {
+            throw new IOException("the owner key in " + path
+                + " is not that of the policy there; recover with the root key");
+          }
+          return new Content(store, seed);
+        },
+        false);
+  }
+
+  /** Runs a command. */
+  <T> Future<T> run(OwnerOptions options, BiFunction<OwnerStore, OwnerSession, Future<T>> command) {
+    return exclusive(() -> locked(() -> load()
+        .compose(content -> withNode(
+            content.store.policy().network(),
+            content.ownerSeed,
+            node -> command.apply(
+                content.store,
+                new OwnerSession(vertx, node, content.store, key(content.ownerSeed), options))))));
+  }
+
+  Future<Void> setAddresses(Supplier<List<DialTarget>> addresses) {
+    return exclusive(() -> locked(() -> load()
+            .compose(content -> vertx.executeBlocking(
+                () -> OwnerStore.create(
+                    files,
+                    content.store.policy(),
+                    content.store.manifests(),
+                    addresses.get(),
+                    key(content.ownerSeed)::verify),
+                false))))
+        .mapEmpty();
+  }
+
+  Future<OwnerReport> recover(Path rootFile, OwnerOptions options) {
+    return exclusive(() -> vertx
+        .executeBlocking(() -> readKey(rootFile, Invitation.Kind.ROOT_KEY), false)
+        .compose(root -> locked(() -> {
+          Bytes rootSeed = Objects.requireNonNull(root.seed());
+          Bytes ownerSeed = newSeed();
+          return vertx
+              .executeBlocking(() -> lastPolicy(root, key(rootSeed)), false)
+              .compose(found -> withNode(
+                  root.network(),
+                  rootSeed,
+                  node -> new NetworkRecovery(
+                          vertx,
+                          node,
+                          files,
+                          found.orElse(null),
+                          found.map(OwnerStore::addresses).orElse(root.addresses()),
+                          options)
+                      .run(key(rootSeed), key(ownerSeed), () -> {
+                        saveKey(
+                            OwnerStore.OWNER_KEY,
+                            Invitation.Kind.OWNER_KEY,
+                            root.network(),
+                            ownerSeed,
+                            List.of());
+                        return path;
+                      })));
+        })));
+  }
+
+  private Optional<OwnerStore> lastPolicy(Invitation root, SigningIdentity key) throws IOException {
+    OwnerStore store;
+    try {
+      store = OwnerStore.open(files, key::verify);
+    } catch (IOException damaged) {
+      throw new IOException(damaged.getMessage() + " into a new folder", damaged);
+    }
+    if (store != null && !store.policy().network().equals(root.network())) {
+      throw new IllegalArgumentException("the root key is that of network " + root.network()
+          + ", but " + path + " belongs to network " + store.policy().network());
+    }
+    return Optional.ofNullable(store);
+  }
+
+  /** The node is an edge node without topics, listens for nobody, and stores nothing. */
+  private <T> Future<T> withNode(
+      PrivateNetwork network, Bytes issuerSeed, Function<String, Future<T>> task) {
+    FencewireOptions config = new FencewireOptions()
+        .setInvitation(
+            new Invitation(network, issuerSeed, PolicyVersion.NONE, List.of(), Bytes.EMPTY)
+                .encode(Invitation.Kind.INVITATION))
+        .set("peers.dialled", 0)
+        .set("peers.inbound", 0)
+        .set("gossip.carry", "wanted")
+        .set("reach.pass", 0)
+        .set("server.handshake", "15s");
+    return Fencewire.start(vertx, config)
+        .compose(node -> Future.succeededFuture()
+            .compose(begun -> task.apply(node.name()))
+            .eventually(node::close));
+  }
+}

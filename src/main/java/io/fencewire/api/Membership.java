@@ -1,0 +1,148 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyRegistry;
+import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.MemberMessage.Invalidated;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** A node's membership in a private network. Listeners may be added before the node starts. */
+public final class Membership {
+  /** A listener remembers the void messages of this many logs, so that it gets each id once. */
+  private static final int LOGS_MAX = 65_536;
+
+  /** A listener gets this many ids in one event-loop task. */
+  private static final int IDS_PER_TASK = 1_024;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+
+  Membership(Vertx vertx, NodeBus bus) {
+    this.vertx = vertx;
+    this.bus = bus;
+    PolicyRegistry.follow(vertx, bus.addresses().node());
+  }
+
+  /** Whether the node runs in a private network. */
+  public boolean isPrivate() {
+    return bus.policy() != null;
+  }
+
+  /** This node's name, role and state. It is unknown until a member has admitted the node. */
+  public MemberStatus status() {
+    PolicyState state = bus.policy();
+    return state == null ? MemberStatus.UNKNOWN : state.status();
+  }
+
+  /** That of a peer, or of the author of a recent message. */
+  public MemberStatus status(PeerId node) {
+    PeerNetwork.given(node, "node");
+    PolicyState state = bus.policy();
+    return state == null
+        ? MemberStatus.UNKNOWN
+        : state.current().member(node, state.issuerOf(node));
+  }
+
+  /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
+  public Subscription onChange(Consumer<MemberStatus> listener) {
+    StatusWatcher watcher = new StatusWatcher(PeerNetwork.given(listener, "listener"));
+    Context context = vertx.getOrCreateContext();
+    var consumer = bus.listen(bus.addresses().membership(), message -> watcher.check());
+    bus.run(context, watcher::check);
+    return () -> bus.stop(consumer);
+  }
+
+  private final class StatusWatcher {
+    private final Consumer<MemberStatus> listener;
+    private MemberStatus last = MemberStatus.UNKNOWN;
+
+    private StatusWatcher(Consumer<MemberStatus> listener) {
+      this.listener = listener;
+    }
+
+    private void check() {
+      MemberStatus now = status();
+      if (isPrivate() && !now.equals(last)) {
+        last = now;
+        listener.accept(now);
+      }
+    }
+  }
+
+  /**
+   * Adds a listener for messages that this node had accepted, and that a new policy has made void.
+   * It gets those that memory, the disk or an open table held at that moment. They may or may not
+   * have been delivered. Nothing is repeated after a restart.
+   */
+  public Subscription onInvalidated(Consumer<MessageId> listener) {
+    InvalidationQueue queue =
+        new InvalidationQueue(vertx.getOrCreateContext(), PeerNetwork.given(listener, "listener"));
+    var consumer = bus.listen(bus.addresses().membership(), message -> {
+      if (message.body() instanceof Invalidated invalidated) {
+        invalidated.messages().forEach(queue::add);
+      }
+    });
+    return () -> {
+      queue.over = true;
+      return bus.stop(consumer);
+    };
+  }
+
+  private final class InvalidationQueue {
+    private final Context context;
+    private final Consumer<MessageId> listener;
+    private final Map<LogId, RangeSet> known = new BoundedMap<>(LOGS_MAX);
+    private final ArrayDeque<LogRange> waiting = new ArrayDeque<>();
+    private boolean isScheduled;
+    private volatile boolean over;
+
+    private InvalidationQueue(Context context, Consumer<MessageId> listener) {
+      this.context = context;
+      this.listener = listener;
+    }
+
+    private void add(LogRange range) {
+      RangeSet told = known.computeIfAbsent(range.log(), none -> new RangeSet());
+      for (long from = told.nextAbsent(range.from());
+          from <= range.to();
+          from = told.nextAbsent(from)) {
+        long to = Math.min(range.to(), told.next(from) - 1);
+        waiting.add(new LogRange(range.log(), from, to));
+        told.add(from, to);
+      }
+      schedule();
+    }
+
+    private void schedule() {
+      if (!isScheduled && !waiting.isEmpty() && !over) {
+        isScheduled = true;
+        bus.run(context, this::drain);
+      }
+    }
+
+    private void drain() {
+      for (int left = IDS_PER_TASK; left > 0 && !waiting.isEmpty() && !over; left--) {
+        LogRange next = waiting.remove();
+        if (next.from() < next.to()) {
+          waiting.addFirst(new LogRange(next.log(), next.from() + 1, next.to()));
+        }
+        VertxInternals.dispatch(context, new MessageId(next.log(), next.from()), listener::accept);
+      }
+      isScheduled = false;
+      schedule();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.fencewire.api;
+
+import io.fencewire.peer.DialTarget;
+import java.util.List;
+
+/** How the commands of a private network's owner run. */
+public final class OwnerOptions {
+  private List<String> peers = List.of();
+  private boolean isForced;
+  private boolean isPurging;
+  private boolean isOffline;
+  private String approval = "";
+
+  /** The defaults: online, not forced, and earlier messages stay valid. */
+  public OwnerOptions() {}
+
+  /** Sets further addresses to dial, besides the network's bootstrap addresses. */
+  public OwnerOptions setPeers(String... addresses) {
+    peers = List.of(PeerNetwork.given(addresses, "addresses"));
+    peers.forEach(DialTarget::parse);
+    return this;
+  }
+
+  /** The further addresses. */
+  public List<String> getPeers() {
+    return peers;
+  }
+
+  /**
+   * Lets a change proceed although a known replica is silent. Messages that only such a replica has
+   * become void. It also lets {@code resume} bring back a removed member, with all its messages.
+   */
+  public OwnerOptions setForce(boolean force) {
+    isForced = force;
+    return this;
+  }
+
+  /** Whether silent replicas are passed over. */
+  public boolean isForce() {
+    return isForced;
+  }
+
+  /** Makes all messages void that lose their permission, also the earlier ones. */
+  public OwnerOptions setPurge(boolean purge) {
+    isPurging = purge;
+    return this;
+  }
+
+  /** Whether earlier messages become void. */
+  public boolean isPurge() {
+    return isPurging;
+  }
+
+  /**
+   * Adds a member or a role without the network. An invitation then carries the policy, and is
+   * longer. Its node takes the policy to the others.
+   */
+  public OwnerOptions setOffline(boolean offline) {
+    isOffline = offline;
+    return this;
+  }
+
+  /** Whether the network is not dialled. */
+  public boolean isOffline() {
+    return isOffline;
+  }
+
+  /** Lets a recovery start from the network's policy, whose fingerprint an earlier attempt has shown. */
+  public OwnerOptions setApproval(String fingerprint) {
+    approval = PeerNetwork.given(fingerprint, "fingerprint").strip();
+    return this;
+  }
+
+  /** The approved fingerprint; empty if there is none. */
+  public String getApproval() {
+    return approval;
+  }
+}

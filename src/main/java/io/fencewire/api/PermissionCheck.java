@@ -1,0 +1,49 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.Right;
+import org.jspecify.annotations.Nullable;
+
+/** Fails an application's call early if the policy denies it. The servers and gossip enforce it. */
+final class PermissionCheck {
+  private PermissionCheck() {}
+
+  /** Throws if this node may not do it. Without a policy it has no connection either. */
+  static void require(NodeBus bus, Right right, String topic) {
+    PolicyState state = bus.policy();
+    String denial =
+        state == null || state.current().policy() == null ? null : state.denial(right, topic);
+    if (denial != null) {
+      throw new PermissionDeniedException(denial);
+    }
+  }
+
+  /** Throws if the node's role lacks the right. A suspended or removed node may come back. */
+  static void requireToHandle(NodeBus bus, String topic) {
+    PolicyState state = bus.policy();
+    if (state != null && state.status().isActive()) {
+      require(bus, Right.HANDLE, topic);
+    }
+  }
+
+  /** Why this node's own handler may not get a request of its own; null if it may. */
+  static @Nullable String localDenial(NodeBus bus, String topic) {
+    PolicyState state = bus.policy();
+    String denial = state == null ? null : state.denial(Right.REQUEST, topic);
+    return state == null || denial != null ? denial : state.denial(Right.HANDLE, topic);
+  }
+
+  /** Names the cause if a peer has no handler because it may have none. */
+  static Throwable explained(NodeBus bus, PeerId peer, String topic, Throwable problem) {
+    PolicyState state = bus.policy();
+    String denial = state != null
+            && problem instanceof PeerException failed
+            && failed.failure() == Failure.NO_HANDLER
+        ? state.handlerDenial(peer, topic)
+        : null;
+    return denial == null ? problem : new PeerException(Failure.NO_HANDLER, denial);
+  }
+}

@@ -1,0 +1,13 @@
+package io.fencewire.api;
+
+/**
+ * The policy of a private network denies a call of this node. Nothing was sent. The message names
+ * the role, the right and the topic.
+ */
+public final class PermissionDeniedException extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  PermissionDeniedException(String denial) {
+    super(denial);
+  }
+}

@@ -1,0 +1,33 @@
+package io.fencewire.bus.message;
+
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+
+/** What the JVMs of a member of a private network tell each other. */
+public sealed interface MemberMessage extends BusRecord {
+  /**
+   * A JVM has a policy. It is published with each change, and repeated.
+   *
+   * @param member the network and this node's certificate, encoded
+   * @param version the policy's version, encoded
+   * @param manifests the hashes of the manifests that it has
+   */
+  record PolicyNotice(String jvm, Bytes member, Bytes version, List<Bytes> manifests)
+      implements MemberMessage {}
+
+  /** Asks all JVMs for a {@link PolicyNotice}. */
+  record AskNotices() implements MemberMessage {}
+
+  /** Asks one JVM for a manifest, or with an empty hash for its policy. */
+  record AskDocument(Bytes hash) implements MemberMessage {}
+
+  /** The reply; empty if it has none. */
+  record Document(Bytes bytes) implements MemberMessage {}
+
+  /** The policy or the manifests of this JVM have changed. */
+  record PolicyChanged() implements MemberMessage {}
+
+  /** These ranges of message numbers were accepted, and are void now. */
+  record Invalidated(List<LogRange> messages) implements MemberMessage {}
+}

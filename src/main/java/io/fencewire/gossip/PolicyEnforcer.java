@@ -1,0 +1,134 @@
+package io.fencewire.gossip;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.LogId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.Right;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the policy of a private network to gossip's memory. It drops batches that have become
+ * void, and remembers denied ones: a later policy may permit them.
+ */
+final class PolicyEnforcer {
+  private static final int DENIED_MAX = 4_096;
+
+  private final GossipPort port;
+  private final GossipCounters counters;
+  private final Map<Source, LogRange> denied = new BoundedMap<>(DENIED_MAX);
+  private final List<VoidRange> voided = new ArrayList<>();
+  private @Nullable PolicyState state;
+  private Authorizer authorizer = Authorizer.OPEN;
+
+  private record Source(GossipLink link, LogId log) {}
+
+  PolicyEnforcer(GossipPort port, GossipCounters counters) {
+    this.port = port;
+    this.counters = counters;
+  }
+
+  /** The network is private, and all that is stored was judged by this authorizer. */
+  void enable(PolicyState shared, Authorizer applied) {
+    state = shared;
+    authorizer = applied;
+  }
+
+  /** The policy of this turn. */
+  Authorizer authorizer() {
+    return authorizer;
+  }
+
+  /** Moves to the newest policy. Returns the previous one, or null if nothing has changed. */
+  @Nullable
+  Authorizer update() {
+    Authorizer before = authorizer;
+    authorizer = state == null ? before : state.current();
+    return authorizer.equals(before) ? null : before;
+  }
+
+  /** Whether a correctly signed batch may be accepted. */
+  boolean admits(Batch batch) {
+    boolean isValid = authorizer.judge(batch) == Authorizer.Verdict.VALID;
+    if (!isValid) {
+      counters.add(GossipCounter.DENIED);
+    }
+    return isValid;
+  }
+
+  // Own messages.
+
+  /** Whether the first policy is still to come. Publishes wait for it. */
+  boolean isJoining() {
+    return state != null && authorizer.policy() == null;
+  }
+
+  /** Why this node may not publish on a topic; null if it may, or does not know yet. */
+  @Nullable
+  String denial(String topic) {
+    return state == null || isJoining() ? null : state.denial(Right.PUBLISH, topic);
+  }
+
+  /** What own batches end with. */
+  Bytes certificate() {
+    return state == null ? Bytes.EMPTY : state.batchCertificate();
+  }
+
+  // Denied batches.
+
+  void denied(GossipLink link, LogRange range) {
+    denied.merge(
+        new Source(link, range.log()),
+        range,
+        (one, other) -> new LogRange(
+            one.log(), Math.min(one.from(), other.from()), Math.max(one.to(), other.to())));
+  }
+
+  /** Hands out what each link has sent in vain, and forgets it. */
+  void takeDenied(BiConsumer<GossipLink, LogRange> taker) {
+    denied.forEach((source, range) -> taker.accept(source.link, range));
+    denied.clear();
+  }
+
+  void left(GossipLink link) {
+    denied.keySet().removeIf(source -> source.link.equals(link));
+  }
+
+  // Void batches.
+
+  /** Drops the void batches from the cache. */
+  void sweep(LogRegistry logs, BatchCache cache) {
+    for (LogState log : logs.held().toList()) {
+      List<CachedBatch> entries =
+          log.all().filter(entry -> authorizer.isVoid(entry.batch())).toList();
+      if (!entries.isEmpty()) {
+        entries.forEach(entry -> voided(VoidRange.of(entry.batch())));
+        cache.removeVoid(log, entries);
+      }
+    }
+  }
+
+  /** These batches were accepted, and are void. */
+  void voided(VoidRange range) {
+    if (!TopicMessage.isInternal(range.topic())) {
+      VoidRange.append(voided, range);
+    }
+  }
+
+  /** Ends the turn: tells the applications. */
+  void flush() {
+    if (!voided.isEmpty()) {
+      port.invalidated(voided.stream().map(VoidRange::messages).toList());
+      voided.clear();
+    }
+  }
+}

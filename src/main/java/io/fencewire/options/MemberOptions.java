@@ -1,0 +1,17 @@
+package io.fencewire.options;
+
+import io.fencewire.policy.Invitation;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node joins a private network.
+ *
+ * @param invitation null for an open network, and for a node that has joined before
+ * @param folder where the membership is stored; null for beside the key file
+ */
+public record MemberOptions(
+    @Nullable Invitation invitation, @Nullable Path folder) {
+  /** Neither is set. */
+  public static final MemberOptions NONE = new MemberOptions(null, null);
+}

@@ -1,0 +1,147 @@
+package io.fencewire.policy;
+
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges connections, requests and batches by one policy and the manifests that a node has.
+ * Immutable. It reads no clock, and expects that signatures are verified.
+ */
+public final class Authorizer {
+  /** That of a network without a policy. It permits everything. */
+  public static final Authorizer OPEN = new Authorizer(null, Map.of());
+
+  /** That of a member which has no policy yet. It permits nothing. */
+  static final Authorizer JOINING = new Authorizer(null, Map.of());
+
+  /** What a batch is. */
+  public enum Verdict {
+    /** Its author's role permits it, or a manifest has its digest. */
+    VALID,
+    VOID,
+    /** The policy or a manifest has not arrived. The batch is not accepted; if stored, it stays. */
+    UNDECIDED
+  }
+
+  private final @Nullable Policy policy;
+  private final Bytes networkId;
+  private final Map<Manifest.Name, Manifest> manifests = new LinkedHashMap<>();
+  private final List<Manifest.Name> missing = new ArrayList<>();
+
+  /** Keeps those of the manifests that the policy names. */
+  Authorizer(@Nullable Policy policy, Map<Manifest.Name, Manifest> known) {
+    this.policy = policy;
+    this.networkId = policy == null ? Bytes.EMPTY : policy.network().id();
+    for (Manifest.Name name :
+        policy == null ? List.<Manifest.Name>of() : policy.content().manifests()) {
+      Manifest manifest = known.get(name);
+      if (manifest == null) {
+        missing.add(name);
+      } else {
+        manifests.put(name, manifest);
+      }
+    }
+  }
+
+  /** Whether the network has no policy. */
+  public boolean isOpen() {
+    return equals(OPEN);
+  }
+
+  /** Null in an open network, and until the first one has arrived. */
+  public @Nullable Policy policy() {
+    return policy;
+  }
+
+  public PolicyVersion version() {
+    return policy == null ? PolicyVersion.NONE : policy.version();
+  }
+
+  /** The policy's manifests that are here. */
+  public Map<Manifest.Name, Manifest> manifests() {
+    return Collections.unmodifiableMap(manifests);
+  }
+
+  /** Those that are not. */
+  public List<Manifest.Name> missingManifests() {
+    return Collections.unmodifiableList(missing);
+  }
+
+  /** Whether it has a policy and all its manifests. */
+  public boolean isComplete() {
+    return policy != null && missing.isEmpty();
+  }
+
+  /** See {@link Policy#member}. */
+  public MemberStatus member(PeerId node, @Nullable PeerId issuer) {
+    return policy == null ? MemberStatus.UNKNOWN : policy.member(node, issuer);
+  }
+
+  /** Why a node may not do this now; null if it may. */
+  public @Nullable String denial(PeerId node, @Nullable PeerId issuer, Right right, String topic) {
+    if (isOpen()) {
+      return null;
+    }
+    MemberStatus member = member(node, issuer);
+    if (policy != null && member.isActive() && policy.grants(member, right, topic)) {
+      return null;
+    }
+    String action = "may not " + EnumNames.of(right) + " on '" + topic + "'";
+    return switch (member.state()) {
+      case ACTIVE -> "role '" + member.role() + "' of member '" + member.name() + "' " + action;
+      case SUSPENDED, REMOVED ->
+        "member '" + member.name() + "' with role '" + member.role() + "' is "
+            + EnumNames.of(member.state()) + ", and " + action;
+      case UNKNOWN ->
+        "node " + node.brief() + " " + action + ": "
+            + (policy == null
+                ? "no member has admitted it yet"
+                : "policy " + version() + " has neither its key nor its invitation");
+    };
+  }
+
+  /** Whether such batches are valid without a manifest. */
+  public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
+    return policy == null ? isOpen() : policy.permits(author, issuer, topic);
+  }
+
+  /** Whether this batch is valid without a manifest. */
+  public boolean permits(Batch batch) {
+    return policy == null ? isOpen() : policy.permits(batch);
+  }
+
+  /** Neither a batch's time nor its number counts: its author chooses both. */
+  public Verdict judge(Batch batch) {
+    if (permits(batch)) {
+      return Verdict.VALID;
+    }
+    if (!manifests.isEmpty()) {
+      byte[] digest = batch.digest(networkId);
+      if (manifests.values().stream().anyMatch(manifest -> manifest.has(digest))) {
+        return Verdict.VALID;
+      }
+    }
+    return isComplete() ? Verdict.VOID : Verdict.UNDECIDED;
+  }
+
+  /** Whether a batch that was accepted earlier must not be delivered or served. */
+  public boolean isVoid(Batch batch) {
+    return isComplete() && judge(batch) == Verdict.VOID;
+  }
+
+  /** Whether a batch may be void now that was not under the other. */
+  public boolean mayVoid(Authorizer before) {
+    return policy != null
+        && isComplete()
+        && (before.policy == null || !before.isComplete() || policy.mayVoid(before.policy));
+  }
+}

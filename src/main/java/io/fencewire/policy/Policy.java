@@ -1,0 +1,171 @@
+package io.fencewire.policy;
+
+import io.fencewire.common.Sha256;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.PolicyMessage;
+import io.fencewire.protocol.wire.WireException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One signed version of a network's roles, members and manifests. Immutable. */
+public final class Policy {
+  /** The name and the role of a node that the owner key or the root key has certified. */
+  public static final MemberStatus OWNER = new MemberStatus("owner", "owner", MemberState.ACTIVE);
+
+  private static final RoleRights NO_RIGHTS =
+      new RoleRights(OWNER.role(), List.of(), List.of(), List.of());
+
+  private final PrivateNetwork network;
+  private final Content content;
+  private final Bytes bytes;
+  private final PolicyVersion version;
+  private final Map<String, RoleRights> roles = new HashMap<>();
+  private final Map<PeerId, PolicyEntry> entries = new HashMap<>();
+
+  /** What the owner signs. */
+  public record Content(
+      OwnerCertificate owner,
+      long number,
+      List<RoleRights> roles,
+      List<PolicyEntry> entries,
+      List<Manifest.Name> manifests) {}
+
+  private Policy(PrivateNetwork network, Content content, Bytes bytes) {
+    this.network = network;
+    this.content = content;
+    this.bytes = bytes;
+    this.version = new PolicyVersion(
+        content.owner.epoch(), content.number, Bytes.wrap(Sha256.of(bytes.toArray())));
+    content.roles.forEach(role -> roles.put(role.name(), role));
+    content.entries.forEach(entry -> entries.put(entry.key(), entry));
+  }
+
+  /** Signs a policy. {@link PolicyEditor} keeps its content within the limits. */
+  public static Policy sign(PrivateNetwork network, Content content, SigningIdentity owner) {
+    byte[] fields = PolicyCodec.encode(content);
+    Bytes signature = owner.sign(network.digest("policy", fields));
+    return new Policy(
+        network,
+        content,
+        Bytes.wrap(new ByteWriter(fields.length).bytes(fields).bytes(signature).toArray()));
+  }
+
+  /**
+   * Verifies and reads a policy.
+   *
+   * @throws WireException if it is malformed, exceeds a limit, or is not signed for this network
+   */
+  public static Policy decode(PrivateNetwork network, Bytes bytes, SignatureCheck check)
+      throws WireException {
+    int end = bytes.size() - PolicyCodec.SIGNATURE_SIZE;
+    if (end < 0 || bytes.size() > PolicyMessage.BYTES_MAX) {
+      throw new WireException("a policy has " + bytes.size()
+          + " bytes; expected a signature, and at most " + PolicyMessage.BYTES_MAX);
+    }
+    byte[] fields = bytes.slice(0, end).unwrap();
+    ByteReader in = new ByteReader(fields, 0, end);
+    OwnerCertificate owner = PolicyCodec.owner(in);
+    if (!owner.isAuthentic(network, check)) {
+      throw new WireException(
+          "the root key of " + network + " has not certified the policy's owner");
+    }
+    if (!check.verify(
+        owner.key(), network.digest("policy", fields), bytes.slice(end, bytes.size()))) {
+      throw new WireException("the owner key has not signed the policy");
+    }
+    return new Policy(network, PolicyCodec.content(owner, in), bytes);
+  }
+
+  public PrivateNetwork network() {
+    return network;
+  }
+
+  public Content content() {
+    return content;
+  }
+
+  /** Its signed form. */
+  public Bytes bytes() {
+    return bytes;
+  }
+
+  public PolicyVersion version() {
+    return version;
+  }
+
+  /** Whether a node has an entry of its own, so that its certificate does not count. */
+  public boolean lists(PeerId node) {
+    PolicyEntry entry = entries.get(node);
+    return entry != null && !entry.isInvitation();
+  }
+
+  /**
+   * Who a node is.
+   *
+   * @param issuer the key that has signed its verified certificate; null if it has none
+   */
+  public MemberStatus member(PeerId node, @Nullable PeerId issuer) {
+    PolicyEntry entry = entries.get(node);
+    if (entry != null && !entry.isInvitation()) {
+      return entry.member();
+    }
+    if (issuer == null) {
+      return MemberStatus.UNKNOWN;
+    }
+    entry = entries.get(issuer);
+    if (entry != null && entry.isInvitation()) {
+      return entry.member();
+    }
+    return issuer.equals(content.owner.key()) || issuer.equals(network.root())
+        ? OWNER
+        : MemberStatus.UNKNOWN;
+  }
+
+  /** Whether a member's role has a right, whatever the member's state. */
+  boolean grants(MemberStatus member, Right right, String topic) {
+    return right.isGranted(role(member), topic);
+  }
+
+  private RoleRights role(MemberStatus member) {
+    return roles.getOrDefault(member.role(), NO_RIGHTS);
+  }
+
+  /** Whether such batches are valid without a manifest. Those of a suspended member are. */
+  public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
+    MemberStatus member = member(author, issuer);
+    return (member.isActive() || member.state() == MemberState.SUSPENDED)
+        && grants(member, Right.PUBLISH, topic);
+  }
+
+  /** Whether this batch is valid without a manifest. */
+  public boolean permits(Batch batch) {
+    return permits(batch.log().author(), batch.issuer(), batch.topic());
+  }
+
+  /** Whether a message that is valid under the other policy may be void under this one. */
+  public boolean mayVoid(Policy before) {
+    return !content.manifests.containsAll(before.content.manifests)
+        || content.entries.stream()
+            .anyMatch(entry -> !entry.isInvitation() && !before.lists(entry.key()))
+        || before.content.entries.stream()
+            .anyMatch(old -> !old.isRemoved() && !keepsRights(old, before));
+  }
+
+  private boolean keepsRights(PolicyEntry old, Policy before) {
+    PolicyEntry entry = entries.get(old.key());
+    return entry != null
+        && !entry.isRemoved()
+        && entry.isInvitation() == old.isInvitation()
+        && role(entry.member()).publish().containsAll(before.role(old.member()).publish());
+  }
+}

@@ -1,0 +1,174 @@
+package io.fencewire.policy;
+
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** The bytes of a policy, without its signature. docs/PROTOCOL.md has the format. */
+final class PolicyCodec {
+  static final int SIGNATURE_SIZE = 64;
+  static final int ROLES_MAX = 64;
+  static final int PATTERNS_MAX = 64;
+  static final int MANIFESTS_MAX = 256;
+
+  /** In all manifests together. */
+  static final int DIGESTS_MAX = 1 << 20;
+
+  /** Of a network, a role or a member. */
+  static final int NAME_BYTES_MAX = 64;
+
+  private static final int FORMAT = 1;
+  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._@-]*");
+
+  /** JDKs know different letters, so a reader refuses only what could forge a line of a log. */
+  private static final Pattern UNPRINTABLE =
+      Pattern.compile("[\\x00-\\x20\\x7f-\\x9f\\u2028-\\u202e]");
+
+  private static final List<MemberState> STATES =
+      List.of(MemberState.ACTIVE, MemberState.SUSPENDED, MemberState.REMOVED);
+
+  private PolicyCodec() {}
+
+  static byte[] encode(Policy.Content content) {
+    OwnerCertificate owner = content.owner();
+    ByteWriter out = new ByteWriter(1_024)
+        .u8(FORMAT)
+        .u32(owner.epoch())
+        .bytes(owner.key().toBytes())
+        .bytes(owner.signature())
+        .u32(content.number());
+    out.u8(content.roles().size());
+    for (RoleRights role : content.roles()) {
+      TopicMessage.encode(role.name(), out);
+      for (Right right : Right.values()) {
+        out.u8(right.patterns(role).size());
+        right.patterns(role).forEach(pattern -> TopicMessage.encode(pattern, out));
+      }
+    }
+    List<String> roles = content.roles().stream().map(RoleRights::name).toList();
+    out.u16(content.entries().size());
+    for (PolicyEntry entry : content.entries()) {
+      MemberStatus member = entry.member();
+      out.bytes(entry.key().toBytes())
+          .u8(entry.isInvitation() ? 1 : 0)
+          .u8(STATES.indexOf(member.state()))
+          .u8(roles.indexOf(member.role()));
+      TopicMessage.encode(member.name(), out);
+    }
+    out.u16(content.manifests().size());
+    content.manifests().forEach(name -> out.bytes(name.hash()).u32(name.count()));
+    return out.toArray();
+  }
+
+  /** Reads the start of a policy. */
+  static OwnerCertificate owner(ByteReader in) throws WireException {
+    int format = in.u8("format");
+    require(format == FORMAT, "has format " + format + "; this version reads format " + FORMAT);
+    return new OwnerCertificate(in.u32("epoch"), key(in), in.bytes(SIGNATURE_SIZE, "signature"));
+  }
+
+  /** Reads the rest. */
+  static Policy.Content content(OwnerCertificate owner, ByteReader in) throws WireException {
+    long number = in.u32("version");
+    List<RoleRights> roles = roles(in);
+    Policy.Content content =
+        new Policy.Content(owner, number, roles, entries(in, roles), manifests(in));
+    require(in.remaining() == 0, "has trailing bytes");
+    return content;
+  }
+
+  private static List<RoleRights> roles(ByteReader in) throws WireException {
+    Map<String, RoleRights> roles = new LinkedHashMap<>();
+    for (int left = count(in.u8("roles"), ROLES_MAX, "roles"); left > 0; left--) {
+      RoleRights role = new RoleRights(name(in), patterns(in), patterns(in), patterns(in));
+      require(
+          roles.put(role.name(), role) == null && !role.name().equals(Policy.OWNER.role()),
+          "repeats a role");
+    }
+    return List.copyOf(roles.values());
+  }
+
+  private static List<String> patterns(ByteReader in) throws WireException {
+    List<String> patterns = new ArrayList<>();
+    for (int left = count(in.u8("patterns"), PATTERNS_MAX, "patterns of one right");
+        left > 0;
+        left--) {
+      patterns.add(TopicMessage.decode(in));
+    }
+    return patterns;
+  }
+
+  private static List<PolicyEntry> entries(ByteReader in, List<RoleRights> roles)
+      throws WireException {
+    Map<PeerId, PolicyEntry> entries = new LinkedHashMap<>();
+    for (int left = in.u16("entries"); left > 0; left--) {
+      PeerId key = key(in);
+      boolean isInvitation = in.flag("kind");
+      int state = in.u8("state");
+      int role = in.u8("role");
+      require(
+          state < STATES.size() && role < roles.size(),
+          "has an entry with an unknown state or role");
+      MemberStatus member = new MemberStatus(name(in), roles.get(role).name(), STATES.get(state));
+      require(
+          entries.put(key, new PolicyEntry(key, isInvitation, member)) == null, "repeats a key");
+    }
+    return List.copyOf(entries.values());
+  }
+
+  private static List<Manifest.Name> manifests(ByteReader in) throws WireException {
+    List<Manifest.Name> names = new ArrayList<>();
+    long total = 0;
+    for (int left = count(in.u16("manifests"), MANIFESTS_MAX, "manifests"); left > 0; left--) {
+      Bytes hash = in.bytes(Manifest.DIGEST_SIZE, "hash");
+      long digests = in.u32("digests");
+      total += digests;
+      count(total, DIGESTS_MAX, "batches in its manifests");
+      require(digests > 0, "names an empty manifest");
+      names.add(new Manifest.Name(hash, (int) digests));
+    }
+    return List.copyOf(names);
+  }
+
+  static PeerId key(ByteReader in) throws WireException {
+    return PeerId.of(in.array(PeerId.SIZE, "key"));
+  }
+
+  static String name(ByteReader in) throws WireException {
+    String name = TopicMessage.decode(in);
+    if (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX
+        || UNPRINTABLE.matcher(name).find()) {
+      throw new WireException("a name is too long, or has a space or a control character");
+    }
+    return name;
+  }
+
+  /** Whether an owner may choose this name. */
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches()
+        && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
+  }
+
+  private static int count(long count, int max, String what) throws WireException {
+    require(count <= max, "has " + count + " " + what + "; at most " + max + " are allowed");
+    return (int) count;
+  }
+
+  private static void require(boolean isRight, String problem) throws WireException {
+    if (!isRight) {
+      throw new WireException("a policy " + problem);
+    }
+  }
+}

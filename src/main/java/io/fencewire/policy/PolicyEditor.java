@@ -1,0 +1,391 @@
+package io.fencewire.policy;
+
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.PolicyMessage;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.text.Normalizer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drafts the next version of a policy. A wrong argument is an {@link IllegalArgumentException}, and a
+ * limit an {@link IllegalStateException}.
+ */
+public final class PolicyEditor {
+  /** The built-in role with all rights. */
+  public static final String MEMBER_ROLE = "member";
+
+  /** Additions stop here. The rest of a policy is left for manifests and removals. */
+  static final int ADDED_BYTES_MAX = 112 * 1024;
+
+  private static final int MANIFEST_BYTES = Manifest.DIGEST_SIZE + Integer.BYTES;
+  private static final String IDENTITY = "[0-9a-fA-F]{64}";
+  private static final long NUMBER_MAX = 0xffffffffL;
+
+  private final PrivateNetwork network;
+  private final OwnerCertificate owner;
+  private final long number;
+  private final Map<String, RoleRights> roles = new LinkedHashMap<>();
+  private final Map<PeerId, PolicyEntry> entries = new LinkedHashMap<>();
+  private final List<Manifest.Name> manifests;
+  private boolean hasAdded;
+
+  private PolicyEditor(
+      PrivateNetwork network, OwnerCertificate owner, long number, Policy.Content from) {
+    this.network = network;
+    this.owner = owner;
+    this.number = number;
+    from.roles().forEach(role -> roles.put(role.name(), role));
+    from.entries().forEach(entry -> entries.put(entry.key(), entry));
+    this.manifests = new ArrayList<>(from.manifests());
+  }
+
+  /** The first version: the built-in roles, and no member. */
+  public static PolicyEditor first(PrivateNetwork network, SigningIdentity root, PeerId ownerKey) {
+    List<String> all = List.of("*");
+    List<RoleRights> roles = List.of(
+        new RoleRights(MEMBER_ROLE, all, all, all),
+        new RoleRights("relay", List.of(), List.of(), List.of()));
+    OwnerCertificate owner = OwnerCertificate.issue(network, root, 1, ownerKey);
+    return new PolicyEditor(
+        network, owner, 1, new Policy.Content(owner, 0, roles, List.of(), List.of()));
+  }
+
+  /** The version after this one. */
+  public static PolicyEditor after(Policy policy) {
+    if (policy.version().number() == NUMBER_MAX) {
+      throw new IllegalStateException(
+          "the policy has its last version number; recover the network with the root key");
+    }
+    return new PolicyEditor(
+        policy.network(),
+        policy.content().owner(),
+        policy.version().number() + 1,
+        policy.content());
+  }
+
+  /** The same roles and members under another owner key, in the epoch after the given one. */
+  public static PolicyEditor recover(
+      Policy policy, long lastEpoch, SigningIdentity root, PeerId ownerKey) {
+    if (lastEpoch >= NUMBER_MAX) {
+      throw new IllegalStateException("the network has its last epoch; create a new network");
+    }
+    return new PolicyEditor(
+        policy.network(),
+        OwnerCertificate.issue(policy.network(), root, lastEpoch + 1, ownerKey),
+        1,
+        policy.content());
+  }
+
+  /** A name as it is stored: in NFC, and without spaces around it. */
+  public static String name(String what, String typed) {
+    String name = normal(typed);
+    if (!PolicyCodec.isName(name)) {
+      throw new IllegalArgumentException(what + " " + InvisibleCharacters.quoted(typed)
+          + " is wrong: expected letters, digits and . _ @ -, at most " + PolicyCodec.NAME_BYTES_MAX
+          + " bytes, starting with a letter or a digit");
+    }
+    return name;
+  }
+
+  private static String normal(String typed) {
+    return Normalizer.normalize(typed.strip(), Normalizer.Form.NFC);
+  }
+
+  // Roles.
+
+  /** Adds or replaces a role. */
+  public PolicyEditor setRole(RoleRights role) {
+    String name = unreserved("the role name", role.name());
+    if (!roles.containsKey(name) && roles.size() == PolicyCodec.ROLES_MAX) {
+      throw new IllegalStateException("can't add role '" + name + "': the limit of "
+          + PolicyCodec.ROLES_MAX + " roles is reached");
+    }
+    int before = size();
+    roles.put(
+        name,
+        new RoleRights(
+            name, patterns(role.publish()), patterns(role.handle()), patterns(role.request())));
+    hasAdded |= size() > before;
+    return this;
+  }
+
+  private static List<String> patterns(List<String> typed) {
+    List<String> patterns = typed.stream().distinct().toList();
+    if (patterns.size() > PolicyCodec.PATTERNS_MAX) {
+      throw new IllegalArgumentException(
+          "a right has at most " + PolicyCodec.PATTERNS_MAX + " patterns, not " + patterns.size());
+    }
+    for (String pattern : patterns) {
+      TopicMessage.check(pattern);
+      if (pattern.substring(0, pattern.length() - 1).contains("*")) {
+        throw new IllegalArgumentException("the pattern '" + pattern
+            + "' is wrong: expected a topic, or a prefix with * at its end");
+      }
+    }
+    return patterns;
+  }
+
+  /** Removes a role that no entry has. */
+  public PolicyEditor removeRole(String typed) {
+    String name = role(typed);
+    for (PolicyEntry entry : entries.values()) {
+      if (entry.member().role().equals(name)) {
+        throw new IllegalStateException(
+            "can't remove role '" + name + "': member '" + entry.member().name() + "' has it"
+                + (entry.isRemoved() ? "; prune the removed members first" : ""));
+      }
+    }
+    roles.remove(name);
+    return this;
+  }
+
+  private String role(String typed) {
+    if (!roles.containsKey(normal(typed))) {
+      throw new IllegalArgumentException("there is no role " + InvisibleCharacters.quoted(typed)
+          + "; known are " + roles.keySet());
+    }
+    return normal(typed);
+  }
+
+  private static String unreserved(String what, String typed) {
+    String name = name(what, typed);
+    if (name.equals(Policy.OWNER.name()) || name.matches(IDENTITY)) {
+      throw new IllegalArgumentException(what + " '" + name + "' is reserved");
+    }
+    return name;
+  }
+
+  // Members.
+
+  /** Adds the key of an invitation, or that of a node. */
+  public PolicyEditor add(PeerId key, boolean isInvitation, String typedName, String role) {
+    String name = unreserved("the member name", typedName);
+    if (named(name).stream().anyMatch(entry -> !entry.isRemoved())) {
+      throw new IllegalArgumentException("there is a member '" + name
+          + "' already; choose another name, or remove that member first");
+    }
+    PolicyEntry known = entries.get(key);
+    if (known != null && (!known.isRemoved() || known.isInvitation())) {
+      throw new IllegalArgumentException(
+          key + " is already in the policy, as '" + known.member().name() + "'");
+    }
+    entries.put(
+        key,
+        new PolicyEntry(key, isInvitation, new MemberStatus(name, role(role), MemberState.ACTIVE)));
+    hasAdded = true;
+    return this;
+  }
+
+  /**
+   * The entries of a member, or that of one node. A node of an invitation gets its own entry.
+   *
+   * @param member a name, or a node's identity
+   * @param issuers the invitation key of each node, or null if it is not known
+   */
+  public List<PeerId> select(String member, Function<PeerId, @Nullable PeerId> issuers) {
+    String name = normal(member);
+    if (!name.matches(IDENTITY)) {
+      List<PolicyEntry> found = named(name);
+      if (found.isEmpty()) {
+        throw new IllegalArgumentException(
+            "there is no member " + InvisibleCharacters.quoted(member)
+                + "; give a name from the list of members, or a node's whole identity");
+      }
+      return found.stream().map(PolicyEntry::key).toList();
+    }
+    PeerId node = PeerId.parse(name);
+    PolicyEntry invitation = entries.get(issuers.apply(node));
+    if (!entries.containsKey(node)) {
+      if (invitation == null || !invitation.isInvitation()) {
+        throw new IllegalArgumentException("no member that answered knows the node " + node
+            + "; check the identity, or name its invitation");
+      }
+      entries.put(node, new PolicyEntry(node, false, invitation.member()));
+    }
+    return List.of(node);
+  }
+
+  /** Whether {@link #select} needs no further issuer. It throws for an unknown name. */
+  public boolean canSelect(String member, Function<PeerId, @Nullable PeerId> issuers) {
+    if (normal(member).matches(IDENTITY)) {
+      PeerId node = PeerId.parse(normal(member));
+      return entries.containsKey(node) || issuers.apply(node) != null;
+    }
+    return !select(member, issuers).isEmpty();
+  }
+
+  private List<PolicyEntry> named(String name) {
+    return entries.values().stream()
+        .filter(entry -> entry.member().name().equals(name))
+        .toList();
+  }
+
+  /** Suspends, resumes or removes entries. A removed one stays removed. */
+  public PolicyEditor setState(List<PeerId> keys, MemberState state) {
+    List<PolicyEntry> changed = present(keys);
+    if (changed.isEmpty() && state == MemberState.ACTIVE) {
+      throw removed(keys);
+    }
+    changed.forEach(entry -> entries.put(entry.key(), entry.with(state)));
+    return this;
+  }
+
+  /** Makes entries active, also removed ones. All that they have signed is valid again. */
+  public PolicyEditor revive(List<PeerId> keys) {
+    keys.forEach(
+        key -> entries.computeIfPresent(key, (same, entry) -> entry.with(MemberState.ACTIVE)));
+    return this;
+  }
+
+  /** Gives entries another role. */
+  public PolicyEditor assign(List<PeerId> keys, String role) {
+    if (present(keys).isEmpty()) {
+      throw removed(keys);
+    }
+    for (PolicyEntry entry : present(keys)) {
+      MemberStatus member = entry.member();
+      entries.put(
+          entry.key(),
+          new PolicyEntry(
+              entry.key(),
+              entry.isInvitation(),
+              new MemberStatus(member.name(), role(role), member.state())));
+    }
+    return this;
+  }
+
+  private List<PolicyEntry> present(List<PeerId> keys) {
+    return keys.stream()
+        .map(key -> Objects.requireNonNull(entries.get(key)))
+        .filter(entry -> !entry.isRemoved())
+        .toList();
+  }
+
+  private IllegalArgumentException removed(List<PeerId> keys) {
+    return new IllegalArgumentException(
+        "member '" + Objects.requireNonNull(entries.get(keys.get(0))).member().name()
+            + "' is removed; invite it again, or resume it with force");
+  }
+
+  /** The key of a member's invitation, which has not ended. */
+  public PeerId invitation(String member) {
+    return present(select(member, node -> null)).stream()
+        .filter(PolicyEntry::isInvitation)
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalArgumentException("member '" + normal(member) + "' has no open invitation"))
+        .key();
+  }
+
+  /** Ends an invitation, and lists these nodes in its place. No existing entry changes. */
+  public PolicyEditor pin(PeerId invitation, Collection<PeerId> nodes) {
+    PolicyEntry ended = Objects.requireNonNull(entries.remove(invitation));
+    nodes.forEach(node -> entries.putIfAbsent(node, new PolicyEntry(node, false, ended.member())));
+    hasAdded |= nodes.size() > 1;
+    return this;
+  }
+
+  /** Drops removed entries. A node stays while an invitation of its name could admit it again. */
+  public PolicyEditor pruneEntries() {
+    Set<String> open = entries.values().stream()
+        .filter(entry -> entry.isInvitation() && !entry.isRemoved())
+        .map(entry -> entry.member().name())
+        .collect(Collectors.toSet());
+    entries
+        .values()
+        .removeIf(entry -> entry.isRemoved()
+            && (entry.isInvitation() || !open.contains(entry.member().name())));
+    return this;
+  }
+
+  // Manifests.
+
+  /** How many batches a further manifest may have. */
+  public int manifestCapacity() {
+    return manifests.size() == PolicyCodec.MANIFESTS_MAX
+        ? 0
+        : PolicyCodec.DIGESTS_MAX
+            - manifests.stream().mapToInt(Manifest.Name::count).sum();
+  }
+
+  /** Keeps the batches of a manifest valid. */
+  public PolicyEditor addManifest(Manifest.Name manifest) {
+    if (manifest.count() > manifestCapacity()) {
+      throw manifestsFull();
+    }
+    if (manifest.count() > 0 && !manifests.contains(manifest)) {
+      manifests.add(manifest);
+    }
+    return this;
+  }
+
+  /** The refusal of a manifest that does not fit. */
+  public static IllegalStateException manifestsFull() {
+    return new IllegalStateException(
+        "the messages to keep exceed the limit of " + PolicyCodec.MANIFESTS_MAX + " manifests or "
+            + PolicyCodec.DIGESTS_MAX + " batches; purge them, or prune old manifests");
+  }
+
+  /** Drops the oldest manifests. Their batches become void. */
+  public PolicyEditor pruneManifests(int count) {
+    if (count < 0 || count > manifests.size()) {
+      throw new IllegalArgumentException(
+          "can't prune " + count + " manifests: the policy has " + manifests.size());
+    }
+    manifests.subList(0, count).clear();
+    return this;
+  }
+
+  // The result.
+
+  private Policy.Content content() {
+    return new Policy.Content(
+        owner,
+        number,
+        List.copyOf(roles.values()),
+        List.copyOf(entries.values()),
+        List.copyOf(manifests));
+  }
+
+  /** The size without manifests. */
+  private int size() {
+    return PolicyCodec.encode(content()).length
+        + PolicyCodec.SIGNATURE_SIZE
+        - manifests.size() * MANIFEST_BYTES;
+  }
+
+  /** Whether the draft changes nothing of this policy. */
+  public boolean isSameAs(Policy policy) {
+    Policy.Content old = policy.content();
+    return content()
+        .equals(
+            new Policy.Content(old.owner(), number, old.roles(), old.entries(), old.manifests()));
+  }
+
+  /** Signs the draft. */
+  public Policy sign(SigningIdentity ownerKey) {
+    int max = hasAdded
+        ? ADDED_BYTES_MAX
+        : PolicyMessage.BYTES_MAX - PolicyCodec.MANIFESTS_MAX * MANIFEST_BYTES;
+    if (size() > max) {
+      throw new IllegalStateException(
+          "the policy is full: it would have " + size() + " bytes, and the limit is " + max
+              + "; prune removed members, or let nodes share an invitation");
+    }
+    return Policy.sign(network, content(), ownerKey);
+  }
+}

@@ -1,0 +1,249 @@
+package io.fencewire.policy;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one JVM of a member knows: the newest policy, its manifests, and the nodes that it has met.
+ * All parts of the node share it. Thread-safe.
+ */
+public final class PolicyState {
+  /** The limit of remembered nodes, and that of verified certificates. */
+  public static final int NODES_MAX = 10_000;
+
+  private static final int OWNERS_MAX = 64;
+
+  private final PrivateNetwork network;
+  private final MemberNode self;
+  private final @Nullable PeerId ownIssuer;
+  private final PolicyVersion lowest;
+  private final SignatureCheck check;
+  private final Map<PeerId, Bytes> grants = new BoundedMap<>(NODES_MAX, true);
+  private final Map<PeerId, MemberNode> nodes = new BoundedMap<>(NODES_MAX);
+  private final Map<PeerId, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
+  private final List<Runnable> listeners = new ArrayList<>();
+  private volatile Authorizer current = Authorizer.JOINING;
+  private volatile boolean isFrozen;
+  private long nodeChanges;
+
+  /**
+   * A member without a policy.
+   *
+   * @param lowest no older policy is taken: the invitation was made under this one
+   */
+  public PolicyState(
+      PrivateNetwork network, MemberNode self, PolicyVersion lowest, SignatureCheck check) {
+    this.network = network;
+    this.self = self;
+    this.ownIssuer = self.certificate().issuer();
+    this.lowest = lowest;
+    this.check = check;
+  }
+
+  public PrivateNetwork network() {
+    return network;
+  }
+
+  public MemberNode self() {
+    return self;
+  }
+
+  public PolicyVersion lowest() {
+    return lowest;
+  }
+
+  /** Another object after each change. */
+  public Authorizer current() {
+    return current;
+  }
+
+  /** Who this node is. */
+  public MemberStatus status() {
+    return current.member(self.identity(), ownIssuer);
+  }
+
+  /** Why this node may not do this now; null if it may. */
+  public @Nullable String denial(Right right, String topic) {
+    return current.denial(self.identity(), ownIssuer, right, topic);
+  }
+
+  /** Why a node may not handle a topic; null if it may, or if its certificate is not known. */
+  public @Nullable String handlerDenial(PeerId node, String topic) {
+    Authorizer authorizer = current;
+    PeerId issuer = issuerOf(node);
+    return authorizer.member(node, issuer).equals(MemberStatus.UNKNOWN)
+        ? null
+        : authorizer.denial(node, issuer, Right.HANDLE, topic);
+  }
+
+  /** What this node appends to its batches. */
+  public Bytes batchCertificate() {
+    Policy policy = current.policy();
+    return ownIssuer == null || (policy != null && policy.lists(self.identity()))
+        ? Bytes.EMPTY
+        : self.certificate().grant();
+  }
+
+  // Changes.
+
+  /**
+   * Verifies a policy, and adopts it if it is newer.
+   *
+   * @return its version
+   */
+  public PolicyVersion offer(Bytes encoded) throws WireException {
+    Policy known = current.policy();
+    if (known != null && known.bytes().equals(encoded)) {
+      return known.version(); // most peers send it at about the same time
+    }
+    Policy policy = Policy.decode(network, encoded, check);
+    adopt(policy, List.of());
+    return policy.version();
+  }
+
+  /** Adopts a verified policy if it is newer, together with manifests that it may name. */
+  public void adopt(Policy policy, Collection<Manifest> manifests) {
+    change(before ->
+        !isFrozen && policy.version().isAfter(before.version()) && !lowest.isAfter(policy.version())
+            ? with(policy, before, manifests)
+            : before);
+  }
+
+  /** Takes no further policy. Tests play a member that ignores the owner with it. */
+  public void freeze() {
+    isFrozen = true;
+  }
+
+  /** Adds a manifest, if the policy lacks it. */
+  public void add(Manifest manifest) {
+    change(before -> before.missingManifests().contains(manifest.name())
+        ? with(Objects.requireNonNull(before.policy()), before, List.of(manifest))
+        : before);
+  }
+
+  private static Authorizer with(Policy policy, Authorizer before, Collection<Manifest> added) {
+    Map<Manifest.Name, Manifest> known = new HashMap<>(before.manifests());
+    added.forEach(manifest -> known.put(manifest.name(), manifest));
+    return new Authorizer(policy, known);
+  }
+
+  private void change(UnaryOperator<Authorizer> step) {
+    List<Runnable> due;
+    synchronized (listeners) {
+      Authorizer before = current;
+      current = step.apply(before);
+      due = current.equals(before) ? List.of() : List.copyOf(listeners);
+    }
+    due.forEach(Runnable::run);
+  }
+
+  /** Calls a listener after each change, on the thread that made it. The result removes it. */
+  public Runnable onChange(Runnable listener) {
+    synchronized (listeners) {
+      listeners.add(listener);
+    }
+    return () -> {
+      synchronized (listeners) {
+        listeners.remove(listener);
+      }
+    };
+  }
+
+  // Certificates.
+
+  /** Whether a batch has no certificate, or one for its author. Not for an event loop. */
+  public boolean hasAuthenticCertificate(Batch batch) {
+    if (batch.issuer() == null) {
+      return true;
+    }
+    PeerId author = batch.log().author();
+    Bytes grant = batch.certificate();
+    synchronized (grants) {
+      if (grant.equals(grants.get(author))) {
+        return true;
+      }
+    }
+    boolean isAuthentic = MemberCertificate.isGranted(network, author, grant, check);
+    if (isAuthentic) {
+      synchronized (grants) {
+        grants.put(author, grant);
+      }
+    }
+    return isAuthentic;
+  }
+
+  /** Whether a node's certificate is its own. Not for an event loop. */
+  public boolean isAuthentic(MemberNode node) {
+    MemberNode known;
+    synchronized (nodes) {
+      known = nodes.get(node.identity());
+    }
+    return node.equals(known) || node.certificate().isAuthentic(network, node.identity(), check);
+  }
+
+  /** Whether an admitted node runs a command of the present owner. */
+  public boolean isOwner(PeerId node) {
+    synchronized (nodes) {
+      return current.member(node, owners.get(node)).equals(Policy.OWNER);
+    }
+  }
+
+  /** Remembers an admitted node. Those of the owner last for one command, and are kept apart. */
+  public void met(MemberNode node) {
+    synchronized (nodes) {
+      PeerId issuer = node.certificate().issuer();
+      if (issuer != null && current.member(node.identity(), issuer).equals(Policy.OWNER)) {
+        owners.put(node.identity(), issuer);
+        return;
+      }
+      nodeChanges += node.equals(nodes.remove(node.identity())) ? 0 : 1;
+      nodes.put(node.identity(), node);
+    }
+  }
+
+  /** The remembered nodes, the latest last. */
+  public List<MemberNode> nodes() {
+    synchronized (nodes) {
+      return List.copyOf(nodes.values());
+    }
+  }
+
+  /** Rises when {@link #nodes} has news. */
+  public long nodeChanges() {
+    synchronized (nodes) {
+      return nodeChanges;
+    }
+  }
+
+  /** The invitation key that a node has shown in a handshake or a batch; null if there is none. */
+  public @Nullable PeerId issuerOf(PeerId node) {
+    if (node.equals(self.identity())) {
+      return ownIssuer;
+    }
+    synchronized (nodes) {
+      MemberNode known = nodes.get(node);
+      if (known != null) {
+        return known.certificate().issuer();
+      }
+      if (owners.containsKey(node)) {
+        return owners.get(node);
+      }
+    }
+    synchronized (grants) {
+      Bytes grant = grants.get(node);
+      return grant == null ? null : MemberCertificate.issuerOf(grant);
+    }
+  }
+}

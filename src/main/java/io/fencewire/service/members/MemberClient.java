@@ -1,0 +1,59 @@
+package io.fencewire.service.members;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerStatus;
+import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.service.history.FutureLoops;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Sends the requests of {@link MemberCodec}. */
+record MemberClient(PeerNetwork network) {
+  /** The LIVE connections. */
+  Future<List<PeerConnection>> connections() {
+    return network
+        .peers()
+        .map(all -> all.stream()
+            .filter(one -> one.state() == ConnectionState.LIVE)
+            .map(PeerStatus::connection)
+            .toList());
+  }
+
+  /** Empty if the peer lacks the manifest. */
+  Future<Bytes> manifestPart(PeerId peer, Bytes hash, long offset, Duration timeout) {
+    return call(peer, new MemberCodec.Call(MemberCodec.MANIFEST, hash, offset), timeout);
+  }
+
+  Future<MemberCodec.NodeStatus> status(PeerId peer, Duration timeout) {
+    return call(peer, new MemberCodec.Call(MemberCodec.STATUS, Bytes.EMPTY, 0), timeout)
+        .compose(reply -> FutureLoops.decode(() -> MemberCodec.decodeStatus(ByteReader.of(reply))));
+  }
+
+  /** All nodes that the peer has met. Their certificates are not verified. */
+  Future<List<MemberNode>> nodes(PeerId peer, Duration timeout) {
+    List<MemberNode> all = new ArrayList<>();
+    return FutureLoops.repeat(() -> call(
+                peer, new MemberCodec.Call(MemberCodec.NODES, Bytes.EMPTY, all.size()), timeout)
+            .compose(
+                reply -> FutureLoops.decode(() -> MemberCodec.decodeNodes(ByteReader.of(reply))))
+            .map(page -> all.addAll(page)
+                && page.size() == MemberCodec.NODES_PER_PAGE
+                && all.size() < PolicyState.NODES_MAX))
+        .map(all);
+  }
+
+  private Future<Bytes> call(PeerId peer, MemberCodec.Call call, Duration timeout) {
+    return network
+        .request(peer, MemberCodec.TOPIC, Buffer.buffer(MemberCodec.encode(call)), timeout)
+        .map(reply -> Bytes.wrap(reply.getBytes()));
+  }
+}

@@ -1,0 +1,55 @@
+package io.fencewire.service.members;
+
+import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Invitation;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.PrivateNetwork;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.service.history.StateFileCodec;
+import java.util.List;
+
+/**
+ * The content of the file {@code membership}. It has no secret. docs/FORMATS.md has the format.
+ *
+ * @param self in an owner's folder, the owner key without a certificate
+ * @param lowest no older policy is taken
+ * @param policy empty if none has arrived
+ */
+public record MembershipFile(
+    PrivateNetwork network,
+    List<DialTarget> addresses,
+    MemberNode self,
+    PolicyVersion lowest,
+    Bytes policy) {
+  /** The file's name. */
+  public static final String NAME = "membership";
+
+  private static final String HEAD = "fwmember";
+
+  byte[] encode() {
+    ByteWriter out = StateFileCodec.begin(HEAD);
+    network.encode(out);
+    Invitation.encodeAddresses(addresses, out);
+    self.encode(out);
+    lowest.encode(out);
+    return StateFileCodec.finish(out.bytes(policy));
+  }
+
+  static MembershipFile decode(byte[] bytes) throws WireException {
+    ByteReader in = StateFileCodec.open(bytes, HEAD);
+    return new MembershipFile(
+        PrivateNetwork.decode(in),
+        Invitation.decodeAddresses(in),
+        MemberNode.decode(in),
+        PolicyVersion.decode(in),
+        in.bytes(in.remaining(), "policy"));
+  }
+
+  MembershipFile with(Bytes other) {
+    return new MembershipFile(network, addresses, self, lowest, other);
+  }
+}

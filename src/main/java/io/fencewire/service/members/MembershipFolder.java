@@ -1,0 +1,89 @@
+package io.fencewire.service.members;
+
+import io.fencewire.common.AtomicFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a member or an owner. The methods block. */
+public interface MembershipFolder {
+  /** Null if there is no such file. */
+  byte @Nullable [] read(String name) throws IOException;
+
+  /** A crash leaves the old content or the new one. */
+  void replace(String name, byte[] content) throws IOException;
+
+  /** Does nothing if there is no such file. */
+  void delete(String name) throws IOException;
+
+  /** A directory, which the first write creates. */
+  static MembershipFolder at(Path path) {
+    return new OnDisk(path);
+  }
+
+  /** For a node without a key file. */
+  static MembershipFolder inMemory() {
+    return new InMemory();
+  }
+
+  /** The JVMs of a node may share it. */
+  record OnDisk(Path path) implements MembershipFolder {
+    @Override
+    public byte @Nullable [] read(String name) throws IOException {
+      try {
+        return Files.readAllBytes(path.resolve(name));
+      } catch (NoSuchFileException missing) {
+        return null;
+      }
+    }
+
+    @Override
+    public void replace(String name, byte[] content) throws IOException {
+      if (!Files.isDirectory(path)) {
+        Files.createDirectories(path, AtomicFiles.mode(path, "rwx------"));
+        AtomicFiles.syncDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+      }
+      AtomicFiles.replaceShared(path.resolve(name), content);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+      Files.deleteIfExists(path.resolve(name));
+    }
+
+    @Override
+    public String toString() {
+      return path.toString();
+    }
+  }
+
+  /** Lasts as long as the object. */
+  final class InMemory implements MembershipFolder {
+    private final Map<String, byte[]> files = new ConcurrentHashMap<>();
+
+    @Override
+    public byte @Nullable [] read(String name) {
+      return files.get(name);
+    }
+
+    @Override
+    public void replace(String name, byte[] content) {
+      files.put(name, content);
+    }
+
+    @Override
+    public void delete(String name) {
+      files.remove(name);
+    }
+
+    @Override
+    public String toString() {
+      return "memory";
+    }
+  }
+}

@@ -1,0 +1,284 @@
+package io.fencewire.service.members;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.PolicyFollower;
+import io.fencewire.bus.PolicyRegistry;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.MemberMessage.AskDocument;
+import io.fencewire.bus.message.MemberMessage.AskNotices;
+import io.fencewire.bus.message.MemberMessage.Document;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.ServerCommand.AskStats;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerEvent;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.service.history.FutureLoops;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The part of a node in a private network that starts first. It shares the {@link PolicyState} with
+ * the other parts, saves it, fetches manifests, and keeps the node's JVMs in step.
+ */
+public final class MembershipVerticle extends VerticleBase {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipVerticle.class);
+
+  private static final long TICK_MILLIS = 1_000;
+
+  /** Notices to other JVMs and failed saves are repeated after this many ticks. */
+  private static final int REPEAT_TICKS = 5;
+
+  /** A lasting problem is logged after this many ticks, and then at that interval. */
+  private static final int WARNING_TICKS = 30;
+
+  private final String node;
+  private final MembershipStore store;
+  private final PolicyState state;
+  private Runnable stopWatching = () -> {};
+  private Future<?> saving = Future.succeededFuture();
+  private PolicyVersion logged = PolicyVersion.NONE;
+  private long ticks;
+  private long incompleteTicks;
+  private int refusals;
+  private String saveFailure = "";
+
+  @SuppressWarnings("NullAway.Init") // set by start()
+  private NodeBus bus;
+
+  @SuppressWarnings("NullAway.Init")
+  private MemberClient client;
+
+  @SuppressWarnings("NullAway.Init")
+  private ManifestFetcher manifests;
+
+  /** For the node with this name. */
+  public MembershipVerticle(String node, MembershipStore store) {
+    this.node = node;
+    this.store = store;
+    this.state = store.state();
+  }
+
+  @Override
+  public Future<?> start() {
+    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    bus = new NodeBus(vertx, node);
+    client = new MemberClient(PeerNetwork.of(vertx, node));
+    manifests = new ManifestFetcher(vertx, state, client, () -> nanoTime.getAsLong() / 1_000_000);
+    PolicyRegistry.set(vertx, node, state);
+    stopWatching = state.onChange(() -> bus.run(context, this::changed));
+    vertx.setPeriodic(TICK_MILLIS, due -> tick());
+    return Future.all(
+            client.network().handle(MemberCodec.TOPIC, this::answer),
+            bus.onEvent(this::onEvent).completion(),
+            bus.listen(bus.addresses().policies(bus.jvm()), this::heard).completion(),
+            bus.isClustered() ? joinOtherJvms() : Future.succeededFuture())
+        .onSuccess(listening -> changed());
+  }
+
+  private Future<?> joinOtherJvms() {
+    return bus.listen(bus.addresses().policies(), message -> {
+          if (message.body() instanceof AskNotices) {
+            notifyOtherJvms();
+          }
+        })
+        .completion()
+        .compose(listening -> new PolicyFollower(bus, (network, self) -> state).start());
+  }
+
+  @Override
+  public Future<?> stop() {
+    stopWatching.run();
+
+    return saving.compose(done -> save());
+  }
+
+  private void changed() {
+    PolicyVersion version = state.current().version();
+    if (!version.equals(logged)) {
+      logged = version;
+      MemberStatus self = state.status();
+      LOG.atLevel(self.isActive() ? Level.INFO : Level.WARN)
+          .log(
+              "{}: policy {} of network {}: {}",
+              node,
+              version,
+              state.network(),
+              self.equals(MemberStatus.UNKNOWN)
+                  ? "it has neither this node's key nor its invitation"
+                  : "this node is member '" + self.name() + "' with role '" + self.role()
+                      + "', and is " + EnumNames.of(self.state()));
+    }
+    PolicyRegistry.announce(vertx, bus);
+    notifyOtherJvms();
+    manifests.poll();
+    saving = saving.compose(done -> save());
+  }
+
+  private void notifyOtherJvms() {
+    if (bus.isClustered()) {
+      bus.publish(bus.addresses().policies(), PolicyFollower.notice(bus.jvm(), state));
+    }
+  }
+
+  private void tick() {
+    manifests.poll();
+    incompleteTicks = state.current().missingManifests().isEmpty() ? 0 : incompleteTicks + 1;
+    if (incompleteTicks > 0 && incompleteTicks % WARNING_TICKS == 0) {
+      LOG.warn(
+          "{}: replays wait for {} missing manifests; retrying ({})",
+          node,
+          state.current().missingManifests().size(),
+          manifests.lastFailure());
+    }
+    boolean isRepeat = ++ticks % REPEAT_TICKS == 0;
+    if (isRepeat) {
+      notifyOtherJvms();
+    }
+    if (saving.isComplete() && (isRepeat || saveFailure.isEmpty())) {
+      saving = save();
+    }
+  }
+
+  /** Never fails: an error is logged, shown by the health check, and retried. */
+  private Future<?> save() {
+    if (store.isPolicySaved() && store.areNodesSaved()) {
+      return Future.succeededFuture();
+    }
+    return vertx
+        .executeBlocking(
+            () -> {
+              if (!store.isPolicySaved()) {
+                store.savePolicy();
+              }
+              if (!store.areNodesSaved()) {
+                store.saveNodes();
+              }
+              return "";
+            },
+            false)
+        .otherwise(Throwable::toString)
+        .onSuccess(failure -> {
+          if (!failure.isEmpty() && saveFailure.isEmpty()) {
+            LOG.warn(
+                "{}: can't save the policy in {}; it is in force, and the write is retried: {}",
+                node,
+                store.folder(),
+                failure);
+          }
+          saveFailure = failure;
+        });
+  }
+
+  /** A node that was off when it was suspended or removed learns it only from refusals. */
+  private void onEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected) {
+      refusals = 0;
+      manifests.poll();
+    } else if (event instanceof PeerEvent.Abandoned end
+        && end.reason() == CloseReason.NOT_ADMITTED
+        && end.origin() == CloseOrigin.PEER
+        && refusals++ % WARNING_TICKS == 0) {
+      LOG.warn(
+          "{}: peer {} does not admit this node. It may be suspended or removed, or its invitation may have ended; retrying",
+          node,
+          end.peer().brief());
+    }
+  }
+
+  private void heard(Message<BusRecord> message) {
+    Authorizer current = state.current();
+    Policy policy = current.policy();
+    if (message.body() instanceof AskDocument ask) {
+      NodeBus.answer(
+          message,
+          new Document(
+              ask.hash().size() == 0 && policy != null
+                  ? policy.bytes()
+                  : Bytes.wrap(manifestPart(ask.hash(), 0, Integer.MAX_VALUE))));
+    } else if (message.body() instanceof AskStats) {
+      NodeBus.answer(
+          message,
+          new RoleStats(
+              Map.of(
+                  "active",
+                  state.status().isActive() ? 1L : 0L,
+                  "policy_epoch",
+                  current.version().epoch(),
+                  "policy_version",
+                  current.version().number(),
+                  "missing_manifests",
+                  (long) current.missingManifests().size(),
+                  "refusals_in_a_row",
+                  (long) refusals,
+                  "disk_failing",
+                  saveFailure.isEmpty() ? 0L : 1L),
+              Map.of()));
+    }
+  }
+
+  private byte[] manifestPart(Bytes hash, long offset, int max) {
+    return state.current().manifests().values().stream()
+        .filter(manifest -> manifest.name().hash().equals(hash))
+        .findFirst()
+        .map(manifest -> manifest.bytes(offset, max))
+        .orElseGet(() -> new byte[0]);
+  }
+
+  private Future<Buffer> answer(PeerRequest request) {
+    return FutureLoops.decode(
+            () -> MemberCodec.decodeCall(ByteReader.of(Bytes.wrap(request.body().getBytes()))))
+        .compose(call -> {
+          if (call.kind() == MemberCodec.MANIFEST) {
+            return Future.succeededFuture(
+                manifestPart(call.hash(), call.offset(), MemberCodec.MANIFEST_PART_BYTES));
+          }
+          if (!state.isOwner(request.from())) {
+            return Future.failedFuture("only the owner may ask for this");
+          }
+          return call.kind() == MemberCodec.STATUS
+              ? status().map(MemberCodec::encode)
+              : Future.succeededFuture(MemberCodec.encode(state.nodes().stream()
+                  .sorted(Comparator.comparing(MemberNode::identity))
+                  .skip(call.offset())
+                  .limit(MemberCodec.NODES_PER_PAGE)
+                  .toList()));
+        })
+        .map(Buffer::buffer);
+  }
+
+  private Future<MemberCodec.NodeStatus> status() {
+    return client.connections().map(all -> {
+      Authorizer current = state.current();
+      return new MemberCodec.NodeStatus(
+          current.version(),
+          current.isComplete() && store.isPolicySaved(),
+          all.stream()
+              .filter(one -> !one.address().isThrough())
+              .limit(MemberCodec.PEERS_MAX)
+              .map(one -> new MemberCodec.Neighbour(
+                  one.peer(), one.address(), one.direction() == Direction.OUTBOUND))
+              .toList());
+    });
+  }
+}

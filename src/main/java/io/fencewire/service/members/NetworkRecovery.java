@@ -1,0 +1,115 @@
+package io.fencewire.service.members;
+
+import io.fencewire.api.NetworkReport;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Manifest;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces the owner key, on a node that the root key has certified. It runs on one context. */
+public final class NetworkRecovery {
+  private final Vertx vertx;
+  private final PolicyPublisher publisher;
+  private final PolicyState state;
+  private final MembershipFolder folder;
+  private final @Nullable OwnerStore last;
+  private final List<DialTarget> bootstrap;
+  private final OwnerOptions options;
+
+  /**
+   * For the running node of this name.
+   *
+   * @param last what the owner's folder has; null if it is lost
+   */
+  public NetworkRecovery(
+      Vertx vertx,
+      String node,
+      MembershipFolder folder,
+      @Nullable OwnerStore last,
+      List<DialTarget> bootstrap,
+      OwnerOptions options) {
+    this.vertx = vertx;
+    this.publisher = new PolicyPublisher(vertx, node, OwnerSession.addresses(bootstrap, options));
+    this.state = publisher.state();
+    this.folder = folder;
+    this.last = last;
+    this.bootstrap = bootstrap;
+    this.options = options;
+  }
+
+  /** Signs the next epoch, stores it after {@code saveKey} has run, and delivers it. */
+  public Future<OwnerReport> run(SigningIdentity root, SigningIdentity owner, Callable<?> saveKey) {
+    if (last != null) {
+      state.adopt(last.policy(), last.manifests());
+    }
+    PolicyVersion own = state.current().version();
+    // Under a thief's policy the peer may be no member. It has shown that policy all the same.
+    return publisher
+        .connect()
+        .recover(problem -> state.current().version().isAfter(own)
+            ? Future.succeededFuture()
+            : Future.failedFuture(problem))
+        .compose(seen -> {
+          Policy newest = Objects.requireNonNull(state.current().policy());
+          Policy next = PolicyEditor.recover(
+                  base(newest), newest.version().epoch(), root, owner.peerId())
+              .sign(owner);
+          List<Manifest> manifests = new ArrayList<>(state.current().manifests().values());
+          manifests.addAll(last == null ? List.of() : last.manifests());
+          return vertx
+              .executeBlocking(() -> {
+                saveKey.call();
+                return OwnerStore.create(folder, next, manifests, bootstrap, owner::verify);
+              })
+              .onSuccess(saved -> state.adopt(next, manifests))
+              .compose(saved -> publisher.confirm())
+              .map(new OwnerReport(
+                  next.version().toString(), true, 0, List.of(), List.of(), List.of()));
+        });
+  }
+
+  /** The owner's last policy, unless it has approved the network's, which a thief may have signed. */
+  private Policy base(Policy newest) {
+    String fingerprint = newest.version().hash().slice(0, 16).toString();
+    if (options.getApproval().equalsIgnoreCase(fingerprint)) {
+      return newest;
+    }
+    if (last != null
+        && options.getApproval().isEmpty()
+        && last.policy().version().epoch() == newest.version().epoch()) {
+      return last.policy();
+    }
+    NetworkReport report = NetworkReporter.report(newest, List.of(), Map.of());
+    StringBuilder text = new StringBuilder(
+        "the network has policy " + newest.version() + ", which this folder has not signed:");
+    report
+        .roles()
+        .forEach(role -> text.append("\n  role " + role.name() + ": publish " + role.publish()
+            + ", handle " + role.handle() + ", request " + role.request()));
+    report
+        .members()
+        .forEach(member -> text.append("\n  member " + member.status().name() + ": role "
+            + member.status().role() + ", " + EnumNames.of(member.status().state())
+            + (member.hasInvitation() ? ", open invitation" : "")
+            + member.nodes().stream()
+                .map(one -> ", node " + one.identity())
+                .collect(Collectors.joining())));
+    throw new IllegalStateException(
+        text + "\nIf that is right, repeat the recovery, and approve " + fingerprint);
+  }
+}

@@ -1,0 +1,373 @@
+package io.fencewire.service.members;
+
+import io.fencewire.api.NetworkReport;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.FindReplicas;
+import io.fencewire.bus.message.SyncMessage.SearchResult;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Manifest;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.service.history.FutureLoops;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One command of a private network's owner, on a node that the owner key has certified. */
+public final class OwnerSession {
+  /** After a suspension, the member's messages in flight get this long to reach the replicas. */
+  private static final long SETTLE_MILLIS = 2_000;
+
+  /** A suspension may cost the only connection, so the survey gets this long to make others. */
+  private static final long SURVEY_LEAD_MILLIS = 500;
+
+  private static final long SEARCH_MILLIS = 30_000;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final OwnerStore store;
+  private final SigningIdentity key;
+  private final OwnerOptions options;
+  private final PolicyPublisher publisher;
+  private final PolicyState state;
+  private final NetworkSurvey survey;
+  private final List<PeerId> answered = new ArrayList<>();
+  private final Map<PeerId, String> silent = new LinkedHashMap<>();
+  private List<PeerId> pinned = List.of();
+  private int keptBatches;
+  private boolean isOnline;
+
+  /** To be created and called on one context, while the node of this name runs. */
+  public OwnerSession(
+      Vertx vertx, String node, OwnerStore store, SigningIdentity key, OwnerOptions options) {
+    this.vertx = vertx;
+    this.bus = new NodeBus(vertx, node);
+    this.store = store;
+    this.key = key;
+    this.options = options;
+    this.publisher = new PolicyPublisher(vertx, node, addresses(store.addresses(), options));
+    this.state = publisher.state();
+    state.adopt(store.policy(), store.manifests());
+    store.manifests().forEach(state::add);
+    this.survey = new NetworkSurvey(vertx, state, publisher.client(), store.nodes());
+  }
+
+  /** The bootstrap addresses, and those of the options. */
+  public static List<DialTarget> addresses(List<DialTarget> bootstrap, OwnerOptions options) {
+    return Stream.concat(options.getPeers().stream().map(DialTarget::parse), bootstrap.stream())
+        .distinct()
+        .toList();
+  }
+
+  // Commands.
+
+  /**
+   * A change that takes nothing from any member. It needs no network while the owner has met no
+   * member yet.
+   */
+  public Future<OwnerReport> add(UnaryOperator<PolicyEditor> change) {
+    PolicyEditor draft = change.apply(draft());
+    draft.sign(key); // a full policy is refused before any dial
+    Future<Void> connected = options.isOffline()
+        ? Future.succeededFuture()
+        : connect()
+            .recover(problem -> store.nodes().isEmpty() && !isForked() && !isOnline
+                ? Future.succeededFuture()
+                : Future.failedFuture(problem));
+    return connected.compose(done -> publish(draft, List.of())).compose(done -> finish());
+  }
+
+  /** A change of roles. Earlier messages that lose their permission stay valid. */
+  public Future<OwnerReport> change(UnaryOperator<PolicyEditor> change) {
+    PolicyEditor draft = change.apply(draft());
+    return connect()
+        .compose(done -> narrow(draft, Future.succeededFuture()))
+        .compose(done -> finish());
+  }
+
+  /** Gives a member another role. */
+  public Future<OwnerReport> assign(String member, String role) {
+    return connectFor(member)
+        .compose(done -> {
+          PolicyEditor draft = draft();
+          return narrow(
+              draft.assign(draft.select(member, survey::issuerOf), role), Future.succeededFuture());
+        })
+        .compose(done -> finish());
+  }
+
+  /** Shuts a member out. Its messages stay valid. */
+  public Future<OwnerReport> suspend(String member) {
+    return connectFor(member)
+        .compose(done -> publish(setState(member, MemberState.SUSPENDED), List.of()))
+        .compose(done -> finish());
+  }
+
+  /** Admits a suspended member again; with force also a removed one. */
+  public Future<OwnerReport> resume(String member) {
+    return connectFor(member)
+        .compose(done -> {
+          PolicyEditor draft = draft();
+          List<PeerId> keys = draft.select(member, survey::issuerOf);
+          return publish(
+              options.isForce() ? draft.revive(keys) : draft.setState(keys, MemberState.ACTIVE),
+              List.of());
+        })
+        .compose(done -> finish());
+  }
+
+  /** Drops removed entries, and the oldest manifests. */
+  public Future<OwnerReport> prune(int manifests) {
+    PolicyEditor draft = draft().pruneEntries().pruneManifests(manifests);
+    return connect().compose(done -> publish(draft, List.of())).compose(done -> finish());
+  }
+
+  /** Suspends a member, collects its messages, and removes it. It can be repeated. */
+  public Future<OwnerReport> remove(String member) {
+    return connectFor(member)
+        .compose(connected -> {
+          if (options.isPurge()) {
+            return publish(setState(member, MemberState.REMOVED), List.of());
+          }
+
+          Future<Void> surveyed = survey.run(false);
+          return surveyed
+              .timeout(SURVEY_LEAD_MILLIS, TimeUnit.MILLISECONDS)
+              .transform(any -> publish(setState(member, MemberState.SUSPENDED), List.of()))
+              .compose(suspended -> narrow(
+                      setState(member, MemberState.REMOVED),
+                      Future.all(surveyed, FutureLoops.delay(vertx, SETTLE_MILLIS)))
+                  .recover(problem -> Future.failedFuture(new IllegalStateException(
+                      "'" + member + "' is suspended, but not removed: " + problem.getMessage(),
+                      problem))));
+        })
+        .compose(done -> finish());
+  }
+
+  private PolicyEditor setState(String member, MemberState next) {
+    PolicyEditor draft = draft();
+    return draft.setState(draft.select(member, survey::issuerOf), next);
+  }
+
+  /** Ends a member's invitation, and lists the nodes that have used it. */
+  public Future<OwnerReport> pin(String member) {
+    PeerId invitation = draft().invitation(member);
+    return connect()
+        .compose(done -> survey.run(true))
+        .compose(done -> {
+          Set<PeerId> nodes = new LinkedHashSet<>();
+          survey.nodes().stream()
+              .filter(node -> invitation.equals(node.certificate().issuer()))
+              .forEach(node -> nodes.add(node.identity()));
+          // A stored batch also shows that its author has used the invitation.
+          return collect(
+                  draft().pin(invitation, nodes), Integer.MAX_VALUE, Future.succeededFuture())
+              .compose(collector -> {
+                nodes.addAll(collector.authors());
+                nodes.removeIf(store.policy()::lists);
+                if (nodes.isEmpty() && !options.isForce()) {
+                  return Future.failedFuture(
+                      new IllegalStateException("no further node has used the invitation of '"
+                          + member + "'; start the node first, or end the invitation with force"));
+                }
+                pinned = List.copyOf(nodes);
+                return publish(draft().pin(invitation, nodes), List.of());
+              });
+        })
+        .compose(done -> finish());
+  }
+
+  /** The roles, the members and their nodes. */
+  public Future<NetworkReport> list() {
+    Future<?> surveyed = options.isOffline()
+        ? Future.succeededFuture()
+        : connect().compose(done -> survey.run(true)).compose(done -> finish());
+    return surveyed.map(
+        done -> NetworkReporter.report(store.policy(), survey.nodes(), survey.answers()));
+  }
+
+  // Steps.
+
+  private PolicyEditor draft() {
+    return PolicyEditor.after(store.policy());
+  }
+
+  private boolean isForked() {
+    return state.current().version().isAfter(store.policy().version());
+  }
+
+  private Future<Void> checkFork() {
+    return !isForked()
+        ? Future.succeededFuture()
+        : Future.failedFuture(
+            new IllegalStateException(
+                "the network has policy " + state.current().version()
+                    + ", which this folder has not signed; its last is "
+                    + store.policy().version()
+                    + ". Use the newest copy of the folder. If there is none, the owner key has leaked: recover with the root key"));
+  }
+
+  private Future<Void> connect() {
+    if (options.isOffline()) {
+      return Future.failedFuture(new IllegalArgumentException(
+          "this change needs the network; only new members and new roles can be added offline"));
+    }
+    return publisher
+        .connect()
+        .onSuccess(done -> isOnline = true)
+        .transform(end -> checkFork()
+            .compose(same ->
+                end.succeeded() ? Future.succeededFuture() : Future.failedFuture(end.cause())));
+  }
+
+  /** Only other members know which invitation a node has used. */
+  private Future<Void> connectFor(String member) {
+    boolean isKnown = draft().canSelect(member, survey::issuerOf);
+    return connect().compose(done -> isKnown ? Future.succeededFuture() : survey.run(true));
+  }
+
+  /** Publishes a draft, with a manifest of the batches that it would make void. */
+  private Future<Void> narrow(PolicyEditor draft, Future<?> ready) {
+    if (options.isPurge() || !draft.sign(key).mayVoid(store.policy())) {
+      return publish(draft, List.of());
+    }
+    return collect(draft, draft.manifestCapacity(), ready).compose(collector -> {
+      Manifest manifest = collector.manifest();
+      keptBatches = manifest.name().count();
+      return publish(draft.addManifest(manifest.name()), List.of(manifest));
+    });
+  }
+
+  private Future<ManifestCollector> collect(PolicyEditor draft, int capacity, Future<?> ready) {
+    ManifestCollector collector = new ManifestCollector(
+        vertx, bus, state, key::verify, store.policy(), draft.sign(key), capacity);
+    return Future.all(ready, findReplicas())
+        .compose(done -> survey.run(false))
+        .compose(done -> {
+          Set<PeerId> replicas = survey.replicas();
+          replicas.stream()
+              .filter(node -> !survey.answers().containsKey(node) && !store.isPassedOver(node))
+              .forEach(node -> silent.put(node, "it does not answer"));
+          // Replicas first. The other nodes add what only their memory has.
+          List<PeerId> sources = survey.answers().keySet().stream()
+              .filter(survey::isActive)
+              .sorted(Comparator.comparing(node -> !replicas.contains(node)))
+              .toList();
+          return FutureLoops.forEach(
+              sources,
+              1,
+              node -> collector
+                  .collect(node)
+                  .recover(problem -> collector.collect(node))
+                  .transform(end -> {
+                    if (end.succeeded()) {
+                      answered.add(node);
+                    } else if (replicas.contains(node)) {
+                      silent.put(node, String.valueOf(end.cause().getMessage()));
+                    }
+                    return survey.release(node);
+                  }));
+        })
+        .compose(done -> collector.isOverfull()
+            ? Future.failedFuture(PolicyEditor.manifestsFull())
+            : checkSilent())
+        .map(collector);
+  }
+
+  private Future<?> findReplicas() {
+    return bus.askHere(
+            bus.addresses().history(bus.jvm()),
+            new FindReplicas(List.of()),
+            SEARCH_MILLIS,
+            SyncMessage.class)
+        .compose(reply -> reply instanceof SearchResult found
+            ? Future.succeededFuture(found.replicas())
+            : Future.failedFuture("it was refused"))
+        .onSuccess(replicas -> replicas.forEach(survey::foundReplica))
+        .recover(problem -> options.isForce()
+            ? Future.succeededFuture()
+            : Future.failedFuture(new IllegalStateException(
+                "the search for replicas has failed (" + problem.getMessage()
+                    + "); repeat the command, or force it",
+                problem)));
+  }
+
+  private Future<Void> checkSilent() {
+    if ((silent.isEmpty() && !answered.isEmpty()) || options.isForce()) {
+      return Future.succeededFuture();
+    }
+    String who = silent.isEmpty()
+        ? "no node has answered"
+        : silent.entrySet().stream()
+            .map(one -> "replica '"
+                + state
+                    .current()
+                    .member(one.getKey(), survey.issuerOf(one.getKey()))
+                    .name() + "' (" + one.getKey().brief() + ") is silent: " + one.getValue())
+            .collect(Collectors.joining("; "));
+    return remember(List.of())
+        .compose(
+            done -> Future.failedFuture(
+                new IllegalStateException(
+                    who
+                        + ". Messages that only it has would become void. Repeat the command when it is back, or force it")));
+  }
+
+  /** Signs, stores and delivers a draft. One without a change is not signed. */
+  private Future<Void> publish(PolicyEditor draft, List<Manifest> manifests) {
+    return checkFork()
+        .compose(same -> {
+          Policy next = draft.isSameAs(store.policy()) ? store.policy() : draft.sign(key);
+          List<Manifest> all = Stream.concat(
+                  manifests.stream(), state.current().manifests().values().stream())
+              .toList();
+          return vertx
+              .executeBlocking(() -> {
+                store.save(next, all);
+                return next;
+              })
+              .onSuccess(saved -> state.adopt(next, all));
+        })
+        .compose(saved -> isOnline ? publisher.confirm() : Future.succeededFuture());
+  }
+
+  private Future<?> remember(List<PeerId> passedOver) {
+    List<MemberNode> nodes =
+        Stream.concat(state.nodes().stream(), survey.nodes().stream()).toList();
+    Set<PeerId> present = Set.copyOf(survey.answers().keySet());
+    return vertx.executeBlocking(() -> {
+      store.saveNodes(nodes, present, passedOver);
+      return nodes;
+    });
+  }
+
+  private Future<OwnerReport> finish() {
+    List<PeerId> passedOver = List.copyOf(silent.keySet());
+    return remember(passedOver)
+        .map(done -> new OwnerReport(
+            store.policy().version().toString(),
+            isOnline,
+            keptBatches,
+            List.copyOf(answered),
+            passedOver,
+            pinned));
+  }
+}

@@ -1,0 +1,113 @@
+package io.fencewire.service.members;
+
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Manifest;
+import io.fencewire.policy.MemberCertificate;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.SignatureCheck;
+import io.fencewire.protocol.wire.Bytes;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The owner's folder: its key, the last policy that it has signed, and what it knows. It blocks. */
+public final class OwnerStore {
+  /** The file of the owner key. */
+  public static final String OWNER_KEY = "owner.key";
+
+  /** The file of the root key, until the owner takes it offline. */
+  public static final String ROOT_KEY = "root.key";
+
+  /** The replicas that a forced command has passed over. They hold up no later one. */
+  private static final String SILENT = "silent";
+
+  private final MembershipStore membership;
+  private final Map<PeerId, MemberNode> passedOver = new LinkedHashMap<>();
+
+  private OwnerStore(MembershipStore membership) throws IOException {
+    this.membership = membership;
+    MembershipStore.readNodes(membership.folder(), SILENT)
+        .forEach(node -> passedOver.put(node.identity(), node));
+  }
+
+  /** Opens a folder; null if it has no network. */
+  public static @Nullable OwnerStore open(MembershipFolder folder, SignatureCheck check)
+      throws IOException {
+    MembershipFile file = MembershipStore.read(folder, false);
+    return file == null || file.policy().size() == 0
+        ? null
+        : new OwnerStore(MembershipStore.load(folder, file, Bytes.EMPTY, check));
+  }
+
+  /** Stores a policy as the owner's last, whatever the folder had. */
+  public static OwnerStore create(
+      MembershipFolder folder,
+      Policy policy,
+      Collection<Manifest> manifests,
+      List<DialTarget> addresses,
+      SignatureCheck check)
+      throws IOException {
+    MemberNode self = new MemberNode(policy.content().owner().key(), MemberCertificate.NONE, false);
+    MembershipStore store = MembershipStore.load(
+        folder,
+        new MembershipFile(policy.network(), addresses, self, PolicyVersion.NONE, policy.bytes()),
+        Bytes.EMPTY,
+        check);
+    manifests.forEach(store.state()::add);
+    store.savePolicy();
+    return new OwnerStore(store);
+  }
+
+  /** The last policy that it has signed. */
+  public Policy policy() {
+    return Objects.requireNonNull(membership.state().current().policy());
+  }
+
+  /** The manifests of that policy, as far as they are here. */
+  public Collection<Manifest> manifests() {
+    return membership.state().current().manifests().values();
+  }
+
+  /** The network's bootstrap addresses. */
+  public List<DialTarget> addresses() {
+    return membership.addresses();
+  }
+
+  List<MemberNode> nodes() {
+    return membership.state().nodes();
+  }
+
+  boolean isPassedOver(PeerId replica) {
+    return passedOver.containsKey(replica);
+  }
+
+  /** A policy is stored before any node gets it, so no number is signed twice. */
+  void save(Policy policy, Collection<Manifest> manifests) throws IOException {
+    membership.state().adopt(policy, manifests);
+    manifests.forEach(membership.state()::add);
+    membership.savePolicy();
+  }
+
+  /** Remembers nodes, and which replicas were passed over or have answered again. */
+  void saveNodes(Collection<MemberNode> nodes, Set<PeerId> answered, Collection<PeerId> silent)
+      throws IOException {
+    nodes.forEach(membership.state()::met);
+    if (!membership.areNodesSaved()) {
+      membership.saveNodes();
+    }
+    if (passedOver.keySet().removeAll(answered) || !silent.isEmpty()) {
+      nodes.stream()
+          .filter(node -> silent.contains(node.identity()))
+          .forEach(node -> passedOver.put(node.identity(), node));
+      MembershipStore.writeNodes(membership.folder(), SILENT, passedOver.values());
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package io.fencewire;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+import static io.fencewire.PrivateNetworkFixture.peers;
+import static io.fencewire.PrivateNetworkFixture.publish;
+import static io.fencewire.PrivateNetworkFixture.replay;
+import static io.fencewire.PrivateNetworkFixture.table;
+import static io.fencewire.PrivateNetworkFixture.values;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.api.Latest;
+import io.fencewire.api.MessageStream;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.Invitation;
+import io.fencewire.policy.Policy;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a removal leaves of a member, on real nodes. */
+class MemberRemovalTest {
+  @TempDir
+  Path folder;
+
+  private PrivateNetworkFixture net;
+
+  @BeforeEach
+  void start() {
+    net = new PrivateNetworkFixture(folder);
+  }
+
+  @AfterEach
+  void stop() {
+    net.close();
+  }
+
+  private void awaitAt(Node node, String topic, String... messages) {
+    net.until(() -> replay(node, topic), List.of(messages), node.name() + " has " + topic);
+  }
+
+  @Test
+  void aNeighbourThatIgnoresThePolicyBringsNothingOfTheRemovedMember() {
+    Node neighbour = net.join(net.replica("neighbour"), "member");
+    Node till = net.connect(net.join(net.options("till"), "member"), neighbour);
+    Latest<String> prices = table(net.hub, "prices");
+    publish(net.hub, "prices", "milk=1");
+    publish(till, "orders", "honest");
+    awaitAt(net.hub, "orders", "honest");
+    net.policy(neighbour).freeze();
+    net.policy(till).freeze();
+
+    OwnerReport report = await(net.owner.remove("till"));
+    publish(till, "orders", "stolen");
+    publish(till, "prices", "milk=0");
+    awaitAt(neighbour, "orders", "honest", "stolen");
+    awaitAt(neighbour, "prices", "milk=1", "milk=0");
+
+    assertThat(report.keptBatches()).isOne();
+    assertThat(peers(net.hub)).doesNotContain(till.identity()).contains(neighbour.identity());
+    assertThat(replay(net.hub, "orders")).containsExactly("honest");
+    assertThat(values(prices)).containsExactly("milk=1");
+    Node newcomer = net.join(net.replica("newcomer"), "member");
+    assertThat(replay(newcomer, "orders")).containsExactly("honest");
+    Latest<String> copy = table(newcomer, "prices");
+    await(copy.complete());
+    assertThat(values(copy)).containsExactly("milk=1");
+  }
+
+  @Test
+  void aNodeThatWasOffDropsWhatItTookFromTheRemovedMember() {
+    Node office = net.join(net.replica("office"), "member");
+    Node till = net.join(net.options("till"), "member");
+    publish(net.hub, "prices", "tea=3");
+    publish(till, "prices", "milk=1");
+    awaitAt(office, "prices", "tea=3", "milk=1");
+    await(office.close());
+    net.policy(till).freeze();
+
+    assertThatThrownBy(() -> await(net.owner.remove("till")))
+        .hasMessageContaining("suspended, but not removed")
+        .hasMessageContaining("replica 'office'");
+    assertThat(await(net.owner.with(new OwnerOptions().setForce(true)).remove("till"))
+            .silent())
+        .containsExactly(office.identity());
+
+    Node back = net.connect(net.start(net.replica("office")), till);
+    Latest<String> prices = table(back, "prices");
+    List<MessageId> invalidated = new CopyOnWriteArrayList<>();
+    back.network().membership().onInvalidated(invalidated::add);
+    List<MessageId> stolen =
+        List.of(publish(till, "prices", "milk=0"), publish(till, "prices", "tea="));
+    net.until(() -> values(prices), List.of("milk=0"), "the thief's prices");
+    MessageStream<Buffer> paused = back.network().replay("prices").pause();
+    net.until(
+        () -> paused.status().state() != SyncStatus.State.SYNCING, "the paused replay has all");
+
+    net.connect(back, net.hub);
+
+    net.until(() -> values(prices), List.of("milk=1", "tea=3"), "the prices are restored");
+    net.until(() -> invalidated, stolen, "the void messages are named");
+    assertThat(replay(back, "prices")).containsExactly("tea=3", "milk=1");
+    List<String> late = new CopyOnWriteArrayList<>();
+    paused.handler(message -> late.add(message.body().toString())).resume();
+    publish(net.hub, "prices", "jam=2");
+    net.until(
+        () -> late, List.of("tea=3", "milk=1", "jam=2"), "the paused replay skips void messages");
+
+    await(net.hub.close());
+    await(till.close());
+    await(back.close());
+    Node alone = net.start(net.replica("office"));
+    Latest<String> saved = table(alone, "prices");
+    net.until(
+        () -> values(saved), List.of("jam=2", "milk=1", "tea=3"), "the table after a restart");
+    net.hub = net.start(net.hubOptions());
+    assertThat(replay(net.connect(alone, net.hub), "prices"))
+        .containsExactly("tea=3", "milk=1", "jam=2");
+  }
+
+  @Test
+  void theRootKeyUndoesAThiefWhoRemovedEverybody() throws IOException, WireException {
+    Node till = net.start(net.replica("till")
+        .set("peers.dialled", 1)
+        .setInvitation(await(net.owner.invite("till", "member"))));
+    Latest<String> prices = table(net.hub, "prices");
+    publish(till, "prices", "milk=1");
+    net.until(() -> values(prices), List.of("milk=1"), "the price");
+    Policy last = Objects.requireNonNull(net.policy(net.hub).current().policy());
+    Invitation leaked = Invitation.parse(
+        Files.readString(Path.of(net.ownerFolder(), "owner.key")), Invitation.Kind.OWNER_KEY);
+    SigningIdentity thief =
+        Ed25519Identity.fromSeed(Objects.requireNonNull(leaked.seed()).toArray());
+    net.policy(net.hub)
+        .offer(Policy.sign(
+                last.network(),
+                new Policy.Content(
+                    last.content().owner(), 0xffffffffL, List.of(), List.of(), List.of()),
+                thief)
+            .bytes());
+    net.until(() -> till.network().membership().status(), MemberStatus.UNKNOWN, "the till is out");
+    net.until(() -> values(prices), List.of(), "all is void");
+    await(net.hub.close());
+    net.hub = net.start(net.hubOptions());
+    Latest<String> reopened = table(net.hub, "prices");
+
+    assertThatThrownBy(() -> await(net.owner.invite("bob", "member")))
+        .hasMessageContaining("has not signed");
+    OwnerReport report = await(NetworkOwner.recover(
+        net.vertx, net.ownerFolder(), net.ownerFolder() + "/root.key", new OwnerOptions()));
+
+    assertThat(report.version()).isEqualTo("2.1");
+    net.until(() -> till.network().membership().status().isActive(), "the till is back");
+    net.until(() -> values(reopened), List.of("milk=1"), "the table is back");
+    awaitAt(net.hub, "prices", "milk=1");
+    awaitAt(till, "prices", "milk=1");
+    assertThat(await(net.owner.invite("bob", "member"))).startsWith("fwinv1");
+  }
+}
