@@ -57,8 +57,8 @@ public final class Benchmark implements Callable<Integer> {
   @Option(
       names = "--only",
       split = ",",
-      description = "Of star, flood, plain, disk, tls and ten, these alone")
-  private List<String> only = List.of("star", "flood", "plain", "disk", "tls", "ten");
+      description = "Of star, flood, plain, disk, tls, members and ten, these alone")
+  private List<String> only = List.of("star", "flood", "plain", "disk", "tls", "members", "ten");
 
   @Option(names = "--report", description = "Writes all figures as JSON into this file")
   private Path report;
@@ -79,6 +79,7 @@ public final class Benchmark implements Callable<Integer> {
     networks.put("plain", () -> new FencewireNodes("plain", 8));
     networks.put("disk", () -> new FencewireNodes("plain", 8, true));
     networks.put("tls", () -> new FencewireNodes("tls", 8));
+    networks.put("members", () -> new FencewireNodes("tls", 8).invited());
     networks.put("ten", () -> new FencewireNodes("plain", 8));
     networks.keySet().retainAll(only);
     for (int round = 0; round <= rounds; round++) { // the first one warms up

@@ -1,5 +1,6 @@
 package io.fencewire.bench;
 
+import io.fencewire.NetworkOwner;
 import io.fencewire.NodeVerticle;
 import io.fencewire.api.PeerNetwork;
 import io.vertx.core.DeploymentOptions;
@@ -9,6 +10,8 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +34,9 @@ final class FencewireNodes implements Network {
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
   private final List<PeerNetwork> nodes = new ArrayList<>();
   private Path keys = Path.of("");
+  private boolean isPrivate;
+  private String invitation = "";
+  private int firstPort;
 
   /**
    * A network that is not there yet.
@@ -49,9 +55,22 @@ final class FencewireNodes implements Network {
     this.dialled = dialled;
   }
 
+  /** The nodes share one invitation to a private network, so each batch has a certificate. */
+  FencewireNodes invited() {
+    isPrivate = true;
+    return this;
+  }
+
   @Override
   public void start(int count, Receiver receiver) throws Exception {
     keys = Files.createTempDirectory("fencewire-bench");
+    if (isPrivate) {
+      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        firstPort = free.getLocalPort();
+      }
+      invitation = await(NetworkOwner.create(
+          vertx, keys.resolve("owner").toString(), "bench", "127.0.0.1:" + firstPort));
+    }
     String first = null;
     for (int i = 0; i < count; i++) {
       String name = "node-" + i;
@@ -73,7 +92,7 @@ final class FencewireNodes implements Network {
     return new JsonObject()
         .put("node", name)
         .put("key", key.toString())
-        .put("network", new JsonObject().put("name", "bench"))
+        .put("network", new JsonObject().put("name", "bench").put("invitation", invitation))
         .put(
             "gossip",
             new JsonObject()
@@ -82,7 +101,10 @@ final class FencewireNodes implements Network {
                 .put("keep", "256MiB")) // and one disk
         .put(
             "listen",
-            new JsonObject().put("host", "127.0.0.1").put("port", 0).put("transport", transport))
+            new JsonObject()
+                .put("host", "127.0.0.1")
+                .put("port", first == null ? firstPort : 0)
+                .put("transport", transport))
         .put(
             "peers",
             new JsonObject()

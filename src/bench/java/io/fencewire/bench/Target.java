@@ -51,6 +51,10 @@ record Target(String what, double limit, double measured) {
             2,
             of.of("tls", cpu) / of.of("plain", cpu)),
         new Target(
+            "saturated over TLS: CPU per delivery in a private network, as a multiple",
+            1.05,
+            of.of("members", cpu) / of.of("tls", cpu)),
+        new Target(
             "saturated: CPU per delivery with a journal on disk, as a multiple of without",
             1.2,
             of.of("disk", cpu) / of.of("plain", cpu)),
