@@ -28,6 +28,9 @@ record Frame(int id, byte[] body) {
   static final int NONCE_PONG = 258;
   static final int BATCH = 259;
   static final int STOP = 262;
+  static final int REQUEST = 264;
+  static final int REPLY = 265;
+  static final int POLICY = 272;
 
   private static final int LARGEST = 1 << 18;
 

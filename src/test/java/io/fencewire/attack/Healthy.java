@@ -27,7 +27,12 @@ final class Healthy implements AutoCloseable {
 
   /** The same from another address. */
   Healthy(Node node, String from) throws IOException {
-    peer = Stranger.join(node, Key.draw(), from);
+    this(node, Key.draw(), from);
+  }
+
+  /** The same with this key. */
+  Healthy(Node node, Key key, String from) throws IOException {
+    peer = Stranger.join(node, key, from);
     thread = new Thread(this::live, "healthy peer");
     thread.setDaemon(true);
     thread.start();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -13,6 +14,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECPrivateKey;
 import java.util.Arrays;
 import java.util.HexFormat;
 import javax.net.ssl.KeyManager;
@@ -42,6 +44,8 @@ final class Key {
   private final byte[] id;
   private final @Nullable String until;
   private @Nullable SSLContext tls;
+  private byte[] network = Stranger.NETWORK;
+  private byte @Nullable [] credentials;
 
   private Key(KeyPair pair, @Nullable String until) {
     byte[] encoded = pair.getPublic().getEncoded();
@@ -62,6 +66,25 @@ final class Key {
     } catch (GeneralSecurityException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** The same key, which shows these credentials in that private network. */
+  Key in(byte[] privateNetwork, byte[] shown) {
+    Key member = new Key(pair, until);
+    member.network = privateNetwork;
+    member.credentials = shown;
+    return member;
+  }
+
+  /** The genesis field of its handshakes. */
+  byte[] genesis() {
+    ByteBuffer field =
+        ByteBuffer.allocate(280).put(network).put((byte) (credentials == null ? 2 : 4));
+    return credentials == null ? field.array() : field.put(36, credentials).array();
+  }
+
+  byte[] seed() {
+    return ((EdECPrivateKey) pair.getPrivate()).getBytes().orElseThrow();
   }
 
   /** The public key: the identity. */

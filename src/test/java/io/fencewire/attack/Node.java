@@ -39,6 +39,9 @@ final class Node implements AutoCloseable {
       Pattern.compile(" LEAK: | ERROR |SEVERE|OutOfMemoryError|Exception in thread|Unhandled");
   private static final int START_SECONDS = 60;
 
+  /** The name of its admin token, if it has one, beside its log. */
+  static final String TOKEN_FILE = "token";
+
   private final Process process;
   private final Path log;
   private final ConcurrentLinkedQueue<String> alarms = new ConcurrentLinkedQueue<>();
@@ -250,8 +253,17 @@ final class Node implements AutoCloseable {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + admin + path))
+    HttpRequest.Builder request = HttpRequest.newBuilder(
+            URI.create("http://127.0.0.1:" + admin + path))
         .timeout(Duration.ofSeconds(40));
+    try {
+      Path token = log.resolveSibling(TOKEN_FILE);
+      return Files.exists(token)
+          ? request.header("Authorization", "Bearer " + Files.readString(token).strip())
+          : request;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private HttpResponse<String> ask(HttpRequest.Builder request) {

@@ -1,6 +1,7 @@
 package io.fencewire.attack;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ final class Row {
   private @Nullable Node node;
   private @Nullable Healthy healthy;
   private double before = Double.NaN;
+  private Key healthyKey = Key.draw();
 
   private Row(String id, String what) {
     this.id = id;
@@ -65,6 +67,20 @@ final class Row {
   Row with(String... more) {
     settings.addAll(List.of(more));
     return this;
+  }
+
+  /** The node joins this private network, and so does the healthy peer. */
+  Row in(Owner owner) {
+    try {
+      Path folder = Files.createDirectories(LOGS.resolve(id));
+      healthyKey = owner.member(Key.draw(), owner.staff);
+      return with(
+          "network.invitation=" + owner.invitation(),
+          "network.folder=" + Files.createTempDirectory(folder, "network"),
+          "admin.tokenFile=" + folder.resolve(Node.TOKEN_FILE));
+    } catch (IOException problem) {
+      throw new UncheckedIOException(problem);
+    }
   }
 
   /** The node's JVM has these options. */
@@ -153,7 +169,7 @@ final class Row {
 
   private void start() throws IOException {
     node = Node.start(Files.createDirectories(LOGS.resolve(id)), jvm, settings);
-    healthy = new Healthy(node);
+    healthy = new Healthy(node, healthyKey, Healthy.HOME);
   }
 
   private Node attacked() {

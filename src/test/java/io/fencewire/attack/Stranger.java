@@ -40,6 +40,8 @@ final class Stranger implements AutoCloseable {
   private final Key key;
   private final Socket socket;
   private final InputStream in;
+  private Frame[] afterResponse = {};
+  private boolean hasGotPolicy;
 
   private Stranger(Key key, Socket socket) throws IOException {
     this.key = key;
@@ -165,6 +167,17 @@ final class Stranger implements AutoCloseable {
     return shakeHands(NO_ADDRESS);
   }
 
+  /** The same, with these frames after its response. */
+  int shakeHandsWith(Frame... more) throws IOException {
+    afterResponse = more;
+    return shakeHands();
+  }
+
+  /** Whether the node has sent its policy in the handshake. */
+  boolean hasGotPolicy() {
+    return hasGotPolicy;
+  }
+
   /** The same, naming a port at which it listens. */
   int shakeHands(int port) throws IOException {
     return shakeHands(port, said -> said);
@@ -180,7 +193,10 @@ final class Stranger implements AutoCloseable {
       }
       expect(Frame.CHALLENGE_RESPONSE, response);
       send(change.apply(response(expect(Frame.CHALLENGE_REQUEST, next()))));
-      return verdict(next());
+      send(afterResponse);
+      Frame last = next();
+      hasGotPolicy = last != null && last.id() == Frame.POLICY;
+      return verdict(hasGotPolicy ? next() : last);
     } catch (SocketException | SSLException cutOff) {
       return NO_WORD;
     }
@@ -217,9 +233,7 @@ final class Stranger implements AutoCloseable {
         .array();
     return Frame.of(
         Frame.CHALLENGE_RESPONSE,
-        body -> body.put(NETWORK)
-            .putShort((short) 2)
-            .put(new byte[246])
+        body -> body.put(key.genesis())
             .put(new byte[32])
             .put((byte) 1)
             .putInt(64)

@@ -23,7 +23,7 @@ public final class Table implements BeforeAllCallback {
   private static final Path FILE = Path.of("target", "attack.md");
   private static final Pattern ROW = Pattern.compile("(\\D+)(\\d+)");
 
-  private static final String ORDER = "WFIRPATCS";
+  private static final String ORDER = "WFIRPATCSM";
 
   private static final String VERIFY = "shown by `mvn verify`";
   private static final String PROOF = "shown by `mvn -Pproof verify`";
