@@ -2,6 +2,7 @@ package io.fencewire;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.MemberMessage.PolicyNotice;
 import io.fencewire.bus.message.RoleAnswer.Identified;
 import io.fencewire.bus.message.RoleQuestion.AskIdentity;
 import io.fencewire.options.ConfigurationException;
@@ -24,16 +25,32 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own, Bytes privateNetwork) {
 
   /**
    * Fails with {@link ConfigurationException} if the node has another key; else answers later JVMs.
+   *
+   * @param leave stops this JVM's part of the node, if only the others turn out to have a policy
    */
-  Future<Void> begin() {
-    return ask(TRIES).compose(agreed -> {
-      MessageConsumer<BusRecord> consumer = bus.listen(bus.addresses().identity(), message -> {
-        if (message.body() instanceof AskIdentity) {
-          NodeBus.answer(message, new Identified(own, privateNetwork));
-        }
-      });
-      return consumer.completion();
-    });
+  Future<Void> begin(Runnable leave) {
+    return ask(TRIES)
+        .compose(agreed -> {
+          MessageConsumer<BusRecord> consumer = bus.listen(bus.addresses().identity(), message -> {
+            if (message.body() instanceof AskIdentity) {
+              NodeBus.answer(message, new Identified(own, privateNetwork));
+            }
+          });
+          return consumer.completion();
+        })
+        .compose(listening -> privateNetwork.size() > 0 ? Future.succeededFuture() : watch(leave));
+  }
+
+  private Future<Void> watch(Runnable leave) {
+    return bus.listen(bus.addresses().policies(), message -> {
+          if (message.body() instanceof PolicyNotice) {
+            LOG.error(
+                "Node '{}' is in a private network, and this JVM has no network.invitation; it stops",
+                bus.addresses().node());
+            leave.run();
+          }
+        })
+        .completion();
   }
 
   private Future<Void> ask(int tries) {

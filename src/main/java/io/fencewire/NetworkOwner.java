@@ -15,11 +15,13 @@ import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.refresh.RefreshOptions;
+import io.fencewire.service.members.OwnerSession;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +95,9 @@ public final class NetworkOwner {
 
   /**
    * Replaces a lost or leaked owner key. Members and invitations stay, and no node is touched. It
-   * starts from the folder's last policy. Without one it fails with the network's policy and a
-   * fingerprint, for {@link OwnerOptions#setApproval}.
+   * starts from the folder's last policy. If the network has a newer one, it fails, and shows that with
+   * a fingerprint. Then {@link OwnerOptions#setApproval} chooses the network's, and {@link
+   * OwnerOptions#setForce} the folder's.
    *
    * @param rootKey the file {@code root.key}
    */
@@ -119,23 +122,24 @@ public final class NetworkOwner {
    */
   public Future<String> invite(String name, String role) {
     Bytes seed = OwnerFolder.newSeed();
-    return add(
+    return invitation(
         seed,
-        draft -> draft.add(
-            OwnerFolder.key(seed).peerId(), true, given(name, "name"), given(role, "role")));
+        session -> session.add(draft -> draft.add(
+            OwnerFolder.key(seed).peerId(), true, given(name, "name"), given(role, "role"))));
   }
 
   /** Adds one node by its identity. The invitation has no secret, and works only with that key. */
   public Future<String> add(PeerId node, String name, String role) {
-    return add(
+    return invitation(
         null,
-        draft -> draft.add(given(node, "node"), false, given(name, "name"), given(role, "role")));
+        session -> session.add(given(node, "node"), given(name, "name"), given(role, "role")));
   }
 
-  private Future<String> add(@Nullable Bytes seed, UnaryOperator<PolicyEditor> change) {
+  private Future<String> invitation(
+      @Nullable Bytes seed, Function<OwnerSession, Future<OwnerReport>> command) {
     return folder.run(
         options,
-        (store, session) -> session.add(change).map(report -> {
+        (store, session) -> command.apply(session).map(report -> {
           Policy policy = store.policy();
           return new Invitation(
                   policy.network(),

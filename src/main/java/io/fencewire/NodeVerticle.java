@@ -197,7 +197,7 @@ public final class NodeVerticle extends VerticleBase {
     return vertx.executeBlocking(() -> {
       if (invitation != null) {
         given.in(invitation.network(), List.of()); // nothing is stored for a start that fails
-      } else if (!Files.exists(given.memberFolder())) {
+      } else if (given.member().folder() == null && Files.notExists(given.memberFolder())) {
         return given;
       }
       try {
@@ -207,8 +207,13 @@ public final class NodeVerticle extends VerticleBase {
             Ed25519Identity::fromSeed,
             known,
             given.journal().folder() != null);
+        if (store == null) { // else a member whose volume is missing would serve strangers
+          throw new ConfigurationException(
+              "network.folder = " + given.memberFolder()
+                  + " has no membership; set network.invitation, or for an open network have no such folder");
+        }
         membership = store;
-        return store == null ? given : given.in(store.state().network(), store.addresses());
+        return given.in(store.state().network(), store.addresses());
       } catch (FileSystemException problem) {
         throw new ConfigurationException("network.folder = " + given.memberFolder() + " is wrong: "
             + problem + "; set it to a directory that this node can write");
@@ -351,8 +356,14 @@ public final class NodeVerticle extends VerticleBase {
                 new NodeBus(vertx, chosen.node()),
                 known.peerId(),
                 membership == null ? Bytes.EMPTY : membership.state().network().id())
-            .begin()
+            .begin(this::leave)
         : Future.succeededFuture();
+  }
+
+  private void leave() {
+    vertx
+        .undeploy(deploymentID())
+        .onFailure(problem -> LOG.warn("Failed to stop the node", problem));
   }
 
   private Future<?> deployAll(NodeOptions chosen, SigningIdentity known) {

@@ -25,7 +25,6 @@ import io.vertx.core.Vertx;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -36,15 +35,22 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** The owner's folder on disk: its keys, its lock, and the short-lived node of each command. */
 final class OwnerFolder {
   private static final String LOCK = "lock";
   private static final long KEY_BYTES_MAX = 64 * 1024;
   private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Pattern SECRET = Pattern.compile("fw(inv|owner|root)1[\\w-]{4}");
+
+  /** The folders that this JVM has locked. Closing a second channel of the file would unlock it. */
+  private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
   private final Vertx vertx;
   private final Path path;
@@ -86,20 +92,25 @@ final class OwnerFolder {
     Promise<Void> ended = Promise.promise();
     last.onComplete(earlier -> context.runOnContext(turn -> Future.succeededFuture()
         .compose(begun -> task.get())
-        .recover(problem -> Future.failedFuture(
-            problem instanceof IOException
-                ? new IllegalStateException(
-                    problem instanceof FileSystemException
-                        ? "can't use " + path + ": " + problem
-                        : problem.getMessage(),
-                    problem)
-                : problem))
+        .recover(problem -> Future.failedFuture(explained(problem)))
         .onComplete(end -> {
           ended.complete();
           result.handle(end);
         })));
     last = ended.future();
     return result.future();
+  }
+
+  /** A secret that was given in place of a name or a file is not repeated. */
+  private Throwable explained(Throwable problem) {
+    String message = problem instanceof FileSystemException
+        ? "can't use " + path + ": " + problem
+        : String.valueOf(problem.getMessage());
+    if (SECRET.matcher(message).find()) {
+      return new IllegalArgumentException(
+          "an invitation or a key was given in place of a name, a file or an address");
+    }
+    return problem instanceof IOException ? new IllegalStateException(message, problem) : problem;
   }
 
   /** Two commands at once would sign one version number twice. */
@@ -117,23 +128,37 @@ final class OwnerFolder {
   }
 
   private Closeable lock() throws IOException {
-    Files.createDirectories(path, AtomicFiles.mode(path, "rwx------"));
-    FileChannel channel =
-        FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    boolean isLocked = false;
+    Path real =
+        Files.createDirectories(path, AtomicFiles.mode(path, "rwx------")).toRealPath();
+    IOException busy =
+        new IOException("another command is using " + path + "; retry when it has ended");
+    if (!LOCKED.add(real)) {
+      throw busy;
+    }
+    FileChannel channel;
     try {
-      isLocked = channel.tryLock() != null;
-    } catch (OverlappingFileLockException inThisJvm) {
-      // reported below
-    } finally {
-      if (!isLocked) {
+      channel =
+          FileChannel.open(real.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    } catch (IOException problem) {
+      LOCKED.remove(real);
+      throw problem;
+    }
+    Closeable unlock = () -> {
+      try {
         channel.close();
+      } finally {
+        LOCKED.remove(real);
       }
+    };
+    try {
+      if (channel.tryLock() == null) {
+        throw busy;
+      }
+    } catch (IOException problem) {
+      unlock.close();
+      throw problem;
     }
-    if (!isLocked) {
-      throw new IOException("another command is using " + path + "; retry when it has ended");
-    }
-    return channel;
+    return unlock;
   }
 
   Future<?> create(Policy policy, List<DialTarget> addresses, Bytes rootSeed, Bytes ownerSeed) {

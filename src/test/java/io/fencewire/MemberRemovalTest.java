@@ -13,11 +13,13 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEntry;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.WireException;
@@ -150,7 +152,14 @@ class MemberRemovalTest {
         .offer(Policy.sign(
                 last.network(),
                 new Policy.Content(
-                    last.content().owner(), 0xffffffffL, List.of(), List.of(), List.of()),
+                    last.content().owner(),
+                    0xffffffffL,
+                    last.content().roles(),
+                    List.of(new PolicyEntry(
+                        last.network().root(),
+                        true,
+                        new MemberStatus("root", "relay", MemberState.REMOVED))),
+                    List.of()),
                 thief)
             .bytes());
     net.until(() -> till.network().membership().status(), MemberStatus.UNKNOWN, "the till is out");
@@ -161,8 +170,13 @@ class MemberRemovalTest {
 
     assertThatThrownBy(() -> await(net.owner.invite("bob", "member")))
         .hasMessageContaining("has not signed");
+    String root = net.ownerFolder() + "/root.key";
+    assertThatThrownBy(() ->
+            await(NetworkOwner.recover(net.vertx, net.ownerFolder(), root, new OwnerOptions())))
+        .hasMessageContaining("member root")
+        .hasMessageContaining("force the recovery");
     OwnerReport report = await(NetworkOwner.recover(
-        net.vertx, net.ownerFolder(), net.ownerFolder() + "/root.key", new OwnerOptions()));
+        net.vertx, net.ownerFolder(), root, new OwnerOptions().setForce(true)));
 
     assertThat(report.version()).isEqualTo("2.1");
     net.until(() -> till.network().membership().status().isActive(), "the till is back");

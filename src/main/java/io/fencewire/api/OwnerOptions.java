@@ -28,7 +28,8 @@ public final class OwnerOptions {
 
   /**
    * Lets a change proceed although a known replica is silent. Messages that only such a replica has
-   * become void. It also lets {@code resume} bring back a removed member, with all its messages.
+   * become void. It also lets {@code resume} bring back a removed member, with all its messages, and
+   * a recovery start from the folder's policy although the network has a newer one.
    */
   public OwnerOptions setForce(boolean force) {
     isForced = force;

@@ -28,7 +28,7 @@ public final class Authorizer {
     /** Its author's role permits it, or a manifest has its digest. */
     VALID,
     VOID,
-    /** The policy or a manifest has not arrived. The batch is not accepted; if stored, it stays. */
+    /** The policy or a manifest has not arrived. The batch is not accepted. */
     UNDECIDED
   }
 
@@ -37,8 +37,16 @@ public final class Authorizer {
   private final Map<Manifest.Name, Manifest> manifests = new LinkedHashMap<>();
   private final List<Manifest.Name> missing = new ArrayList<>();
 
-  /** Keeps those of the manifests that the policy names. */
+  // While a manifest is missing: the last complete authorizer since the start, if there was one.
+  private final @Nullable Authorizer settled;
+
   Authorizer(@Nullable Policy policy, Map<Manifest.Name, Manifest> known) {
+    this(policy, known, null);
+  }
+
+  /** Follows another one. Keeps those of the manifests that the policy names. */
+  Authorizer(
+      @Nullable Policy policy, Map<Manifest.Name, Manifest> known, @Nullable Authorizer before) {
     this.policy = policy;
     this.networkId = policy == null ? Bytes.EMPTY : policy.network().id();
     for (Manifest.Name name :
@@ -50,6 +58,8 @@ public final class Authorizer {
         manifests.put(name, manifest);
       }
     }
+    this.settled =
+        missing.isEmpty() || before == null ? null : before.isComplete() ? before : before.settled;
   }
 
   /** Whether the network has no policy. */
@@ -133,15 +143,20 @@ public final class Authorizer {
     return isComplete() ? Verdict.VOID : Verdict.UNDECIDED;
   }
 
-  /** Whether a batch that was accepted earlier must not be delivered or served. */
+  /**
+   * Whether a batch that was accepted earlier must not be delivered or served. An undecided one stays
+   * what it was. After a restart that is not known, so it is hidden until the manifest arrives.
+   */
   public boolean isVoid(Batch batch) {
-    return isComplete() && judge(batch) == Verdict.VOID;
+    return policy != null
+        && judge(batch) != Verdict.VALID
+        && (settled == null || settled.isVoid(batch));
   }
 
   /** Whether a batch may be void now that was not under the other. */
   public boolean mayVoid(Authorizer before) {
     return policy != null
-        && isComplete()
+        && settled == null
         && (before.policy == null || !before.isComplete() || policy.mayVoid(before.policy));
   }
 }

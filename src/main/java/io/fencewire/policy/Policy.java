@@ -122,13 +122,15 @@ public final class Policy {
     if (issuer == null) {
       return MemberStatus.UNKNOWN;
     }
+    if (issuer.equals(network.root())) {
+      return OWNER; // before the entries: else a thief could list the root key, and block a
+      // recovery
+    }
     entry = entries.get(issuer);
     if (entry != null && entry.isInvitation()) {
       return entry.member();
     }
-    return issuer.equals(content.owner.key()) || issuer.equals(network.root())
-        ? OWNER
-        : MemberStatus.UNKNOWN;
+    return issuer.equals(content.owner.key()) ? OWNER : MemberStatus.UNKNOWN;
   }
 
   /** Whether a member's role has a right, whatever the member's state. */

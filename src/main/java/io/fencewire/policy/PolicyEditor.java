@@ -244,10 +244,25 @@ public final class PolicyEditor {
     return this;
   }
 
-  /** Makes entries active, also removed ones. All that they have signed is valid again. */
+  /**
+   * Resumes entries. If all are removed, it brings back the one invitation, or else the one node. All
+   * that it has signed is valid again. A name may also have stolen predecessors, so no more.
+   */
   public PolicyEditor revive(List<PeerId> keys) {
-    keys.forEach(
-        key -> entries.computeIfPresent(key, (same, entry) -> entry.with(MemberState.ACTIVE)));
+    if (!present(keys).isEmpty()) {
+      return setState(keys, MemberState.ACTIVE);
+    }
+    List<PolicyEntry> all =
+        keys.stream().map(key -> Objects.requireNonNull(entries.get(key))).toList();
+    List<PolicyEntry> invitations =
+        all.stream().filter(PolicyEntry::isInvitation).toList();
+    List<PolicyEntry> meant = invitations.isEmpty() ? all : invitations;
+    if (meant.size() > 1) {
+      throw new IllegalArgumentException(
+          "several removed keys have the name '" + meant.get(0).member().name() + "'; name one of "
+              + meant.stream().map(PolicyEntry::key).toList());
+    }
+    entries.put(meant.get(0).key(), meant.get(0).with(MemberState.ACTIVE));
     return this;
   }
 

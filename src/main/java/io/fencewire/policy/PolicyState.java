@@ -83,9 +83,10 @@ public final class PolicyState {
   public @Nullable String handlerDenial(PeerId node, String topic) {
     Authorizer authorizer = current;
     PeerId issuer = issuerOf(node);
-    return authorizer.member(node, issuer).equals(MemberStatus.UNKNOWN)
-        ? null
-        : authorizer.denial(node, issuer, Right.HANDLE, topic);
+    // A node may have joined again with another invitation.
+    boolean isKnown = authorizer.member(node, issuer).isActive()
+        || !authorizer.member(node, null).equals(MemberStatus.UNKNOWN);
+    return !isKnown ? null : authorizer.denial(node, issuer, Right.HANDLE, topic);
   }
 
   /** What this node appends to its batches. */
@@ -136,7 +137,7 @@ public final class PolicyState {
   private static Authorizer with(Policy policy, Authorizer before, Collection<Manifest> added) {
     Map<Manifest.Name, Manifest> known = new HashMap<>(before.manifests());
     added.forEach(manifest -> known.put(manifest.name(), manifest));
-    return new Authorizer(policy, known);
+    return new Authorizer(policy, known, before);
   }
 
   private void change(UnaryOperator<Authorizer> step) {
@@ -202,6 +203,10 @@ public final class PolicyState {
 
   /** Remembers an admitted node. Those of the owner last for one command, and are kept apart. */
   public void met(MemberNode node) {
+    synchronized (grants) {
+      grants.computeIfPresent(
+          node.identity(), (same, old) -> old.equals(node.certificate().grant()) ? old : null);
+    }
     synchronized (nodes) {
       PeerId issuer = node.certificate().issuer();
       if (issuer != null && current.member(node.identity(), issuer).equals(Policy.OWNER)) {
@@ -227,23 +232,20 @@ public final class PolicyState {
     }
   }
 
-  /** The invitation key that a node has shown in a handshake or a batch; null if there is none. */
+  /** The invitation key that a node has last shown in a handshake or a batch; null if there is none. */
   public @Nullable PeerId issuerOf(PeerId node) {
     if (node.equals(self.identity())) {
       return ownIssuer;
     }
-    synchronized (nodes) {
-      MemberNode known = nodes.get(node);
-      if (known != null) {
-        return known.certificate().issuer();
-      }
-      if (owners.containsKey(node)) {
-        return owners.get(node);
-      }
-    }
     synchronized (grants) {
       Bytes grant = grants.get(node);
-      return grant == null ? null : MemberCertificate.issuerOf(grant);
+      if (grant != null) {
+        return MemberCertificate.issuerOf(grant);
+      }
+    }
+    synchronized (nodes) {
+      MemberNode known = nodes.get(node);
+      return known == null ? owners.get(node) : known.certificate().issuer();
     }
   }
 }

@@ -51,9 +51,6 @@ import org.jspecify.annotations.Nullable;
 final class ManifestCollector {
   private static final long TIMEOUT_MILLIS = 30_000;
 
-  /** No node holds a command up for longer. */
-  private static final long NODE_NANOS = 600_000_000_000L;
-
   private static final int PULL_BYTES = 256 * 1024;
   private static final int PULL_RANGES = 256;
 
@@ -104,9 +101,12 @@ final class ManifestCollector {
     return digests.size() > capacity;
   }
 
-  /** Reads all stores of a node. It fails unless the node has accounted for all that it lists. */
-  Future<Void> collect(PeerId node) {
-    long deadline = now() + NODE_NANOS;
+  /**
+   * Reads all stores of a node. It fails unless the node has accounted for all that it lists.
+   *
+   * @param deadline on the monotonic clock
+   */
+  Future<Void> collect(PeerId node, long deadline) {
     return new StoreRead(node, 0, deadline)
         .run()
         .compose(siblings ->
@@ -120,7 +120,6 @@ final class ManifestCollector {
   private boolean mayBeAffected(CatalogEntry entry) {
     PeerId author = entry.log().author();
     return !TopicMessage.isInternal(entry.topic())
-        && entry.revision() != CatalogEntry.NOT_SERVED
         && !after.permits(author, null, entry.topic())
         && (!before.lists(author) || before.permits(author, null, entry.topic()));
   }
@@ -151,6 +150,7 @@ final class ManifestCollector {
     private final long deadline;
     // What is left to pull: of the logs, and of each table.
     private final Map<Optional<TableName>, Map<LogId, RangeSet>> listed = new LinkedHashMap<>();
+    private final List<CatalogEntry> unserved = new ArrayList<>();
     private long store;
     private long listedRanges;
     private CatalogRequest nextPage = new CatalogRequest(0, 0, 0);
@@ -170,7 +170,19 @@ final class ManifestCollector {
               1,
               source ->
                   FutureLoops.repeat(() -> pull(source.getKey().orElse(null), source.getValue()))))
-          .map(done -> siblings);
+          .compose(done -> unserved.stream()
+              .filter(this::isLacking)
+              .findFirst()
+              .map(entry -> Future.<List<Long>>failedFuture(
+                  "its table of '" + entry.topic() + "' is stale or full, and can't be read"))
+              .orElseGet(() -> Future.succeededFuture(siblings)));
+    }
+
+    private boolean isLacking(CatalogEntry entry) {
+      RangeSet numbers = taken.getOrDefault(entry.log(), new RangeSet());
+      return !unaffected.contains(entry.log())
+          && entry.ranges().stream()
+              .anyMatch(range -> numbers.nextAbsent(range.from()) <= range.to());
     }
 
     private Future<Boolean> list(CatalogPage page) {
@@ -181,7 +193,9 @@ final class ManifestCollector {
       siblings = page.siblings();
       nextPage = new CatalogRequest(page.epoch(), 0, page.next());
       for (CatalogEntry entry : page.entries()) {
-        if (mayBeAffected(entry)) {
+        if (mayBeAffected(entry) && entry.revision() == CatalogEntry.NOT_SERVED) {
+          unserved.add(entry);
+        } else if (mayBeAffected(entry)) {
           RangeSet numbers = listed
               .computeIfAbsent(
                   Optional.ofNullable(entry.table())
@@ -189,8 +203,8 @@ final class ManifestCollector {
                   none -> new LinkedHashMap<>())
               .computeIfAbsent(entry.log(), none -> new RangeSet());
           entry.ranges().forEach(range -> numbers.add(range.from(), range.to()));
-          listedRanges += 1 + entry.ranges().size();
         }
+        listedRanges += mayBeAffected(entry) ? 1 + entry.ranges().size() : 0;
       }
       return listedRanges > LISTED_MAX
           ? Future.failedFuture("it lists more than " + LISTED_MAX + " ranges")
@@ -254,7 +268,7 @@ final class ManifestCollector {
 
     private <T extends SyncReply> Future<T> send(SyncRequest request, Class<T> type) {
       if (now() - deadline > 0) {
-        return Future.failedFuture("it took more than " + NODE_NANOS / 1_000_000_000 + " s");
+        return Future.failedFuture("its messages did not come in time");
       }
       return bus.askHere(
               bus.addresses().history(bus.jvm()),

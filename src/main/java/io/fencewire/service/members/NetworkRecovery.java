@@ -83,7 +83,10 @@ public final class NetworkRecovery {
         });
   }
 
-  /** The owner's last policy, unless it has approved the network's, which a thief may have signed. */
+  /**
+   * The policy to start from. A newer one in the network may be a thief's, or the folder may be an old
+   * copy that lacks a removal. Only the owner can tell.
+   */
   private Policy base(Policy newest) {
     String fingerprint = newest.version().hash().slice(0, 16).toString();
     if (options.getApproval().equalsIgnoreCase(fingerprint)) {
@@ -91,7 +94,7 @@ public final class NetworkRecovery {
     }
     if (last != null
         && options.getApproval().isEmpty()
-        && last.policy().version().epoch() == newest.version().epoch()) {
+        && (options.isForce() || last.policy().version().equals(newest.version()))) {
       return last.policy();
     }
     NetworkReport report = NetworkReporter.report(newest, List.of(), Map.of());
@@ -109,7 +112,12 @@ public final class NetworkRecovery {
             + member.nodes().stream()
                 .map(one -> ", node " + one.identity())
                 .collect(Collectors.joining())));
-    throw new IllegalStateException(
-        text + "\nIf that is right, repeat the recovery, and approve " + fingerprint);
+    text.append("\nIf that is yours, repeat the recovery, and approve " + fingerprint);
+    if (last != null) {
+      text.append(
+          "\nIf it is a thief's, force the recovery. It then starts from this folder's policy "
+              + last.policy().version() + ", and undoes all later changes");
+    }
+    throw new IllegalStateException(text.toString());
   }
 }

@@ -21,6 +21,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,10 @@ final class NetworkSurvey {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** Nodes that were not asked by then count as silent. */
-  private static final long SURVEY_NANOS = 120_000_000_000L;
+  private static final long SURVEY_NANOS = 300_000_000_000L;
+
+  /** For all that one node is asked. */
+  private static final long ASK_SECONDS = 25;
 
   private static final int DIALS_MAX = 256;
   private static final int DIALS_AT_ONCE = 16;
@@ -54,6 +59,7 @@ final class NetworkSurvey {
   private final Map<PeerId, MemberCodec.Neighbour> online = new LinkedHashMap<>();
   private final Set<PeerId> found = new LinkedHashSet<>();
   private final Set<PeerId> asked = new HashSet<>();
+  private Predicate<PeerId> isExcluded = node -> false;
   private int dials;
 
   /** Starts from the nodes that earlier commands have learned. */
@@ -91,6 +97,18 @@ final class NetworkSurvey {
     return member.isActive() && !member.equals(Policy.OWNER);
   }
 
+  /** These nodes are about to lose their rights, so their reports don't count. */
+  void exclude(Predicate<PeerId> nodes) {
+    isExcluded = nodes;
+  }
+
+  /** The nodes that are some node's peer, and have not answered. */
+  List<PeerId> unanswered() {
+    return online.keySet().stream()
+        .filter(node -> isActive(node) && !answers.containsKey(node))
+        .toList();
+  }
+
   /** A search has found a node with a folder or an open table. */
   void foundReplica(PeerId node) {
     found.add(node);
@@ -109,7 +127,10 @@ final class NetworkSurvey {
   /** Asks all that can be dialled, and all replicas; with {@code isComplete} also the other nodes. */
   Future<Void> run(boolean isComplete) {
     return FutureLoops.repeat(() -> client.connections().compose(all -> {
-      state.nodes().forEach(this::add);
+      for (MemberNode met : state.nodes()) { // what a node says itself replaces all reports
+        verified.add(met);
+        nodes.put(met.identity(), met);
+      }
       all.stream()
           .filter(one -> !one.address().isThrough())
           .forEach(one -> connected.put(one.peer(), one.address()));
@@ -133,6 +154,7 @@ final class NetworkSurvey {
   private List<PeerId> unasked(Stream<PeerId> some) {
     return some.distinct()
         .filter(node -> !asked.contains(node)
+            && !isExcluded.test(node)
             && (isActive(node) || (found.contains(node) && !nodes.containsKey(node))))
         .toList();
   }
@@ -158,6 +180,7 @@ final class NetworkSurvey {
               authentic.forEach(this::add);
               status.peers().forEach(peer -> addPeer(node, peer));
             }))
+        .timeout(ASK_SECONDS, TimeUnit.SECONDS)
         .transform(end -> release(node));
   }
 
@@ -201,9 +224,17 @@ final class NetworkSurvey {
         (old, next) -> old.isDialled() || next.address().port() == 0 ? old : next);
   }
 
+  /** Anyone can report a node without a certificate. */
+  private boolean isInPolicy(MemberNode node) {
+    MemberStatus member =
+        state.current().member(node.identity(), node.certificate().issuer());
+    return !member.equals(MemberStatus.UNKNOWN) && !member.equals(Policy.OWNER);
+  }
+
   private Future<List<MemberNode>> verify(List<MemberNode> reported) {
-    List<MemberNode> unknown =
-        reported.stream().filter(node -> !verified.contains(node)).toList();
+    List<MemberNode> unknown = reported.stream()
+        .filter(node -> !verified.contains(node) && isInPolicy(node))
+        .toList();
     return vertx.executeBlocking(
         () -> unknown.stream().filter(state::isAuthentic).toList(), false);
   }

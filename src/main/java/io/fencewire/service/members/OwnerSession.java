@@ -4,11 +4,13 @@ import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
+import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
@@ -19,14 +21,16 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.service.history.FutureLoops;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.text.Normalizer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +45,11 @@ public final class OwnerSession {
 
   private static final long SEARCH_MILLIS = 30_000;
 
+  /** The time for reading all replicas, and that for all other nodes. */
+  private static final long REPLICAS_NANOS = 1_200_000_000_000L;
+
+  private static final long OTHERS_NANOS = 60_000_000_000L;
+
   private final Vertx vertx;
   private final NodeBus bus;
   private final OwnerStore store;
@@ -49,7 +58,7 @@ public final class OwnerSession {
   private final PolicyPublisher publisher;
   private final PolicyState state;
   private final NetworkSurvey survey;
-  private final List<PeerId> answered = new ArrayList<>();
+  private final Set<PeerId> answered = new LinkedHashSet<>();
   private final Map<PeerId, String> silent = new LinkedHashMap<>();
   private List<PeerId> pinned = List.of();
   private int keptBatches;
@@ -84,7 +93,23 @@ public final class OwnerSession {
    * member yet.
    */
   public Future<OwnerReport> add(UnaryOperator<PolicyEditor> change) {
-    PolicyEditor draft = change.apply(draft());
+    return add(change.apply(draft()), Future::succeededFuture);
+  }
+
+  /** Lists a node. Its entry would override an invitation that it has used, so that is refused. */
+  public Future<OwnerReport> add(PeerId node, String name, String role) {
+    return add(
+        draft().add(node, false, name, role),
+        () -> (isOnline ? survey.run(false) : Future.succeededFuture()).compose(done -> {
+          MemberStatus known = store.policy().member(node, survey.issuerOf(node));
+          return known.state() == MemberState.UNKNOWN || known.state() == MemberState.REMOVED
+              ? Future.succeededFuture()
+              : Future.failedFuture(new IllegalArgumentException(node + " is a node of member '"
+                  + known.name() + "' already; give it another role instead"));
+        }));
+  }
+
+  private Future<OwnerReport> add(PolicyEditor draft, Supplier<Future<Void>> check) {
     draft.sign(key); // a full policy is refused before any dial
     Future<Void> connected = options.isOffline()
         ? Future.succeededFuture()
@@ -92,7 +117,16 @@ public final class OwnerSession {
             .recover(problem -> store.nodes().isEmpty() && !isForked() && !isOnline
                 ? Future.succeededFuture()
                 : Future.failedFuture(problem));
-    return connected.compose(done -> publish(draft, List.of())).compose(done -> finish());
+    return connected
+        .compose(done -> check.get())
+        .compose(done -> publish(draft, List.of()).recover(problem -> {
+          // Once it is signed, the caller must get the invitation. That then carries the policy.
+          isOnline = false;
+          return draft.isSameAs(store.policy()) && !isForked()
+              ? Future.succeededFuture()
+              : Future.failedFuture(problem);
+        }))
+        .compose(done -> finish());
   }
 
   /** A change of roles. Earlier messages that lose their permission stay valid. */
@@ -116,6 +150,7 @@ public final class OwnerSession {
 
   /** Shuts a member out. Its messages stay valid. */
   public Future<OwnerReport> suspend(String member) {
+    exclude(member);
     return connectFor(member)
         .compose(done -> publish(setState(member, MemberState.SUSPENDED), List.of()))
         .compose(done -> finish());
@@ -142,6 +177,7 @@ public final class OwnerSession {
 
   /** Suspends a member, collects its messages, and removes it. It can be repeated. */
   public Future<OwnerReport> remove(String member) {
+    exclude(member);
     return connectFor(member)
         .compose(connected -> {
           if (options.isPurge()) {
@@ -162,6 +198,12 @@ public final class OwnerSession {
         .compose(done -> finish());
   }
 
+  private void exclude(String member) {
+    String name = Normalizer.normalize(member.strip(), Normalizer.Form.NFC);
+    survey.exclude(node -> node.toString().equalsIgnoreCase(name)
+        || store.policy().member(node, survey.issuerOf(node)).name().equals(name));
+  }
+
   private PolicyEditor setState(String member, MemberState next) {
     PolicyEditor draft = draft();
     return draft.setState(draft.select(member, survey::issuerOf), next);
@@ -173,6 +215,9 @@ public final class OwnerSession {
     return connect()
         .compose(done -> survey.run(true))
         .compose(done -> {
+          survey
+              .unanswered()
+              .forEach(node -> silent.put(node, "it does not say which nodes it has met"));
           Set<PeerId> nodes = new LinkedHashSet<>();
           survey.nodes().stream()
               .filter(node -> invitation.equals(node.certificate().issuer()))
@@ -189,7 +234,7 @@ public final class OwnerSession {
                           + member + "'; start the node first, or end the invitation with force"));
                 }
                 pinned = List.copyOf(nodes);
-                return publish(draft().pin(invitation, nodes), List.of());
+                return narrow(draft().pin(invitation, nodes), Future.succeededFuture());
               });
         })
         .compose(done -> finish());
@@ -264,32 +309,39 @@ public final class OwnerSession {
         .compose(done -> {
           Set<PeerId> replicas = survey.replicas();
           replicas.stream()
-              .filter(node -> !survey.answers().containsKey(node) && !store.isPassedOver(node))
+              .filter(node -> !survey.answers().containsKey(node))
               .forEach(node -> silent.put(node, "it does not answer"));
-          // Replicas first. The other nodes add what only their memory has.
-          List<PeerId> sources = survey.answers().keySet().stream()
+          Map<Boolean, List<PeerId>> sources = survey.answers().keySet().stream()
               .filter(survey::isActive)
-              .sorted(Comparator.comparing(node -> !replicas.contains(node)))
-              .toList();
-          return FutureLoops.forEach(
-              sources,
-              1,
-              node -> collector
-                  .collect(node)
-                  .recover(problem -> collector.collect(node))
-                  .transform(end -> {
-                    if (end.succeeded()) {
-                      answered.add(node);
-                    } else if (replicas.contains(node)) {
-                      silent.put(node, String.valueOf(end.cause().getMessage()));
-                    }
-                    return survey.release(node);
-                  }));
+              .collect(Collectors.partitioningBy(replicas::contains));
+          // The other nodes add what only their memory has.
+          return read(collector, Objects.requireNonNull(sources.get(true)), true)
+              .compose(read -> read(collector, Objects.requireNonNull(sources.get(false)), false));
         })
         .compose(done -> collector.isOverfull()
             ? Future.failedFuture(PolicyEditor.manifestsFull())
             : checkSilent())
         .map(collector);
+  }
+
+  /** Each node gets at most half of the time that is left, so a slow one starves no other. */
+  private Future<Void> read(ManifestCollector collector, List<PeerId> nodes, boolean areReplicas) {
+    LongSupplier clock = RuntimeEnvironment.of(vertx).nanoTime();
+    long end = clock.getAsLong() + (areReplicas ? REPLICAS_NANOS : OTHERS_NANOS);
+    return FutureLoops.forEach(nodes, 1, node -> {
+      long deadline = end - (end - clock.getAsLong()) / 2;
+      return collector
+          .collect(node, deadline)
+          .recover(problem -> collector.collect(node, deadline))
+          .transform(result -> {
+            if (result.succeeded()) {
+              answered.add(node);
+            } else if (areReplicas) {
+              silent.put(node, String.valueOf(result.cause().getMessage()));
+            }
+            return survey.release(node);
+          });
+    });
   }
 
   private Future<?> findReplicas() {
@@ -317,13 +369,13 @@ public final class OwnerSession {
     String who = silent.isEmpty()
         ? "no node has answered"
         : silent.entrySet().stream()
-            .map(one -> "replica '"
+            .map(one -> (survey.replicas().contains(one.getKey()) ? "replica '" : "node '")
                 + state
                     .current()
                     .member(one.getKey(), survey.issuerOf(one.getKey()))
                     .name() + "' (" + one.getKey().brief() + ") is silent: " + one.getValue())
             .collect(Collectors.joining("; "));
-    return remember(List.of())
+    return remember()
         .compose(
             done -> Future.failedFuture(
                 new IllegalStateException(
@@ -349,25 +401,23 @@ public final class OwnerSession {
         .compose(saved -> isOnline ? publisher.confirm() : Future.succeededFuture());
   }
 
-  private Future<?> remember(List<PeerId> passedOver) {
+  private Future<?> remember() {
     List<MemberNode> nodes =
-        Stream.concat(state.nodes().stream(), survey.nodes().stream()).toList();
-    Set<PeerId> present = Set.copyOf(survey.answers().keySet());
+        Stream.concat(survey.nodes().stream(), state.nodes().stream()).toList();
     return vertx.executeBlocking(() -> {
-      store.saveNodes(nodes, present, passedOver);
+      store.saveNodes(nodes);
       return nodes;
     });
   }
 
   private Future<OwnerReport> finish() {
-    List<PeerId> passedOver = List.copyOf(silent.keySet());
-    return remember(passedOver)
+    return remember()
         .map(done -> new OwnerReport(
             store.policy().version().toString(),
             isOnline,
             keptBatches,
             List.copyOf(answered),
-            passedOver,
+            List.copyOf(silent.keySet()),
             pinned));
   }
 }

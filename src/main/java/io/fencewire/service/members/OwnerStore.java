@@ -6,16 +6,16 @@ import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.SignatureCheck;
 import io.fencewire.protocol.wire.Bytes;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The owner's folder: its key, the last policy that it has signed, and what it knows. It blocks. */
@@ -26,16 +26,10 @@ public final class OwnerStore {
   /** The file of the root key, until the owner takes it offline. */
   public static final String ROOT_KEY = "root.key";
 
-  /** The replicas that a forced command has passed over. They hold up no later one. */
-  private static final String SILENT = "silent";
-
   private final MembershipStore membership;
-  private final Map<PeerId, MemberNode> passedOver = new LinkedHashMap<>();
 
-  private OwnerStore(MembershipStore membership) throws IOException {
+  private OwnerStore(MembershipStore membership) {
     this.membership = membership;
-    MembershipStore.readNodes(membership.folder(), SILENT)
-        .forEach(node -> passedOver.put(node.identity(), node));
   }
 
   /** Opens a folder; null if it has no network. */
@@ -85,10 +79,6 @@ public final class OwnerStore {
     return membership.state().nodes();
   }
 
-  boolean isPassedOver(PeerId replica) {
-    return passedOver.containsKey(replica);
-  }
-
   /** A policy is stored before any node gets it, so no number is signed twice. */
   void save(Policy policy, Collection<Manifest> manifests) throws IOException {
     membership.state().adopt(policy, manifests);
@@ -96,18 +86,17 @@ public final class OwnerStore {
     membership.savePolicy();
   }
 
-  /** Remembers nodes, and which replicas were passed over or have answered again. */
-  void saveNodes(Collection<MemberNode> nodes, Set<PeerId> answered, Collection<PeerId> silent)
-      throws IOException {
-    nodes.forEach(membership.state()::met);
+  /** Remembers nodes. New ones never push out known ones, which may be replicas that are off. */
+  void saveNodes(Collection<MemberNode> nodes) throws IOException {
+    Set<PeerId> known = nodes().stream().map(MemberNode::identity).collect(Collectors.toSet());
+    for (MemberNode node : nodes) {
+      if (known.contains(node.identity())
+          || (known.size() < PolicyState.NODES_MAX && known.add(node.identity()))) {
+        membership.state().met(node);
+      }
+    }
     if (!membership.areNodesSaved()) {
       membership.saveNodes();
-    }
-    if (passedOver.keySet().removeAll(answered) || !silent.isEmpty()) {
-      nodes.stream()
-          .filter(node -> silent.contains(node.identity()))
-          .forEach(node -> passedOver.put(node.identity(), node));
-      MembershipStore.writeNodes(membership.folder(), SILENT, passedOver.values());
     }
   }
 }
