@@ -65,8 +65,13 @@ public final class FencewireOptions {
   /**
    * Joins a private network. The invitation names the network and its bootstrap peers. With a key
    * file it is needed only once: the node stays a member, also without this option.
+   *
+   * @throws IllegalArgumentException if it is null or empty, as an unset variable is. The node would be open
    */
-  public FencewireOptions setInvitation(@Nullable String invitation) {
+  public FencewireOptions setInvitation(String invitation) {
+    if (given(invitation, "invitation").isBlank()) {
+      throw new IllegalArgumentException("the invitation is empty");
+    }
     return set("network.invitation", invitation);
   }
 

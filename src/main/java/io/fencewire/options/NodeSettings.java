@@ -218,6 +218,9 @@ public final class NodeSettings {
     if (InvisibleCharacters.areLost(text)) {
       throw new IllegalArgumentException(variable + " = " + text + " " + InvisibleCharacters.LOST);
     }
+    if (key.equals(NetworkKeys.INVITATION) && text.isBlank()) {
+      throw wrong(variable, text, "set it to an invitation; for an open network, unset it");
+    }
     given.put(key.name(), text);
     variables.put(key.name(), variable);
   }

@@ -24,7 +24,7 @@ public enum CloseReason {
   YOUR_PORT_IS_CLOSED(14, "the listening port could not be reached"),
   SELF_CONNECTION(15, "a node had dialled itself, or one with the same key"),
   /** snarkOS: NoExternalPeersAllowed. */
-  NOT_ADMITTED(16, "only listed or trusted peers are admitted"),
+  NOT_ADMITTED(16, "only members, or listed or trusted peers, are admitted"),
   ALREADY_CONNECTING(17, "another connection of the same peer was being established"),
   ALREADY_CONNECTED(18, "another connection of the same peer is alive"),
 

@@ -613,7 +613,9 @@ final class PeerSelector {
 
   /** How many addresses are known, in the book and by name. */
   int dialable() {
-    return book.size() + bootstrap.size() + options.trusted().size();
+    return book.size()
+        + (int) bootstrap.stream().filter(address -> !rules.isOwn(address)).count()
+        + options.trusted().size();
   }
 
   /** The counters, by name. */

@@ -111,7 +111,8 @@ class NoPeerReporterTest {
     assertThat(isolation.explain(0, 0)).isNull();
     isolation.failed(DialTarget.parse("peer.example.org:4130"), CloseReason.NOT_ADMITTED, "");
     assertThat(isolation.explain(0, NoPeerReporter.TIMEOUT_NANOS))
-        .isEqualTo(NO_PEER + "peer.example.org:4130: only listed or trusted peers are admitted");
+        .isEqualTo(NO_PEER
+            + "peer.example.org:4130: only members, or listed or trusted peers, are admitted");
   }
 
   /** What a node with the defaults says of one with these options. */

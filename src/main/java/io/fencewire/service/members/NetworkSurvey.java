@@ -4,6 +4,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
@@ -88,7 +89,7 @@ final class NetworkSurvey {
   @Nullable
   PeerId issuerOf(PeerId node) {
     MemberNode known = nodes.get(node);
-    return known == null ? null : known.certificate().issuer();
+    return known == null ? state.issuerOf(node) : known.certificate().issuer();
   }
 
   /** Whether a node is a member that may connect. */
@@ -100,6 +101,15 @@ final class NetworkSurvey {
   /** These nodes are about to lose their rights, so their reports don't count. */
   void exclude(Predicate<PeerId> nodes) {
     isExcluded = nodes;
+  }
+
+  /** Whether a member that is not excluded is connected. */
+  Future<Boolean> hasOtherMember() {
+    return client
+        .connections()
+        .map(all -> all.stream()
+            .map(PeerConnection::peer)
+            .anyMatch(node -> isActive(node) && !isExcluded.test(node)));
   }
 
   /** The nodes that are some node's peer, and have not answered. */

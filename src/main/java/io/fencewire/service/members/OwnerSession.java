@@ -150,8 +150,7 @@ public final class OwnerSession {
 
   /** Shuts a member out. Its messages stay valid. */
   public Future<OwnerReport> suspend(String member) {
-    exclude(member);
-    return connectFor(member)
+    return connectAgainst(member)
         .compose(done -> publish(setState(member, MemberState.SUSPENDED), List.of()))
         .compose(done -> finish());
   }
@@ -177,8 +176,7 @@ public final class OwnerSession {
 
   /** Suspends a member, collects its messages, and removes it. It can be repeated. */
   public Future<OwnerReport> remove(String member) {
-    exclude(member);
-    return connectFor(member)
+    return connectAgainst(member)
         .compose(connected -> {
           if (options.isPurge()) {
             return publish(setState(member, MemberState.REMOVED), List.of());
@@ -198,10 +196,23 @@ public final class OwnerSession {
         .compose(done -> finish());
   }
 
-  private void exclude(String member) {
+  /** A member that is shut out can't confirm that, and may not pass it on. So another one must. */
+  private Future<Void> connectAgainst(String member) {
     String name = Normalizer.normalize(member.strip(), Normalizer.Form.NFC);
     survey.exclude(node -> node.toString().equalsIgnoreCase(name)
         || store.policy().member(node, survey.issuerOf(node)).name().equals(name));
+    return connectFor(member)
+        .compose(done -> survey.hasOtherMember())
+        .compose(has -> has
+            ? Future.succeededFuture(true)
+            : publisher.awaitDials().compose(done -> survey.hasOtherMember()))
+        .compose(
+            has -> has || options.isForce()
+                ? Future.succeededFuture()
+                : Future.failedFuture(
+                    new IllegalStateException(
+                        "only '" + member
+                            + "' is reachable, so nothing was changed. Name the address of another member that is online")));
   }
 
   private PolicyEditor setState(String member, MemberState next) {

@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +51,7 @@ public final class PolicyPublisher {
   private final PolicyState state;
   private final MemberClient client;
   private final List<DialTarget> addresses;
+  private Future<?> dialled = Future.succeededFuture();
 
   /** For the owner's running node of this name. */
   public PolicyPublisher(Vertx vertx, String node, List<DialTarget> addresses) {
@@ -72,14 +74,24 @@ public final class PolicyPublisher {
   public Future<Void> connect() {
     List<Future<PeerConnection>> dials =
         addresses.stream().map(address -> dial(address, 1)).toList();
+    dialled = Future.join(dials);
     return Future.any(dials)
         .<Void>mapEmpty()
         .recover(problem -> Future.failedFuture(new IllegalStateException("no member of network "
             + state.network() + " is reachable: "
             + IntStream.range(0, dials.size())
-                .mapToObj(i -> addresses.get(i) + ": " + dials.get(i).cause().getMessage())
+                .mapToObj(i -> cause(addresses.get(i), dials.get(i).cause()))
                 .collect(Collectors.joining("; "))
             + ". Name the address of a member that is online")));
+  }
+
+  private static String cause(DialTarget address, Throwable problem) {
+    return (problem instanceof DialException ? "" : address + ": ") + problem.getMessage();
+  }
+
+  /** Completes when the other dials of {@link #connect} have ended too, however. */
+  Future<Void> awaitDials() {
+    return dialled.transform(any -> Future.succeededFuture());
   }
 
   private Future<PeerConnection> dial(DialTarget address, int attempt) {
@@ -97,6 +109,17 @@ public final class PolicyPublisher {
   /** Completes when a member has stored the node's policy and all its manifests. */
   public Future<Void> confirm() {
     PolicyVersion version = state.current().version();
+    Set<PeerId> asked = new HashSet<>();
+    // The first peer may ignore the policy, while another dial has yet to succeed.
+    return confirm(version, asked)
+        .recover(problem -> awaitDials()
+            .compose(done -> client.connections())
+            .compose(all -> all.stream().allMatch(one -> asked.contains(one.peer()))
+                ? Future.failedFuture(problem)
+                : confirm(version, asked)));
+  }
+
+  private Future<Void> confirm(PolicyVersion version, Set<PeerId> asked) {
     long digests = state.current().manifests().keySet().stream()
         .mapToLong(Manifest.Name::count)
         .sum();
@@ -108,6 +131,7 @@ public final class PolicyPublisher {
             : Future.succeededFuture(all))
         .compose(all -> {
           List<Future<Void>> each = all.stream()
+              .filter(one -> asked.add(one.peer()))
               .map(one -> awaitStored(one.peer(), version, deadline))
               .toList();
           Future<?> first =

@@ -1,0 +1,181 @@
+package io.fencewire;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+import static io.fencewire.PrivateNetworkFixture.publish;
+import static io.fencewire.PrivateNetworkFixture.replay;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.monitor.PartClient;
+import io.fencewire.options.NodeSettings;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.Role;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An owner's command that could undo a removal, or lose messages, stops and names the cause. */
+class NetworkOwnerTest {
+  private static final OwnerOptions FORCE = new OwnerOptions().setForce(true);
+  private static final OwnerOptions PURGE = new OwnerOptions().setPurge(true);
+
+  @TempDir
+  Path folder;
+
+  private PrivateNetworkFixture net;
+
+  @BeforeEach
+  void start() {
+    net = new PrivateNetworkFixture(folder);
+  }
+
+  @AfterEach
+  void stop() {
+    net.close();
+  }
+
+  private MemberState stateOf(Node node) {
+    return net.hub.network().membership().status(node.identity()).state();
+  }
+
+  private String copyOfOwnerFolder() throws IOException {
+    Path from = Path.of(net.ownerFolder());
+    Path to = folder.resolve("backup");
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    return to.toString();
+  }
+
+  @Test
+  void aRecoveryFromAnOldCopyKeepsALaterRemoval() throws IOException {
+    Node till = net.join(net.options("till"), "member");
+    String backup = copyOfOwnerFolder();
+    await(net.owner.with(PURGE).remove("till"));
+    String root = backup + "/root.key";
+
+    Throwable refusal = catchThrowable(
+        () -> await(NetworkOwner.recover(net.vertx, backup, root, new OwnerOptions())));
+    assertThat(refusal).hasMessageContaining("approve");
+    String fingerprint =
+        String.valueOf(refusal.getMessage()).replaceAll("(?s).*approve (\\w+).*", "$1");
+    await(
+        NetworkOwner.recover(net.vertx, backup, root, new OwnerOptions().setApproval(fingerprint)));
+
+    assertThat(net.policy(net.hub).current().version()).hasToString("2.1");
+    assertThat(stateOf(till)).isEqualTo(MemberState.REMOVED);
+    assertThatThrownBy(() -> await(net.owner.invite("bob", "member")))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void aForcedResumeDoesNotGuessAmongRemovedKeysOfOneName() {
+    Node stolen = net.join(net.options("till"), "member");
+    await(net.owner.with(PURGE).remove("till"));
+    await(net.owner.invite("till", "member"));
+    await(net.owner.suspend("till"));
+
+    await(net.owner.with(FORCE).resume("till"));
+    assertThat(stateOf(stolen)).isEqualTo(MemberState.REMOVED);
+
+    await(net.owner.with(PURGE).remove("till"));
+    assertThatThrownBy(() -> await(net.owner.with(FORCE).resume("till")))
+        .hasMessageContaining("several removed keys");
+  }
+
+  @Test
+  void aNodeOfAnInvitationIsNotAddedAgainWithFewerRights() {
+    Node till = net.join(net.options("till"), "member");
+    publish(till, "orders", "honest");
+    net.until(() -> replay(net.hub, "orders"), List.of("honest"), "the order has arrived");
+
+    assertThatThrownBy(() -> await(net.owner.add(till.identity(), "other", "relay")))
+        .hasMessageContaining("is a node of member 'till' already");
+
+    assertThat(replay(net.hub, "orders")).containsExactly("honest");
+  }
+
+  @Test
+  void aReplicaThatWasPassedOverOnceStopsTheNextRemovalToo() {
+    await(net.join(net.replica("office"), "member").close());
+    net.join(net.options("a"), "member");
+    net.join(net.options("b"), "member");
+    assertThat(await(net.owner.with(FORCE).remove("a")).silent()).hasSize(1);
+
+    assertThatThrownBy(() -> await(net.owner.remove("b"))).hasMessageContaining("replica 'office'");
+  }
+
+  @Test
+  void aSecretInPlaceOfANameIsNotRepeated() {
+    String secret = net.firstInvitation;
+
+    Stream.of(
+            net.owner.remove(secret),
+            net.owner.invite("bob", secret),
+            net.owner.setBootstrap(secret),
+            NetworkOwner.open(net.vertx, secret),
+            NetworkOwner.recover(net.vertx, net.ownerFolder(), secret, FORCE))
+        .forEach(command -> assertThatThrownBy(() -> await(command))
+            .isInstanceOf(RuntimeException.class)
+            .message()
+            .doesNotContain(secret.substring(60, 80)));
+  }
+
+  @Test
+  void aMemberWhoseVolumeIsEmptyDoesNotStartAsAnOpenNode() {
+    FencewireOptions options =
+        net.options("till").set("network.folder", folder.resolve("volume").toString());
+
+    assertThatThrownBy(() -> net.start(options)).hasMessageContaining("has no membership");
+  }
+
+  @Test
+  void anEmptyInvitationDoesNotStartAnOpenNode() {
+    assertThatThrownBy(() -> new FencewireOptions().setInvitation(" "))
+        .hasMessage("the invitation is empty");
+    assertThatThrownBy(
+            () -> NodeSettings.read(new JsonObject(), Map.of("FENCEWIRE_NETWORK_INVITATION", "")))
+        .hasMessageContaining("set it to an invitation");
+  }
+
+  @Test
+  void theOnlyReachableMemberIsNotShutOut() {
+    assertThatThrownBy(() -> await(net.owner.remove("first")))
+        .hasMessageContaining("only 'first' is reachable");
+    assertThat(stateOf(net.hub)).isEqualTo(MemberState.ACTIVE);
+
+    Node office = net.join(net.replica("office"), "member");
+    await(net.owner.with(new OwnerOptions().setPeers(office.address())).remove("first"));
+
+    assertThat(office.network().membership().status(net.hub.identity()).state())
+        .isEqualTo(MemberState.REMOVED);
+  }
+
+  @Test
+  void aHubWhoseOnlyBootstrapAddressIsItsOwnKnowsThatItIsAlone() {
+    NodeBus bus = new NodeBus(net.vertx, net.hub.name());
+
+    net.until(
+        () -> await(new PartClient(bus).ask(Role.REFRESH, new AskStats(), RoleStats.class))
+            .gauges()
+            .getOrDefault("dialable", -1L),
+        0L,
+        "it has nobody to dial");
+  }
+}
