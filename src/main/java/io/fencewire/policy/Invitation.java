@@ -8,8 +8,10 @@ import io.fencewire.protocol.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,10 @@ public record Invitation(
 
   private static final char FORMAT = '1';
   private static final int SEED_SIZE = 32;
+
+  /** The escapes of JSON, and each character that base64url lacks. */
+  private static final Pattern FILLER =
+      Pattern.compile("\\\\(?:[nrt]|u\\p{XDigit}{4})|[^A-Za-z0-9_-]");
 
   /** The length comes first, in three bytes, which are four characters. */
   private static final int LENGTH_CHARS = 4;
@@ -89,18 +95,20 @@ public record Invitation(
    * @throws IllegalArgumentException with the cause, and without the text
    */
   public static Invitation parse(String typed, Kind kind) {
-    String text = typed.replaceAll("\\\\[nr]|[^A-Za-z0-9_-]", "");
-    int start = text.indexOf(kind.prefix);
-    if (start < 0) {
-      throw wrong(
-          kind,
-          Stream.of(Kind.values())
-              .filter(other -> text.contains(other.prefix))
-              .findFirst()
-              .map(other -> "is " + other.noun + " of a network instead")
-              .orElse(
-                  typed.isBlank() ? "is empty" : "does not start with " + kind.prefix + FORMAT));
+    String text = FILLER.matcher(typed).replaceAll("");
+    // A word before it may have the prefix, too. So may the base64 of another kind.
+    String format = Stream.of(Kind.values()).anyMatch(any -> text.contains(any.prefix + FORMAT))
+        ? String.valueOf(FORMAT)
+        : "";
+    Kind first = Stream.of(Kind.values())
+        .filter(any -> text.contains(any.prefix + format))
+        .min(Comparator.comparingInt(any -> text.indexOf(any.prefix + format)))
+        .orElseThrow(() -> wrong(
+            kind, typed.isBlank() ? "is empty" : "does not start with " + kind.prefix + FORMAT));
+    if (first != kind) {
+      throw wrong(kind, "is " + first.noun + " of a network instead");
     }
+    int start = text.indexOf(kind.prefix + format);
     String rest = text.substring(start + kind.prefix.length());
     if (!rest.isEmpty() && rest.charAt(0) != FORMAT) {
       throw wrong(

@@ -156,7 +156,8 @@ public final class Policy {
 
   /** Whether a message that is valid under the other policy may be void under this one. */
   public boolean mayVoid(Policy before) {
-    return !content.manifests.containsAll(before.content.manifests)
+    return !content.owner.key().equals(before.content.owner.key())
+        || !content.manifests.containsAll(before.content.manifests)
         || content.entries.stream()
             .anyMatch(entry -> !entry.isInvitation() && !before.lists(entry.key()))
         || before.content.entries.stream()

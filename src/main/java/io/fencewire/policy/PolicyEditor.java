@@ -94,11 +94,18 @@ public final class PolicyEditor {
   public static String name(String what, String typed) {
     String name = normal(typed);
     if (!PolicyCodec.isName(name)) {
-      throw new IllegalArgumentException(what + " " + InvisibleCharacters.quoted(typed)
+      throw new IllegalArgumentException(what + " " + shown(typed)
           + " is wrong: expected letters, digits and . _ @ -, at most " + PolicyCodec.NAME_BYTES_MAX
           + " bytes, starting with a letter or a digit");
     }
     return name;
+  }
+
+  /** An argument in the wrong place may be a secret. */
+  private static String shown(String typed) {
+    return Invitation.mayBeIn(typed)
+        ? "(not shown: it looks like an invitation or a key)"
+        : InvisibleCharacters.quoted(typed);
   }
 
   private static String normal(String typed) {
@@ -155,8 +162,8 @@ public final class PolicyEditor {
 
   private String role(String typed) {
     if (!roles.containsKey(normal(typed))) {
-      throw new IllegalArgumentException("there is no role " + InvisibleCharacters.quoted(typed)
-          + "; known are " + roles.keySet());
+      throw new IllegalArgumentException(
+          "there is no role " + shown(typed) + "; known are " + roles.keySet());
     }
     return normal(typed);
   }
@@ -183,6 +190,11 @@ public final class PolicyEditor {
       throw new IllegalArgumentException(
           key + " is already in the policy, as '" + known.member().name() + "'");
     }
+    // Under another name, a later prune would hand the node back to its invitation.
+    if (known != null && openInvitations().contains(known.member().name())) {
+      throw new IllegalArgumentException(key + " is a removed node of member '"
+          + known.member().name() + "', whose invitation is open; resume the node with force");
+    }
     entries.put(
         key,
         new PolicyEntry(key, isInvitation, new MemberStatus(name, role(role), MemberState.ACTIVE)));
@@ -201,9 +213,8 @@ public final class PolicyEditor {
     if (!name.matches(IDENTITY)) {
       List<PolicyEntry> found = named(name);
       if (found.isEmpty()) {
-        throw new IllegalArgumentException(
-            "there is no member " + InvisibleCharacters.quoted(member)
-                + "; give a name from the list of members, or a node's whole identity");
+        throw new IllegalArgumentException("there is no member " + shown(member)
+            + "; give a name from the list of members, or a node's whole identity");
       }
       return found.stream().map(PolicyEntry::key).toList();
     }
@@ -316,15 +327,19 @@ public final class PolicyEditor {
 
   /** Drops removed entries. A node stays while an invitation of its name could admit it again. */
   public PolicyEditor pruneEntries() {
-    Set<String> open = entries.values().stream()
-        .filter(entry -> entry.isInvitation() && !entry.isRemoved())
-        .map(entry -> entry.member().name())
-        .collect(Collectors.toSet());
+    Set<String> open = openInvitations();
     entries
         .values()
         .removeIf(entry -> entry.isRemoved()
             && (entry.isInvitation() || !open.contains(entry.member().name())));
     return this;
+  }
+
+  private Set<String> openInvitations() {
+    return entries.values().stream()
+        .filter(entry -> entry.isInvitation() && !entry.isRemoved())
+        .map(entry -> entry.member().name())
+        .collect(Collectors.toSet());
   }
 
   // Manifests.
@@ -339,10 +354,10 @@ public final class PolicyEditor {
 
   /** Keeps the batches of a manifest valid. */
   public PolicyEditor addManifest(Manifest.Name manifest) {
-    if (manifest.count() > manifestCapacity()) {
-      throw manifestsFull();
-    }
     if (manifest.count() > 0 && !manifests.contains(manifest)) {
+      if (manifest.count() > manifestCapacity()) {
+        throw manifestsFull();
+      }
       manifests.add(manifest);
     }
     return this;
