@@ -1,6 +1,5 @@
 package io.fencewire.protocol.handshake;
 
-import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
@@ -114,7 +113,8 @@ final class ChallengeHandshake implements Handshake {
 
   private @Nullable HandshakeComputation handle(WireMessage message) throws HandshakeException {
     try {
-      if (message instanceof Disconnect disconnect && !phase.isOver()) {
+      // A complete responder may still wait for a policy.
+      if (message instanceof Disconnect disconnect && phase != Phase.FAILED) {
         throw HandshakeException.refused(disconnect.code());
       }
       return switch (phase) {

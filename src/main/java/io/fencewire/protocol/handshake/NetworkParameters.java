@@ -110,7 +110,7 @@ public record NetworkParameters(
         .with(0, id);
   }
 
-  /** The private network with this name. */
+  /** The open network of the profile {@code private} with this name. */
   public static NetworkParameters ofPrivate(String network) {
     ByteWriter genesis = new ByteWriter(ChallengeResponse.GENESIS_SIZE)
         .bytes(Sha256.of(network.getBytes(StandardCharsets.UTF_8)))

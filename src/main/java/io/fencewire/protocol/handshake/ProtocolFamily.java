@@ -16,7 +16,7 @@ public enum ProtocolFamily {
    */
   ALEO(AleoNetwork.VERSION, WireLimits.ALEO);
 
-  // The genesis field of a private network has a digest of its name, the extension version (u16),
+  // The genesis field of the profile "private" has the network id, the extension version (u16),
   // a 1 if no peer should be evicted for the sender, and a 1 if it is an edge node. The rest has
   // the credentials of a member, or zeros.
   private static final int NETWORK_SIZE = 32;

@@ -140,11 +140,23 @@ public final class FrameDecoder {
     try {
       ByteReader body = new ByteReader(buffer, start + Frame.HEADER, to);
       WireMessage message = Frame.decode(type, body, limits.hasLongerForms());
+      if (message instanceof Batch batch && batch.issuer() == null) {
+        checkPlainBatch(to - start - Integer.BYTES);
+      }
       advance(to);
       return message;
     } catch (WireException e) {
       throw new WireException(String.format(
           Locale.ROOT, "%s at byte %d of the stream: %s", type, position, e.getMessage()));
+    }
+  }
+
+  /** Released nodes refuse a longer batch, and would close the node that has forwarded it. */
+  private void checkPlainBatch(int length) throws WireException {
+    int max = limits.max(MessageType.BATCH) - Batch.CERTIFICATE_SIZE;
+    if (length > max) {
+      throw new WireException(
+          "its length is " + length + "; expected at most " + max + " without a certificate");
     }
   }
 

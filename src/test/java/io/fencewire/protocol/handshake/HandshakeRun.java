@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.FrameDecoder;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.protocol.wire.WireMessage;
@@ -84,7 +85,10 @@ final class HandshakeRun {
   private void takeIn() throws HandshakeException, WireException {
     for (WireMessage message = next(); message != null; message = next()) {
       if (node.isComplete()) {
-        checkOver(message);
+        checkComplete(message);
+      } else if (message instanceof PolicyMessage && node.isProven()) {
+        HandshakePair.tell(node, message);
+        require(!node.isComplete(), "takes a policy for a verdict");
       } else {
         handle(message);
       }
@@ -144,7 +148,18 @@ final class HandshakeRun {
     }
   }
 
-  /** To speak to it then is a mistake of the caller, and an exception says so. */
+  /** A complete handshake passes a policy on, and refuses all else. */
+  private void checkComplete(WireMessage message) {
+    try {
+      HandshakePair.tell(node, message);
+      require(message instanceof PolicyMessage, "takes in what comes behind its end");
+    } catch (HandshakeException refused) {
+      require(!(message instanceof PolicyMessage), "refuses a policy");
+    }
+    require(node.isComplete(), "is no longer complete");
+  }
+
+  /** To speak to a failed one is a mistake of the caller, and an exception says so. */
   private void checkOver(WireMessage message) {
     try {
       HandshakePair.tell(node, message);

@@ -17,9 +17,13 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.ChallengeRequest;
 import io.fencewire.protocol.wire.ChallengeResponse;
 import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.RandomMessages;
+import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -32,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class HandshakeTest {
   /** A way through the messages up to a phase. */
@@ -155,7 +158,11 @@ class HandshakeTest {
     Set<MessageType> tried = EnumSet.noneOf(MessageType.class);
     for (Way way : WAYS) {
       for (WireMessage message : messagesOfEveryType()) {
-        if (message.type() != way.wanted() && message.type() != MessageType.DISCONNECT) {
+        boolean isAllowedPolicy =
+            message.type() == MessageType.POLICY && way.wanted() == MessageType.VERDICT;
+        if (message.type() != way.wanted()
+            && message.type() != MessageType.DISCONNECT
+            && !isAllowedPolicy) {
           assertFails(along(way), message, CloseReason.PROTOCOL_VIOLATION, CloseOrigin.SERVER);
           tried.add(message.type());
         }
@@ -181,19 +188,54 @@ class HandshakeTest {
     assertThat(initiator.proven().peer()).isEqualTo(BOB.identity().peerId());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void nothingIsTakenInOnceItIsOver(boolean failed) throws Exception {
-    Handshake responder = along(new Way(false, 2, MessageType.VERDICT));
-    if (failed) {
-      responder = along(WAYS.get(3));
-      assertFails(responder, new Disconnect(9, 0), CloseReason.SHUTDOWN, CloseOrigin.PEER);
-    }
-    Handshake over = responder;
+  @Test
+  void nothingIsTakenInOnceItHasFailed() throws Exception {
+    Handshake responder = along(WAYS.get(3));
+    assertFails(responder, new Disconnect(9, 0), CloseReason.SHUTDOWN, CloseOrigin.PEER);
     for (WireMessage message : messagesOfEveryType()) {
-      assertThatIllegalStateException().isThrownBy(() -> tell(over, message));
+      assertThatIllegalStateException().isThrownBy(() -> tell(responder, message));
     }
-    assertThat(over.isComplete()).isEqualTo(!failed);
+    assertThat(responder.isComplete()).isFalse();
+  }
+
+  @Test
+  void aCompleteResponderTakesOnlyAPolicyOrADisconnect() throws Exception {
+    Handshake responder = along(new Way(false, 2, MessageType.VERDICT));
+    for (WireMessage message : messagesOfEveryType()) {
+      if (message.type() != MessageType.POLICY && message.type() != MessageType.DISCONNECT) {
+        assertThat(catchThrowableOfType(HandshakeException.class, () -> tell(responder, message))
+                .reason())
+            .isEqualTo(CloseReason.PROTOCOL_VIOLATION);
+      }
+    }
+    HandshakeException left =
+        catchThrowableOfType(HandshakeException.class, () -> tell(responder, new Disconnect(9, 0)));
+    assertThat(left.reason()).isEqualTo(CloseReason.SHUTDOWN);
+    assertThat(left.origin()).isEqualTo(CloseOrigin.PEER);
+    assertThat(responder.isComplete()).isTrue();
+  }
+
+  @Test
+  void anAuthenticatedPeerMaySendAPolicyBeforeTheVerdict() throws Exception {
+    PolicyMessage policy = new PolicyMessage(Bytes.parse("01"));
+    for (Way way : List.of(WAYS.get(2), new Way(false, 2, MessageType.VERDICT))) {
+      FrameDecoder stream = new FrameDecoder(WireLimits.PRIVATE);
+      stream.feed(Frame.encode(policy));
+      assertThat(along(way).take(stream)).isEqualTo(new Handshake.Taken(null, policy));
+    }
+  }
+
+  @Test
+  void credentialsTravelFromOffset36OfTheGenesisField() {
+    HandshakePair pair =
+        new HandshakePair(ALICE.withCredentials(Bytes.parse("07".repeat(201))), BOB, 7).run();
+    Bytes padded = Bytes.parse("07".repeat(201) + "00".repeat(43));
+    assertThat(
+            ((ChallengeResponse) messages(pair.fromInitiator).get(1)).genesis().slice(36, 280))
+        .isEqualTo(padded);
+    assertThat(pair.responder.credentials())
+        .isEqualTo(new Handshake.Credentials(ALICE.identity().peerId(), padded));
+    assertThat(fresh(true).credentials()).isNull();
   }
 
   @Test

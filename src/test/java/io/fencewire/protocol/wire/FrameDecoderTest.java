@@ -45,10 +45,11 @@ class FrameDecoderTest {
     }
   }
 
-  /** A fragment ends where its frame ends. */
+  /** A fragment ends where its frame ends, and a batch is whole without its certificate. */
   static List<Golden> withOwnLength() {
     return Golden.all()
         .filter(golden -> !(golden.message() instanceof FrameFragment))
+        .filter(golden -> !(golden.message() instanceof Batch batch && batch.issuer() != null))
         .toList();
   }
 
@@ -100,7 +101,7 @@ class FrameDecoderTest {
     "01000000, a length of 1",
     "020000000d00, the message id 13",
     "02000000ff00, the message id 255",
-    "020000001001, the message id 272",
+    "020000001101, the message id 273",
     "02000000ffff, the message id 65535",
     "0a0000000000, BLOCK_REQUEST was found",
     "0c0000000100, BLOCK_RESPONSE was found",

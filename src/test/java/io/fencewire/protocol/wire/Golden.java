@@ -170,6 +170,21 @@ record Golden(WireMessage message, Bytes bytes) {
             "95000000 0301 e8030000" + "aa".repeat(64),
             "01".repeat(32) + "0900000000000000 0300000000000000 0700000000000000",
             "0201000000000000 02 c3a9 0200 02000000 6869 00000000"),
+        of(
+            Batch.signed(
+                Bytes.EMPTY,
+                log,
+                3,
+                7,
+                0x0102,
+                "é",
+                List.of(Bytes.parse("6869")),
+                Bytes.parse("bb".repeat(32) + "cc".repeat(64)),
+                digest -> Bytes.parse("aa".repeat(64))),
+            "f1000000 0301 00000000" + "aa".repeat(64),
+            "01".repeat(32) + "0900000000000000 0300000000000000 0700000000000000",
+            "0201000000000000 02 c3a9 0100 02000000 6869",
+            "bb".repeat(32) + "cc".repeat(64)),
         of(new HaveBatchesMessage(List.of(range)), "3c000000 0401 0100", digits),
         of(new WantBatchesMessage(List.of(range), true), "3d000000 0501 01 0100", digits),
         of(
@@ -189,7 +204,8 @@ record Golden(WireMessage message, Bytes bytes) {
         of(new FrameFragment(Bytes.wrap(new byte[] {1, 2, 3})), "05000000 0e01 010203"),
         of(
             new TopicFilter(List.of("b", "a"), List.of("c.")),
-            "0d000000 0f01 0200 0161 0162 0100 02632e"));
+            "0d000000 0f01 0200 0161 0162 0100 02632e"),
+        of(new PolicyMessage(Bytes.parse("010203")), "09000000 1001 03000000 010203"));
   }
 
   private static Golden of(WireMessage message, String... digits) {

@@ -59,6 +59,7 @@ public final class RandomMessages {
       case STREAM_RESET -> new StreamReset(u32(), failure(), u32());
       case FRAGMENT -> new FrameFragment(bytes(1 + random.nextInt(200)));
       case TOPICS -> new TopicFilter(list(0, 4, this::topic), list(0, 2, this::topic));
+      case POLICY -> new PolicyMessage(bytes(1 + random.nextInt(500)));
     };
   }
 
@@ -92,6 +93,7 @@ public final class RandomMessages {
         u64(),
         topic(),
         list(1, 20, () -> upTo(200)),
+        random.nextBoolean() ? Bytes.EMPTY : bytes(Batch.CERTIFICATE_SIZE),
         digest -> bytes(64));
   }
 

@@ -32,7 +32,7 @@ class WireLimitsTest {
     "VERDICT, 4850, 0",
     "NONCE_PING, 10, 0",
     "NONCE_PONG, 10, 0",
-    "BATCH, 131468, 0",
+    "BATCH, 131564, 0",
     "HAVE, 57348, 0",
     "WANT, 57349, 0",
     "STOP, 40964, 0",
@@ -43,6 +43,7 @@ class WireLimitsTest {
     "STREAM_DATA, 16380, 0",
     "STREAM_CREDIT, 18, 0",
     "STREAM_RESET, 11, 0",
+    "POLICY, 131078, 0",
   })
   void eachProfileHasALimitForEachType(MessageType type, int inPrivate, int inAleo) {
     assertThat(WireLimits.PRIVATE.max(type)).isEqualTo(inPrivate);
@@ -68,7 +69,7 @@ class WireLimitsTest {
 
   @ParameterizedTest
   @MethodSource
-  void theGreatestMessageOfAPrivateNetworkPasses(WireMessage message) throws WireException {
+  void theGreatestMessageOfThePrivateProfilePasses(WireMessage message) throws WireException {
     byte[] frame = Frame.encode(message);
     assertThat(frame).hasSize(4 + WireLimits.PRIVATE.max(message.type()));
     FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
@@ -76,7 +77,7 @@ class WireLimitsTest {
     assertThat(decoder.next()).isEqualTo(message);
   }
 
-  static List<WireMessage> theGreatestMessageOfAPrivateNetworkPasses() {
+  static List<WireMessage> theGreatestMessageOfThePrivateProfilePasses() {
     Bytes id = Bytes.wrap(new byte[32]);
     Bytes body = Bytes.wrap(new byte[128 * 1024]);
     ListenAddress address = ListenAddress.parse("[2001:db8::1]:4130");
@@ -101,11 +102,25 @@ class WireLimitsTest {
             1,
             "é".repeat(127) + "e",
             List.of(body),
+            zeros(Batch.CERTIFICATE_SIZE),
             digest -> Bytes.wrap(new byte[64])),
+        new PolicyMessage(body),
         new HaveBatchesMessage(Batches.ranges(1024)),
         new WantBatchesMessage(Batches.ranges(1024), true),
         new StopPushMessage(Collections.nCopies(1024, Batches.LOG)),
         new BatchesGoneMessage(Batches.ranges(1024)));
+  }
+
+  @Test
+  void aBatchWithoutACertificateHasTheLimitOfReleasedNodes() throws WireException {
+    int longest = 131_468 + 4 - Frame.encode(Batches.of(0)).length;
+    FrameDecoder decoder = new FrameDecoder(WireLimits.PRIVATE);
+    decoder.feed(Frame.encode(Batches.of(longest)));
+    assertThat(decoder.next()).isEqualTo(Batches.of(longest));
+    decoder.feed(Frame.encode(Batches.of(longest + 1)));
+    assertThatExceptionOfType(WireException.class)
+        .isThrownBy(decoder::next)
+        .withMessageContaining("expected at most 131468 without a certificate");
   }
 
   /** One that names more than it may is cut, so that no record of ours is as long. */
