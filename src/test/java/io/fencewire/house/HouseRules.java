@@ -203,7 +203,7 @@ final class HouseRules {
               + " ReaderAdmin ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " TableProgress TableReplica TableSubscription Topic UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck"),
+              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),
       room(
           "bus",
           "BusCodec JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"

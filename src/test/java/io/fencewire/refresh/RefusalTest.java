@@ -87,6 +87,7 @@ class RefusalTest {
   @Test
   void whoDoesNotAdmitUsIsLeftAloneForFiveMinutesAndStruckOutInTheEnd() {
     CloseReason reason = CloseReason.NOT_ADMITTED;
+    stage.tickAfter(600); // a new node retries sooner
     stage.know(2);
     assertThat(stage.tick().dials()).containsExactly(address(2));
     end(address(2), reason);
@@ -116,6 +117,7 @@ class RefusalTest {
 
   @Test
   void whoFellOffTheListIsLeftAlone() {
+    stage.tickAfter(600); // a new node retries sooner
     stage.live(1);
     ConnectionToken token = stage.live(2);
     stage.tick();
