@@ -3,6 +3,8 @@ package io.fencewire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.CloseReason;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicySamples;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -13,6 +15,7 @@ import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.FrameDecoder;
 import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.protocol.wire.MessageType;
+import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.protocol.wire.WireMessage;
@@ -59,7 +62,7 @@ class ProtocolDocTest {
 
   @Test
   void everyFrameIsWrittenAsWeWriteIt() {
-    assertThat(messages).hasSize(24);
+    assertThat(messages).hasSize(26);
     assertThat(messages.stream().map(Frame::encode).map(HexFormat.of()::formatHex))
         .containsExactlyElementsOf(
             frames().stream().map(HexFormat.of()::formatHex).toList());
@@ -95,6 +98,13 @@ class ProtocolDocTest {
         .isTrue();
     assertThat(text).contains("`" + HexFormat.of().formatHex(digest) + "`");
     assertThat(new String(batch.message(0), StandardCharsets.UTF_8)).isEqualTo("hello");
+  }
+
+  @Test
+  void theExamplePolicyAndItsBatchAreWhatTheSeedsGive() {
+    Policy policy = PolicySamples.REMOVAL;
+    assertThat(text).contains("`" + policy.network().id() + "`");
+    assertThat(messages).endsWith(new PolicyMessage(policy.bytes()), PolicySamples.reading(1));
   }
 
   @Test
@@ -151,8 +161,14 @@ class ProtocolDocTest {
             Collectors.toMap(row -> row.group(1) + " " + name.apply(row), row -> row.group(3))));
   }
 
+  /** Those of the worked example come first. */
   private static List<byte[]> frames() {
-    return FRAME.matcher(text).results().map(found -> bytes(found.group(1))).toList();
+    int example = text.indexOf("## A worked example");
+    return FRAME
+        .matcher(text.substring(example) + text.substring(0, example))
+        .results()
+        .map(found -> bytes(found.group(1)))
+        .toList();
   }
 
   /** Hexadecimal digits, where {@code 00*32} is a byte 32 times, and # begins a comment. */
