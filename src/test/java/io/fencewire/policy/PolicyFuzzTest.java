@@ -1,0 +1,177 @@
+package io.fencewire.policy;
+
+import static io.fencewire.policy.PolicySamples.CHECK;
+import static io.fencewire.policy.PolicySamples.FIRST;
+import static io.fencewire.policy.PolicySamples.MEMBER;
+import static io.fencewire.policy.PolicySamples.NETWORK;
+import static io.fencewire.policy.PolicySamples.NODE;
+import static io.fencewire.policy.PolicySamples.SOLO;
+import static io.fencewire.policy.PolicySamples.batch;
+import static io.fencewire.policy.PolicySamples.invitation;
+import static io.fencewire.policy.PolicySamples.manifest;
+import static io.fencewire.policy.PolicySamples.state;
+import static io.fencewire.policy.PolicySamples.written;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.common.Sha256;
+import io.fencewire.fuzz.RoundTrip;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Any bytes as each format of a private network. Signatures and checksums are made to fit, or the fuzzer would stop at them. */
+@Timeout(10)
+class PolicyFuzzTest {
+  private static final SignatureCheck ANY = (signer, message, signature) -> true;
+  private static final Batch READING = PolicySamples.reading(1);
+
+  @MethodSource("policies")
+  @FuzzTest
+  void policy(byte[] input) throws Exception {
+    Optional<Policy.Content> content = RoundTrip.check(
+        input,
+        in -> Policy.decode(NETWORK, in.bytes(in.remaining(), "policy"), ANY).content(),
+        one -> new ByteWriter(256)
+            .bytes(PolicyCodec.encode(one))
+            .bytes(new byte[64])
+            .toArray());
+    if (content.isPresent()) {
+      assertThat(PolicyCodec.encode(content.get()))
+          .isEqualTo(Arrays.copyOf(input, input.length - 64));
+      Policy policy = Policy.decode(NETWORK, Bytes.wrap(input), ANY);
+      assertThat(policy.mayVoid(policy)).isFalse();
+      Authorizer authorizer = new Authorizer(policy, Map.of());
+      assertThat(authorizer.judge(READING) == Authorizer.Verdict.VALID)
+          .isEqualTo(policy.permits(READING));
+    }
+  }
+
+  static Stream<byte[]> policies() {
+    return Stream.of(FIRST, PolicySamples.REMOVAL).map(one -> one.bytes().toArray());
+  }
+
+  @MethodSource("texts")
+  @FuzzTest
+  void invitationText(byte[] input) throws Exception {
+    parse(new String(input, StandardCharsets.UTF_8));
+  }
+
+  static Stream<byte[]> texts() {
+    return Stream.of(Invitation.Kind.values())
+        .map(kind -> ("> X=\"" + invitation(FIRST.version(), Bytes.EMPTY).encode(kind) + "\\n\"")
+            .getBytes(StandardCharsets.UTF_8));
+  }
+
+  @MethodSource("fields")
+  @FuzzTest
+  void invitationFields(byte[] input) throws Exception {
+    CRC32C checksum = new CRC32C();
+    checksum.update(input);
+    Bytes all = written(
+        out -> out.u16(input.length).u8(input.length >>> 16).bytes(input).u32(checksum.getValue()));
+    parse("fwinv1" + Base64.getUrlEncoder().withoutPadding().encodeToString(all.toArray()));
+  }
+
+  static Stream<byte[]> fields() {
+    String text = invitation(FIRST.version(), Bytes.parse("01")).encode(Invitation.Kind.INVITATION);
+    byte[] all = Base64.getUrlDecoder().decode(text.substring("fwinv1".length()));
+    return Stream.of(Arrays.copyOfRange(all, 3, all.length - 4));
+  }
+
+  private static void parse(String text) throws Exception {
+    RoundTrip.check(
+        text.getBytes(StandardCharsets.UTF_8),
+        in -> {
+          try {
+            return Invitation.parse(
+                new String(in.array(in.remaining(), "text"), StandardCharsets.UTF_8),
+                Invitation.Kind.INVITATION);
+          } catch (IllegalArgumentException refused) {
+            if (!String.valueOf(refused.getMessage()).startsWith("the invitation ")) {
+              throw refused;
+            }
+            throw new WireException("refused");
+          }
+        },
+        one -> one.encode(Invitation.Kind.INVITATION).getBytes(StandardCharsets.UTF_8));
+  }
+
+  @MethodSource("manifests")
+  @FuzzTest
+  void manifestBytes(byte[] input) {
+    Manifest.Name own = new Manifest.Name(Bytes.wrap(Sha256.of(input)), input.length / 32);
+    assertThat(Manifest.decode(own, input) != null).isEqualTo(input.length % 32 == 0);
+    assertThat(Manifest.decode(PolicySamples.KEPT.name(), input) != null)
+        .isEqualTo(Arrays.equals(input, PolicySamples.KEPT.bytes(0, 64)));
+    List<Bytes> digests = IntStream.range(0, own.count())
+        .mapToObj(i -> Bytes.wrap(input).slice(32 * i, 32 * i + 32))
+        .toList();
+    List<Bytes> kept = digests.subList(0, digests.size() / 2);
+    Manifest manifest = Manifest.of(kept);
+    digests.forEach(one -> assertThat(manifest.has(one.toArray())).isEqualTo(kept.contains(one)));
+  }
+
+  static Stream<byte[]> manifests() {
+    return Stream.of(PolicySamples.KEPT, manifest(1, 2, 3, 4, 5, 6))
+        .map(one -> one.bytes(0, 1_000));
+  }
+
+  /** What a handshake carries: a version and a certificate. Only the real one of this issuer is authentic. */
+  @MethodSource("claims")
+  @FuzzTest
+  void credentials(byte[] input) throws Exception {
+    RoundTrip.check(
+            input,
+            in -> Map.entry(PolicyVersion.decode(in), MemberNode.decodeClaims(NODE.peerId(), in)),
+            one -> claims(one.getKey(), one.getValue()))
+        .map(one -> one.getValue().certificate())
+        .ifPresent(certificate -> assertThat(certificate.isAuthentic(NETWORK, NODE.peerId(), CHECK))
+            .isEqualTo(certificate.equals(MEMBER.certificate())
+                || certificate.equals(MemberCertificate.NONE)));
+  }
+
+  static Stream<byte[]> claims() {
+    return Stream.of(claims(FIRST.version(), MEMBER), new byte[244]);
+  }
+
+  private static byte[] claims(PolicyVersion version, MemberNode node) {
+    ByteWriter out = new ByteWriter(256);
+    version.encode(out);
+    node.encodeClaims(out);
+    return out.toArray();
+  }
+
+  @MethodSource("batches")
+  @FuzzTest
+  void batchTrailer(byte[] input) throws Exception {
+    RoundTrip.check(input, Batch::decode, one -> written(one::encode).toArray())
+        .ifPresent(batch -> {
+          assertThat(batch.certificate().size())
+              .isEqualTo(batch.issuer() == null ? 0 : Batch.CERTIFICATE_SIZE);
+          assertThat(batch.bodyBytes())
+              .isEqualTo(batch.messages().stream().mapToInt(Bytes::size).sum());
+          boolean isReal = batch.log().author().equals(NODE.peerId())
+              && batch.certificate().equals(READING.certificate());
+          assertThat(state(PolicyVersion.NONE).hasAuthenticCertificate(batch))
+              .isEqualTo(isReal || batch.issuer() == null);
+        });
+  }
+
+  static Stream<byte[]> batches() {
+    return Stream.of(READING, batch(SOLO, Bytes.EMPTY, "t", 1))
+        .map(one -> written(one::encode).toArray());
+  }
+}

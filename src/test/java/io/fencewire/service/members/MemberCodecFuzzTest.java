@@ -1,0 +1,71 @@
+package io.fencewire.service.members;
+
+import static io.fencewire.policy.PolicySamples.MEMBER;
+import static io.fencewire.policy.PolicySamples.NODE;
+import static io.fencewire.policy.PolicySamples.digest;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.fuzz.RoundTrip;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.service.history.StateFileCodec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Any bytes as a member's request or reply, and as its files. */
+@Timeout(10)
+class MemberCodecFuzzTest {
+  @MethodSource("bodies")
+  @FuzzTest
+  void body(byte[] input) throws Exception {
+    RoundTrip.check(input, MemberCodec::decodeCall, MemberCodec::encode);
+    RoundTrip.check(input, MemberCodec::decodeStatus, MemberCodec::encode);
+    RoundTrip.check(input, MemberCodec::decodeNodes, MemberCodec::encode);
+  }
+
+  static Stream<byte[]> bodies() {
+    return Stream.of(
+        MemberCodec.encode(new MemberCodec.Call(MemberCodec.MANIFEST, digest(1), 7)),
+        MemberCodec.encode(MemberCodecTest.STATUS),
+        MemberCodec.encode(List.of(MEMBER, MEMBER)));
+  }
+
+  /** The input is both files, without their checksums. */
+  @MethodSource("contents")
+  @FuzzTest
+  void files(byte[] input) throws Exception {
+    byte[] file = StateFileCodec.finish(new ByteWriter(256).bytes(input));
+    RoundTrip.check(
+        file,
+        in -> MembershipFile.decode(in.array(in.remaining(), "file")),
+        MembershipFile::encode);
+    MembershipFolder folder = MembershipFolder.inMemory();
+    folder.replace(MembershipStore.NODES, file);
+    assertThat(MembershipStore.readNodes(folder, MembershipStore.NODES))
+        .hasSizeLessThanOrEqualTo(input.length / 193);
+    folder.delete(MembershipStore.NODES);
+    folder.replace(MembershipFile.NAME, file);
+    try {
+      assertThat(MembershipStore.open(folder, null, Ed25519Identity::fromSeed, NODE, true))
+          .isNotNull();
+    } catch (IOException refused) {
+      assertThat(refused).hasMessageContaining(folder.toString());
+    }
+  }
+
+  static List<byte[]> contents() throws IOException {
+    List<byte[]> all = new ArrayList<>();
+    for (String name : List.of(MembershipFile.NAME, MembershipStore.NODES)) {
+      byte[] file = Files.readAllBytes(MemberCodecTest.SAMPLES.resolve(name));
+      all.add(Arrays.copyOf(file, file.length - Integer.BYTES));
+    }
+    return all;
+  }
+}
