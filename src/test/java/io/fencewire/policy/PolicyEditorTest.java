@@ -24,15 +24,12 @@ import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class PolicyEditorTest {
   private static final List<PeerId> THE_FLEET = List.of(FLEET.peerId());
-  private static final Function<PeerId, @Nullable PeerId> OF_THE_FLEET = node -> FLEET.peerId();
 
   private final PolicyEditor draft = PolicyEditor.after(FIRST);
 
@@ -57,7 +54,7 @@ class PolicyEditorTest {
     assertWrong(one -> one.add(id(1), true, "new", "boss"), "known are [member, relay, sensor]");
     assertWrong(one -> one.assign(THE_FLEET, "boss"), "there is no role");
     assertWrong(one -> one.removeRole("boss"), "there is no role");
-    assertWrong(one -> one.select("nobody", OF_THE_FLEET), "there is no member");
+    assertWrong(one -> select(one, "nobody"), "there is no member");
     assertWrong(one -> one.select(id(1).toString(), node -> null), "knows the node " + id(1));
     assertWrong(one -> one.select(id(1).toString(), node -> SOLO.peerId()), "knows the node");
     assertWrong(one -> one.invitation("solo"), "'solo' has no open invitation");
@@ -75,7 +72,7 @@ class PolicyEditorTest {
   @Test
   void anInvitationInPlaceOfANameIsNotShown() {
     String secret = invitation(FIRST.version(), Bytes.EMPTY).encode(Invitation.Kind.INVITATION);
-    assertWrong(one -> one.select(secret, OF_THE_FLEET), "no member (not shown");
+    assertWrong(one -> select(one, secret), "no member (not shown");
     assertWrong(one -> one.add(id(1), true, secret, "member"), "name (not shown");
     assertWrong(one -> one.removeRole(secret), "no role (not shown");
   }
@@ -117,14 +114,14 @@ class PolicyEditorTest {
   @Test
   void aNameIsTheSameHoweverItsAccentIsTyped() {
     draft.add(id(1), true, " cafe" + (char) 0x301 + " ", "member");
-    assertThat(draft.select("café", OF_THE_FLEET)).containsExactly(id(1));
+    assertThat(select(draft, "café")).containsExactly(id(1));
   }
 
   @Test
   void pinEndsTheInvitationAndChangesNoEntry() {
     draft
         .add(id(9), true, "other", "relay")
-        .setState(draft.select(id(1).toString(), OF_THE_FLEET), MemberState.REMOVED);
+        .setState(select(draft, id(1).toString()), MemberState.REMOVED);
     List<PolicyEntry> others = draft.sign(OWNER).content().entries().stream()
         .filter(entry -> !entry.key().equals(FLEET.peerId()))
         .toList();
@@ -139,7 +136,7 @@ class PolicyEditorTest {
 
   @Test
   void aRemovedNodeIsPrunedOnlyWithItsInvitation() {
-    draft.setState(draft.select(id(1).toString(), OF_THE_FLEET), MemberState.REMOVED);
+    draft.setState(select(draft, id(1).toString()), MemberState.REMOVED);
     assertThatThrownBy(() -> draft.add(id(1), false, "renamed", "member"))
         .hasMessageContaining("is a removed node of member 'fleet'");
     assertThat(draft
@@ -189,15 +186,15 @@ class PolicyEditorTest {
             case 0 -> next.setRole(role(role, "水" + random.nextInt(9) + "*"));
             case 1 -> next.removeRole(role);
             case 2 -> next.add(id(policy.lists(id(node)) ? node : 9), false, "n" + node, role);
-            case 3 -> next.assign(next.select(member, OF_THE_FLEET), role);
-            case 4 -> next.revive(next.select(member, OF_THE_FLEET));
-            case 5 -> next.setState(next.select(member, OF_THE_FLEET), MemberState.SUSPENDED);
+            case 3 -> next.assign(select(next, member), role);
+            case 4 -> next.revive(select(next, member));
+            case 5 -> next.setState(select(next, member), MemberState.SUSPENDED);
             case 6 -> next.pruneEntries();
             case 7 -> next.addManifest(manifest(node).name());
             case 8 -> next.pruneManifests(1);
             case 9 ->
               random.nextInt(4) == 0 ? next.pin(next.invitation("fleet"), List.of(id(node))) : next;
-            default -> next.setState(next.select(member, OF_THE_FLEET), MemberState.REMOVED);
+            default -> next.setState(select(next, member), MemberState.REMOVED);
           })
           .sign(OWNER);
     } catch (IllegalArgumentException | IllegalStateException refused) {
@@ -226,16 +223,21 @@ class PolicyEditorTest {
     PolicyEditor removal = PolicyEditor.after(full)
         .addManifest(manifest().name())
         .addManifest(manifest(0).name());
-    removal.setState(removal.select("solo", OF_THE_FLEET), MemberState.REMOVED);
+    removal.setState(select(removal, "solo"), MemberState.REMOVED);
     for (int i = 5_000; i < 5_100; i++) { // each needs a new entry
-      removal.setState(removal.select(id(i).toString(), OF_THE_FLEET), MemberState.REMOVED);
+      removal.setState(select(removal, id(i).toString()), MemberState.REMOVED);
     }
     Policy read = Policy.decode(NETWORK, removal.sign(OWNER).bytes(), CHECK);
     assertThat(read.member(SOLO.peerId(), null).state()).isEqualTo(MemberState.REMOVED);
     assertThat(read.member(id(5_099), FLEET.peerId()).state()).isEqualTo(MemberState.REMOVED);
 
-    IntStream.range(5_100, 5_200).forEach(i -> removal.select(id(i).toString(), OF_THE_FLEET));
+    IntStream.range(5_100, 5_200).forEach(i -> select(removal, id(i).toString()));
     assertLimit(() -> removal.sign(OWNER), "the policy is full");
+  }
+
+  /** Selects as if the fleet had certified every node. */
+  private static List<PeerId> select(PolicyEditor editor, String member) {
+    return editor.select(member, node -> FLEET.peerId());
   }
 
   private static void assertWrong(Consumer<PolicyEditor> edit, String cause) {
