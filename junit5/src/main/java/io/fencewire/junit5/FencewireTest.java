@@ -23,4 +23,7 @@ public @interface FencewireTest {
 
   /** Whether the nodes persist their messages, for {@link Net#stopAll} and {@link Net#startAll}. */
   boolean keepsMessages() default false;
+
+  /** Whether the network has an {@link Net#owner owner}, and admits only invited members. */
+  boolean privateNetwork() default false;
 }

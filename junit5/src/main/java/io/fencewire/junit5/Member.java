@@ -3,6 +3,7 @@ package io.fencewire.junit5;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerEvent.Abandoned;
@@ -13,6 +14,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
@@ -25,16 +28,19 @@ final class Member {
   private final String name;
   private final Path key;
   private final boolean keepsMessages;
+  private final String invitation;
   private final Runnable news;
   private final Map<Long, PeerId> sessions = new ConcurrentHashMap<>();
   private final Map<PeerId, String> endings = new ConcurrentHashMap<>();
   private final Set<Member> dialled = ConcurrentHashMap.newKeySet();
+  private final Set<PeerId> refusals = ConcurrentHashMap.newKeySet();
   private volatile Vertx vertx;
   private volatile Node node;
   private volatile PeerId identity;
   private volatile int port;
   private volatile boolean runs;
   private volatile boolean hidden;
+  private volatile boolean ignoresPolicy;
   private volatile CountDownLatch pause;
 
   /**
@@ -42,12 +48,14 @@ final class Member {
    *
    * @param key the key file, which keeps its identity across restarts
    * @param keepsMessages whether it persists its messages
+   * @param invitation null in an open network
    * @param news runs after each connection event
    */
-  Member(String name, Path key, boolean keepsMessages, Runnable news) {
+  Member(String name, Path key, boolean keepsMessages, String invitation, Runnable news) {
     this.name = name;
     this.key = key;
     this.keepsMessages = keepsMessages;
+    this.invitation = invitation;
     this.news = news;
   }
 
@@ -65,7 +73,13 @@ final class Member {
     if (keepsMessages) {
       options.set("gossip.folder", key + ".messages");
     }
+    if (invitation != null) {
+      options.setInvitation(invitation);
+    }
     return Fencewire.start(vertx, options).map(started -> {
+      if (ignoresPolicy) {
+        freezePolicy();
+      }
       started.network().onEvent(this::onEvent);
       identity = started.identity();
       port = Integer.parseInt(started.address().replaceFirst(".*:", ""));
@@ -90,6 +104,39 @@ final class Member {
 
   private void ended(PeerId peer, CloseReason reason) {
     endings.put(peer, "the last connection ended with " + reason + ": " + reason.meaning());
+    if (reason == CloseReason.NOT_ADMITTED) {
+      refusals.add(peer);
+    }
+  }
+
+  /** Whether either has refused the other as no member, since {@link #forgetRefusals}. */
+  boolean isRefused(Member other) {
+    return refusals.contains(other.identity) || other.refusals.contains(identity);
+  }
+
+  void forgetRefusals() {
+    refusals.clear();
+  }
+
+  /** From now on it keeps its policy, also after a restart. */
+  void ignorePolicy() {
+    freezePolicy();
+    ignoresPolicy = true;
+  }
+
+  boolean ignoresPolicy() {
+    return ignoresPolicy;
+  }
+
+  /** The kit's only use of internal classes: the API has no way to disobey the owner. */
+  private void freezePolicy() {
+    try {
+      PolicyRegistry.ofNode(vertx, name).freeze();
+    } catch (IllegalAccessError notExported) {
+      throw new IllegalStateException(
+          "ignorePolicy needs Fencewire on the class path; in Surefire, set useModulePath to false",
+          notExported);
+    }
   }
 
   /** Dials another node, unless a dial is in flight. */
@@ -197,6 +244,10 @@ final class Member {
 
   Node node() {
     return node;
+  }
+
+  boolean listensAt(SocketAddress told) {
+    return told instanceof InetSocketAddress address && address.getPort() == port;
   }
 
   /** Where it listens; 0 if it does not. */

@@ -2,6 +2,7 @@ package io.fencewire.junit5;
 
 import static java.util.stream.Collectors.joining;
 
+import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -9,7 +10,6 @@ import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * A network of real nodes for one test: TLS on loopback, free ports, and one Vert.x per node. Nodes
- * are numbered from 0. Blocking methods time out after 10 s, and fail with the reason.
+ * are numbered from 0. Blocking methods time out after 10 s, in a private network after 30 s, and
+ * fail with the reason.
  *
  * <p>{@link FencewireTest} injects one. Elsewhere, such as for a whole class, create it and
  * {@link #close} it.
@@ -39,6 +40,9 @@ public final class Net implements AutoCloseable {
 
   private static final long AGAIN_MILLIS = 50;
 
+  /** The built-in role with all rights. */
+  private static final String ALL_RIGHTS = "member";
+
   private final Path keys;
   private final Vertx between = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
   private final List<Member> members = new CopyOnWriteArrayList<>();
@@ -46,7 +50,13 @@ public final class Net implements AutoCloseable {
   private final Object news = new Object();
   private final boolean keepsMessages;
 
-  /** Longer during startup: a new JVM loads thousands of classes, maybe on a busy machine. */
+  /** Null in an open network. */
+  private final NetOwner owner;
+
+  /**
+   * Longer during startup: a new JVM loads thousands of classes, maybe on a busy machine. It stays so
+   * in a private network, where a removal waits for silent replicas.
+   */
   Duration patience = Duration.ofSeconds(30);
 
   /** Starts this many nodes, and connects them. */
@@ -61,6 +71,20 @@ public final class Net implements AutoCloseable {
    *     {@link #startAll}
    */
   public Net(int nodes, boolean keepsMessages) {
+    this(nodes, keepsMessages, false);
+  }
+
+  /**
+   * Starts a private network with this many nodes, and connects them. They are the members
+   * {@code node-0}, {@code node-1} and so on, and have all rights.
+   *
+   * @param keepsMessages whether each node persists its messages
+   */
+  public static Net privateNetwork(int nodes, boolean keepsMessages) {
+    return new Net(nodes, keepsMessages, true);
+  }
+
+  private Net(int nodes, boolean keepsMessages, boolean isPrivate) {
     this.keepsMessages = keepsMessages;
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("nodes must be 1 to " + NODES_MAX + ", not " + nodes);
@@ -70,10 +94,16 @@ public final class Net implements AutoCloseable {
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }
+    owner = isPrivate ? new NetOwner(members) : null;
     try {
+      if (isPrivate) {
+        await(owner.create(keys.resolve("owner")));
+      }
       await(Future.all(Stream.generate(this::join).limit(nodes).toList()));
       awaitConnected();
-      patience = Duration.ofSeconds(10);
+      if (!isPrivate) {
+        patience = Duration.ofSeconds(10);
+      }
     } catch (Throwable problem) {
       close();
       throw problem;
@@ -93,6 +123,32 @@ public final class Net implements AutoCloseable {
   /** The node's Vert.x, for deploying verticles that use it. */
   public Vertx vertx(int i) {
     return running(i).vertx();
+  }
+
+  /**
+   * The owner of a private network. It dials the nodes that run now, so call this again after a
+   * restart. Cuts, delays and limits do not apply to it, but it can't dial a hidden node.
+   */
+  public NetworkOwner owner() {
+    requirePrivate("owner()");
+    return await(owner.current());
+  }
+
+  /**
+   * Makes a node of a private network ignore every later policy, as a thief or an accomplice would.
+   * It still admits removed members, and forwards their messages. This lasts through restarts.
+   */
+  public void ignorePolicy(int i) {
+    requirePrivate("ignorePolicy");
+    running(i).ignorePolicy();
+  }
+
+  private void requirePrivate(String call) {
+    if (owner == null) {
+      throw new IllegalStateException(
+          call
+              + " needs a private network; use @FencewireTest(privateNetwork = true) or Net.privateNetwork");
+    }
   }
 
   /**
@@ -220,10 +276,33 @@ public final class Net implements AutoCloseable {
   }
 
   /**
+   * Invites a member to a private network, starts its node, and returns the number. The others learn
+   * of it when {@link #awaitConnected} connects it.
+   *
+   * @param role {@code member}, {@code relay}, or one that the {@link #owner} has set
+   */
+  public int start(String member, String role) {
+    requirePrivate("start(member, role)");
+    int next = size();
+    await(join(await(owner.invite(member, role))));
+    return next;
+  }
+
+  /**
    * Connects all running nodes, and waits until both ends see every connection. Pairs that are
-   * {@link #cut} or both {@link #hide hidden} are skipped.
+   * {@link #cut} or both {@link #hide hidden} are skipped. In a private network, so are pairs of which
+   * one refuses the other as no member.
    */
   public void awaitConnected() {
+    List<List<Member>> apart;
+    do { // a new connection may bring a policy that ends a refusal
+      members.forEach(Member::forgetRefusals);
+      apart = unconnected();
+      connectMissing();
+    } while (owner != null && !unconnected().containsAll(apart));
+  }
+
+  private void connectMissing() {
     until(
         () -> missing().isEmpty(),
         () -> missing().forEach(Net::connect),
@@ -272,6 +351,9 @@ public final class Net implements AutoCloseable {
     await(Future.join(members.stream().map(Member::close).toList()));
     await(Future.join(members.stream().map(Member::closeVertx).toList()));
     await(between.close());
+    if (owner != null) {
+      await(owner.close());
+    }
     try (Stream<Path> files = Files.walk(keys)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
@@ -281,9 +363,18 @@ public final class Net implements AutoCloseable {
     }
   }
 
+  private String nextName() {
+    return "node-" + size();
+  }
+
   private Future<?> join() {
-    String name = "node-" + size();
-    Member newcomer = new Member(name, keys.resolve(name), keepsMessages, this::changed);
+    return join(owner == null ? null : await(owner.invite(nextName(), ALL_RIGHTS)));
+  }
+
+  private Future<?> join(String invitation) {
+    String name = nextName();
+    Member newcomer =
+        new Member(name, keys.resolve(name), keepsMessages, invitation, this::changed);
     List<Future<?>> open = new ArrayList<>();
     for (Member other : members) {
       Link link = new Link(between, newcomer, other);
@@ -302,10 +393,14 @@ public final class Net implements AutoCloseable {
 
   /** Redirects a dial to the link that leads to the node at that address. */
   private SocketAddress lead(Member dialler, SocketAddress told) throws ConnectException {
+    if (owner != null && !dialler.runs()) { // it may be about to ignore the policy
+      throw new ConnectException(dialler + " is not running");
+    }
+    if (owner != null && owner.isUnused(told)) {
+      throw new ConnectException("the test has no bootstrap peer; awaitConnected connects nodes");
+    }
     for (Member listener : members) {
-      if (listener != dialler
-          && told instanceof InetSocketAddress address
-          && address.getPort() == listener.port()) {
+      if (listener != dialler && listener.listensAt(told)) {
         return links.get(Set.of(dialler, listener)).towards(listener);
       }
     }
@@ -338,6 +433,13 @@ public final class Net implements AutoCloseable {
 
   /** Pairs that should be connected and are not, the older node first. */
   private List<List<Member>> missing() {
+    return unconnected().stream()
+        .filter(pair -> owner == null || !pair.get(0).isRefused(pair.get(1)))
+        .toList();
+  }
+
+  /** The same, including the pairs that a policy keeps apart. */
+  private List<List<Member>> unconnected() {
     List<Member> run = members.stream().filter(Member::runs).toList();
     return run.stream()
         .flatMap(newer ->

@@ -16,7 +16,10 @@ final class NetForTest implements BeforeEachCallback, AfterEachCallback, Paramet
     FencewireTest wanted = AnnotationSupport.findAnnotation(
             test.getRequiredTestMethod(), FencewireTest.class)
         .orElseThrow();
-    store(test).put(Net.class, new Net(wanted.nodes(), wanted.keepsMessages()));
+    Net net = wanted.privateNetwork()
+        ? Net.privateNetwork(wanted.nodes(), wanted.keepsMessages())
+        : new Net(wanted.nodes(), wanted.keepsMessages());
+    store(test).put(Net.class, net);
   }
 
   @Override

@@ -1,0 +1,93 @@
+package io.fencewire.junit5;
+
+import io.fencewire.NetworkOwner;
+import io.fencewire.api.OwnerOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.net.NetSocket;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The owner of a private {@link Net}. Its commands run on a separate Vert.x, and pass no link. */
+final class NetOwner {
+  private static final String NETWORK = "test";
+
+  private final List<Member> members;
+  private final Vertx vertx;
+  private volatile NetworkOwner owner;
+
+  /**
+   * A network needs a bootstrap address, but the ports of the nodes change. So their invitations name
+   * this port, which is reserved and leads nowhere.
+   */
+  private volatile int unusedPort;
+
+  NetOwner(List<Member> members) {
+    this.members = members;
+    this.vertx = Vertx.builder()
+        .with(new VertxOptions().setEventLoopPoolSize(1))
+        .withTransport(new Detour(this::lead))
+        .build();
+  }
+
+  /** Creates the network and its folder. */
+  Future<?> create(Path folder) {
+    return vertx
+        .createNetServer()
+        .connectHandler(NetSocket::close)
+        .listen(0, "127.0.0.1")
+        .compose(server -> {
+          unusedPort = server.actualPort();
+          return NetworkOwner.create(vertx, folder.toString(), NETWORK, unusedAddress());
+        })
+        .compose(first -> NetworkOwner.open(vertx, folder.toString()))
+        .map(opened -> owner = opened);
+  }
+
+  /** Adds a member while any nodes are off. Its invitation carries the policy. */
+  Future<String> invite(String name, String role) {
+    return owner
+        .setBootstrap(unusedAddress())
+        .compose(set -> owner.with(new OwnerOptions().setOffline(true)).invite(name, role));
+  }
+
+  /** The owner, set to dial the nodes that can take a new policy now. */
+  Future<NetworkOwner> current() {
+    String[] addresses = members.stream()
+        .filter(member -> member.runs() && !member.isHidden() && !member.ignoresPolicy())
+        .map(member -> member.node().address())
+        .toArray(String[]::new);
+    return owner
+        .setBootstrap(addresses.length == 0 ? new String[] {unusedAddress()} : addresses)
+        .map(owner);
+  }
+
+  /** Whether this is the bootstrap address in the invitations of the nodes. */
+  boolean isUnused(SocketAddress told) {
+    return told instanceof InetSocketAddress address && address.getPort() == unusedPort;
+  }
+
+  Future<Void> close() {
+    return vertx.close();
+  }
+
+  private String unusedAddress() {
+    return "127.0.0.1:" + unusedPort;
+  }
+
+  private SocketAddress lead(SocketAddress told) throws ConnectException {
+    if (isUnused(told)) {
+      throw new ConnectException("every node is stopped or hidden, or ignores the policy");
+    }
+    for (Member listener : members) {
+      if (listener.listensAt(told) && listener.isHidden()) {
+        throw new ConnectException("the test has put " + listener + " behind NAT");
+      }
+    }
+    return told;
+  }
+}
