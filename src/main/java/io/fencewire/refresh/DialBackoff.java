@@ -120,6 +120,7 @@ final class DialBackoff {
   /** One side has banned the other. Then a node without any peer waits as long as others do. */
   void banned(DialTarget address, long now) {
     Wait wait = touch(address, now);
+    wait.denials = 0;
     long ceiling = ceilingNanos(++wait.failures);
     long until = now + ceiling / 2 + jittered(ceiling / 2);
     wait.atLeast(until, until);
@@ -127,7 +128,9 @@ final class DialBackoff {
 
   /** Starts a cooldown of exactly this length. */
   void coolDown(DialTarget address, long nanos, long now) {
-    touch(address, now).cooldownUntil = now + nanos;
+    Wait wait = touch(address, now);
+    wait.denials = 0;
+    wait.cooldownUntil = now + nanos;
   }
 
   /** A connection has lasted: the next failure counts as the first. */

@@ -62,6 +62,7 @@ class AdmissionRetryTest {
   @Test
   void aNewPolicyEndsNoOtherWait() {
     DialBackoff backoff = new DialBackoff(new SplittableRandom(1));
+    backoff.notAdmittedYet(Stage.address(2), 0);
     backoff.banned(Stage.address(2), 0);
     backoff.retryNotAdmitted();
     assertThat(backoff.isOver(Stage.address(2), 0)).isFalse();
