@@ -47,7 +47,7 @@ public record GossipOptions(
     return new GossipOptions(journalBytes, validate, form, network, linger, Carry.WANTED);
   }
 
-  /** The defaults, in a private network. */
+  /** The defaults, in a Fencewire network. */
   public static GossipOptions of(Bytes network) {
     return new GossipOptions(JOURNAL_BYTES, VALIDATE, ItemFormat.PRIVATE, network);
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * encoded there.
  */
 public enum ItemFormat {
-  /** A private network: any topic is allowed, and the id of an item is the digest of its body. */
+  /** A Fencewire network: any topic is allowed, and the id of an item is the digest of its body. */
   PRIVATE {
     @Override
     String problem(String topic, List<Bytes> messages) {

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The kind of network that a node joins: a private one, or one of snarkOS. */
 public enum NetworkProfile {
-  /** A private network, identified by its name. */
+  /** A Fencewire network, identified by its name. */
   PRIVATE,
   ALEO_MAINNET,
   ALEO_TESTNET,
   ALEO_CANARY,
-  /** A private network of snarkOS nodes, identified by its genesis block. */
+  /** A separate network of snarkOS nodes, identified by its genesis block. */
   ALEO_DEVNET;
 
   /** What there is to know of the network; null if only its operator knows it. */

@@ -180,7 +180,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   }
 
   /**
-   * Its netgroup: the IPv4 /16 or the IPv6 /32. A whole private network may be in one subnet, so
+   * Its netgroup: the IPv4 /16 or the IPv6 /32. A whole local network may be in one subnet, so
    * there each host is its own group, and on loopback each listener.
    */
   public String network() {

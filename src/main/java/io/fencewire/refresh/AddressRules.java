@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which addresses may be dialled, accepted and advertised. An operator may configure any address. A
  * peer may only advertise addresses that it can reach itself, so that no peer can direct us into a
- * private network.
+ * local network.
  */
 final class AddressRules {
   /** Addresses that turned out to be our own; beyond this, the oldest is evicted. */

@@ -172,7 +172,7 @@ record DialHandler(
       }
     }
 
-    /** Handles a referral from a full node, which must not point into our private network. */
+    /** Handles a referral from a full node, which must not point into our local network. */
     private void named(ListenAddress by, ListenAddress other) {
       if (other.port() != 0 && AddressKind.reaches(by, other)) {
         others.add(other);

@@ -113,7 +113,7 @@ final class PeerServer {
         port,
         counters,
         new ReferralSelector(table, siblings, random),
-        // Only peers of a private network say whether they have enough others.
+        // Only Fencewire peers say whether they have enough others.
         protocol instanceof FencewireProtocol && !options.areForGuests() && options.inboundMax() > 0
             ? new StrandedPeerDetector()
             : null,

@@ -42,7 +42,7 @@ final class CrawlReport implements CrawlListener {
    * Of one crawl.
    *
    * @param version the message version that nodes of this Aleo network announce today; null in a
-   *     private network, whose nodes have no chain and are all of one version
+   *     Fencewire network, whose nodes have no chain and are all of one version
    */
   CrawlReport(
       PrintWriter out, PrintWriter err, boolean json, boolean full, @Nullable Long version) {

@@ -11,7 +11,7 @@ import io.fencewire.protocol.wire.WireMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of a private network: a peer may be sent every message that it understands.
+ * The protocol of a Fencewire network: a peer may be sent every message that it understands.
  *
  * @param ping for peers without extensions
  */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HandshakeSettings(
     SigningIdentity identity, NetworkParameters profile, int listenPort, NodeType nodeType) {
-  /** The message version of private networks. */
+  /** The message version of Fencewire networks. */
   public static final long VERSION = 17;
 
   /** The version of the extensions that we speak. The lower one of both ends is in force. */

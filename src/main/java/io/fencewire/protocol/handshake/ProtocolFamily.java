@@ -7,7 +7,7 @@ import io.fencewire.protocol.wire.WireLimits;
 
 /** A family of networks with the same wire protocol: private or Aleo. */
 public enum ProtocolFamily {
-  /** A private network: Ed25519 identities, and extension messages between nodes that know them. */
+  /** A Fencewire network: Ed25519 identities, and extension messages between nodes that know them. */
   PRIVATE(HandshakeSettings.VERSION, WireLimits.PRIVATE),
   /**
    * The networks of snarkOS: identities are Aleo accounts, and the genesis field is the header of

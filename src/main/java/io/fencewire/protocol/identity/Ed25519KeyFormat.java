@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The key file format of private networks: an Ed25519 seed. */
+/** The key file format of Fencewire networks: an Ed25519 seed. */
 final class Ed25519KeyFormat implements KeyFormat {
   private static final String MARK = "fencewire-ed25519";
   private static final Pattern LINE = Pattern.compile(MARK + "\\s+([0-9a-fA-F]{64})");
