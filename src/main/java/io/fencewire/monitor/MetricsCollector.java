@@ -52,6 +52,11 @@ public final class MetricsCollector {
     asked.add(servers(bus.addresses().role(Role.SERVER)));
     asked.add(servers(bus.addresses().reach(jvm)));
     PartClient.services(bus, jvm).forEach((name, address) -> asked.add(part(name, jvm, address)));
+    if (bus.policy() != null) {
+      asked.add(take(
+          ask(bus.addresses().policies(jvm), new ServerCommand.AskStats(), RoleStats.class),
+          stats -> samples.addPart(new PartStats("membership", jvm, stats))));
+    }
     asked.add(take(
         ask(bus.addresses().readers(jvm), new AskStats(), KnownReaders.class),
         known -> samples.addReaders(jvm, known.readers())));

@@ -14,4 +14,9 @@ public record MemberOptions(
     @Nullable Invitation invitation, @Nullable Path folder) {
   /** Neither is set. */
   public static final MemberOptions NONE = new MemberOptions(null, null);
+
+  /** The folder of a node with this key file. */
+  public Path folderOf(Path key) {
+    return folder != null ? folder : key.resolveSibling(key.getFileName() + ".network");
+  }
 }

@@ -230,9 +230,7 @@ public record NodeOptions(
 
   /** The folder of a private network's member, if it has a key file. */
   public Path memberFolder() {
-    return member.folder() != null
-        ? member.folder()
-        : key.resolveSibling(key.getFileName() + ".network");
+    return member.folderOf(key);
   }
 
   /** What the node's key looks like. */

@@ -35,9 +35,6 @@ public final class NodeSettings {
 
   private static final String CONFIGURATION = "configuration";
 
-  /** Stands for a secret. */
-  private static final String MASK = "***";
-
   /** Variables that Kubernetes sets in every container if a service is named fencewire. */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(OptionKey.VARIABLES + "(.+_)?(SERVICE_(HOST|PORT.*)|PORT_[0-9]+_[A-Z]+.*)");
@@ -67,6 +64,11 @@ public final class NodeSettings {
   /** One line for each value that is valid, but may not mean what its author thinks. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>();
+    String variable = variables.get(NetworkKeys.INVITATION.name());
+    if (variable != null && get(NetworkKeys.INVITATION).isEmpty()) {
+      lines.add(
+          variable + " is empty: unless this node has joined before, it runs in an open network");
+    }
     for (OptionKey<?> key : OptionKeys.all()) {
       if (given.get(key.name()) instanceof String text) {
         String setting = variables.getOrDefault(key.name(), key.name()) + " = "
@@ -215,8 +217,10 @@ public final class NodeSettings {
         .filter(candidate -> candidate.variable().equals(variable))
         .findAny()
         .orElseThrow(() -> wrong(variable, text, "there is no key of this name"));
-    if (InvisibleCharacters.areLost(text)) {
-      throw new IllegalArgumentException(variable + " = " + text + " " + InvisibleCharacters.LOST);
+    // An invitation is ASCII: what was lost around it, such as curly quotes, does not count.
+    if (InvisibleCharacters.areLost(text) && !key.equals(NetworkKeys.INVITATION)) {
+      throw new IllegalArgumentException(
+          variable + " = " + InvitationMasker.mask(text) + " " + InvisibleCharacters.LOST);
     }
     if (key.equals(NetworkKeys.INVITATION) && text.isBlank()) {
       throw wrong(variable, text, "set it to an invitation; for an open network, unset it");
@@ -229,6 +233,11 @@ public final class NodeSettings {
     Object raw = given.get(key.name());
     if (raw == null) {
       return key.otherwise().apply(this);
+    }
+    if (!key.equals(NetworkKeys.INVITATION) && InvitationMasker.isIn(String.valueOf(raw))) {
+      // As a name or a path it would be logged.
+      throw wrong(
+          key, raw, "this is a secret; an invitation belongs in " + NetworkKeys.INVITATION.name());
     }
     OptionType<T> kind = key.kind();
     try {
@@ -248,7 +257,7 @@ public final class NodeSettings {
 
   private Object shown(OptionKey<?> key) {
     return key.equals(NetworkKeys.INVITATION) && !get(NetworkKeys.INVITATION).isEmpty()
-        ? MASK
+        ? InvitationMasker.MASK
         : written(key);
   }
 
@@ -287,10 +296,10 @@ public final class NodeSettings {
   private static IllegalArgumentException wrong(String name, @Nullable Object value, String right) {
     String given = value == null ? "" : String.valueOf(value);
     boolean isSecret = !given.isEmpty()
-        && (name.toLowerCase(Locale.ROOT).contains("invitation") || Invitation.mayBeIn(given));
-    String text = isSecret ? MASK : given;
+        && (name.toLowerCase(Locale.ROOT).contains("invit") || Invitation.mayBeIn(given));
+    String text = isSecret ? InvitationMasker.MASK : given;
     String hint = InvisibleCharacters.hint(name);
-    return new IllegalArgumentException(InvisibleCharacters.shown(name)
+    return new IllegalArgumentException(InvitationMasker.mask(InvisibleCharacters.shown(name))
         + (value == null ? "" : " = " + (text.isEmpty() ? "\"\"" : InvisibleCharacters.shown(text)))
         + " is wrong: " + right
         + (hint.isEmpty() ? InvisibleCharacters.hint(text) : hint));

@@ -68,6 +68,9 @@ record OptionType<T>(
   /** An invitation, or an empty string for none. */
   static OptionType<String> invitation() {
     return asGiven("an invitation, as 'member invite' prints it", text -> {
+      if (text.equals(InvitationMasker.MASK)) {
+        throw new WrongItem("this is the mask that 'fencewire config' prints in its place", null);
+      }
       try {
         return text.isEmpty()
             ? text

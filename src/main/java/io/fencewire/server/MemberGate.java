@@ -50,7 +50,7 @@ final class MemberGate {
     private boolean owesPolicy;
     private boolean hasSentPolicy;
     private long sentBytes;
-    private String name = "";
+    private @Nullable MemberStatus status;
 
     /** Whether it has claimed a newer policy, and has yet to send that. */
     boolean owesPolicy() {
@@ -59,7 +59,13 @@ final class MemberGate {
 
     /** Its member name; empty if it has none. */
     String name() {
-      return name;
+      return status == null ? "" : status.name();
+    }
+
+    /** Who it is under the present policy; null in an open network. */
+    @Nullable
+    MemberStatus status() {
+      return status;
     }
   }
 
@@ -128,7 +134,7 @@ final class MemberGate {
     AuthenticatedPeer proven = connection.handshake().proven();
     Authorizer authorizer = state.current();
     MemberStatus member = authorizer.member(proven.peer(), connection.membership().issuer);
-    connection.membership().name = member.name();
+    connection.membership().status = member;
     if (!MessageType.POLICY.isIn(proven.traits().extensions())) {
       return "it lacks the extensions of a private network";
     }

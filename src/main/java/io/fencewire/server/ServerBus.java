@@ -220,7 +220,8 @@ final class ServerBus implements ServerPort {
             connection.queue().batchesWritten()),
         connection.protocol().landmarks(),
         connection.peerTopics(),
-        connection.ownTopics());
+        connection.ownTopics(),
+        connection.membership().status());
   }
 
   private Snapshot snapshot(List<Holding> holdings) {

@@ -138,7 +138,7 @@ final class HouseRules {
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
-      room("app.admin", "api bus bus.message monitor options peer protocol.wire"),
+      room("app.admin", "api bus bus.message monitor options peer policy protocol.wire"),
       // What a node can be told is known before anything of it is there.
       room(
           "options",

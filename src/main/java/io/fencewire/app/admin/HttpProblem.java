@@ -4,6 +4,7 @@ import io.fencewire.api.DialException;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerException;
+import io.fencewire.api.PermissionDeniedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -116,6 +117,9 @@ final class HttpProblem extends RuntimeException {
     }
     if (cause instanceof NotReplicatedException) {
       return 504;
+    }
+    if (cause instanceof PermissionDeniedException) {
+      return 403;
     }
     if (cause instanceof IllegalArgumentException) {
       return 400;

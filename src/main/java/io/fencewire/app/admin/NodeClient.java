@@ -4,6 +4,7 @@ import io.fencewire.api.JsonCommands;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.RoleAnswer.BookAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
@@ -22,9 +23,11 @@ import io.fencewire.monitor.MetricsCollector;
 import io.fencewire.monitor.PartClient;
 import io.fencewire.monitor.PartStats;
 import io.fencewire.monitor.SampleList;
+import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.PolicyState;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -168,7 +171,48 @@ final class NodeClient {
             }
           }
           return list;
-        }));
+        }))
+        .compose(list -> bus.policy() == null ? Future.succeededFuture(list) : withMembers(list));
+  }
+
+  /** Adds each peer's name and role, where its server reports them. */
+  private Future<JsonObject> withMembers(JsonObject list) {
+    return servers(new ServerCommand.Inspect(), Snapshot.class).map(snapshots -> {
+      Map<String, Holding> byToken = new HashMap<>();
+      holdings(snapshots).forEach(held -> byToken.put(held.connection().token().text(), held));
+      for (Object each : list.getJsonArray("peers")) {
+        JsonObject connection = (JsonObject) each;
+        Holding held = byToken.get(connection.getString("token"));
+        MemberStatus member = held == null ? null : held.member();
+        if (member != null) {
+          connection.put("member", member.name()).put("role", member.role());
+        }
+      }
+      return list;
+    });
+  }
+
+  /** The members of its private network. It fails if a server is silent, whose peers would seem absent. */
+  Future<JsonObject> members() {
+    PolicyState state = bus.policy();
+    return ask(Role.GOSSIP, new AskServers(), ServersAnswer.class)
+        .compose(known -> state == null
+            ? Future.succeededFuture(MemberList.ofOpenNetwork())
+            : client
+                .each(known.servers(), new ServerCommand.Inspect(), Snapshot.class)
+                .map(snapshots -> {
+                  if (snapshots.size() < known.servers().size()) {
+                    throw new IllegalStateException(
+                        "a server of node '" + name() + "' did not answer");
+                  }
+                  return MemberList.of(state, holdings(snapshots));
+                }));
+  }
+
+  private static List<Holding> holdings(Map<ServerId, Snapshot> snapshots) {
+    return snapshots.values().stream()
+        .flatMap(snapshot -> snapshot.holdings().stream())
+        .toList();
   }
 
   private Future<Map<String, Load>> loads() {

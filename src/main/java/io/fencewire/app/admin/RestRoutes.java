@@ -81,6 +81,7 @@ final class RestRoutes {
     ofNode(
         router.get(ROOT + "/closes"),
         (node, routing) -> Future.succeededFuture(report.closes(node)));
+    ofNode(router.get(ROOT + "/members"), (node, routing) -> node.members());
     routeData(router);
     ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);

@@ -89,6 +89,19 @@ final class AdminPortMixin {
         target(), node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
   }
 
+  /** The variables of the process. */
+  Map<String, String> environment() {
+    return environment;
+  }
+
+  /** Whether an option or a token leads to a running node. */
+  boolean isConfigured() {
+    return target != null
+        || tokenFile != null
+        || node != null
+        || !environment.getOrDefault(AdminToken.VARIABLE, "").isEmpty();
+  }
+
   /** The request timeout. */
   Duration timeout() {
     return timeout;

@@ -2,10 +2,12 @@ package io.fencewire.app.cli;
 
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.QuantityParser;
+import io.fencewire.options.InvitationMasker;
 import io.fencewire.options.NetworkProfile;
 import io.fencewire.options.PathParser;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Transport;
+import io.fencewire.policy.Invitation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,11 +48,12 @@ final class ArgumentConverters {
             or(
                 "is not a network profile; one of " + Arrays.toString(networks) + " is expected",
                 text -> constant(networks, text)))
-        .registerConverter(DialTarget.class, ArgumentConverters::target);
+        .registerConverter(DialTarget.class, ArgumentConverters::target)
+        .registerConverter(Invitation.class, ArgumentConverters::invitation);
   }
 
   private static void warn(CommandLine line, String text, String why) {
-    line.getErr().println("warning: '" + text + "': " + why);
+    line.getErr().println("warning: '" + InvitationMasker.mask(text) + "': " + why);
   }
 
   /** Wraps a converter so that a failure has this message. */
@@ -80,6 +83,14 @@ final class ArgumentConverters {
         .filter(one -> EnumNames.of(one).replace('_', '-').equals(text))
         .findAny()
         .orElseThrow(() -> new IllegalArgumentException(text));
+  }
+
+  private static Invitation invitation(String text) {
+    try {
+      return Invitation.parse(text, Invitation.Kind.INVITATION);
+    } catch (IllegalArgumentException wrong) {
+      throw new TypeConversionException(String.valueOf(wrong.getMessage()));
+    }
   }
 
   private static DialTarget target(String text) {

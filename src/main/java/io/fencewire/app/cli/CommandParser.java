@@ -6,6 +6,7 @@ import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.options.InvitationMasker;
 import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
 import io.vertx.launcher.application.impl.VertxApplicationCommand;
@@ -76,6 +77,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ReplayCommand.class,
       SendFileCommand.class,
       ReceiveCommand.class,
+      NetworkCommand.class,
+      MemberCommand.class,
+      RoleCommand.class,
       ConfigCommand.class,
       KeygenCommand.class,
       DevnetCommand.class,
@@ -89,6 +93,20 @@ public final class CommandParser implements Callable<Integer> {
 
   /** The error of the command {@code help}, which has no exception type of its own. */
   private static final Pattern UNKNOWN_TO_HELP = Pattern.compile("Unknown subcommand '(.*)'\\.");
+
+  private static final String BY_RUNNING_NODE =
+      "this command uses a running node, so start one with " + MembershipOptions.VARIABLE
+          + ", admin.enabled and admin.tokenFile";
+  private static final String BY_PAIRING_CODE =
+      "the two ends of a file transfer use a pairing code, and join no network";
+
+  /** What to do instead of {@code --invitation}, by command. */
+  private static final Map<String, String> NO_INVITATION = Map.of(
+      "fencewire", "set network.invitation or " + MembershipOptions.VARIABLE,
+      "publish", BY_RUNNING_NODE,
+      "subscribe", BY_RUNNING_NODE,
+      "send-file", BY_PAIRING_CODE,
+      "receive", BY_PAIRING_CODE);
 
   @Option(
       names = {"-V", "--version"},
@@ -245,16 +263,24 @@ public final class CommandParser implements Callable<Integer> {
           problem.getCommandLine(),
           "there is no option --token; use " + AdminToken.OPTION + " FILE");
     }
+    String refusal = NO_INVITATION.get(problem.getCommandLine().getCommandName());
+    if (refusal != null
+        && Arrays.stream(args)
+            .takeWhile(arg -> !arg.equals("--"))
+            .anyMatch(arg -> arg.matches("(?is)--invitation(=.*)?"))) {
+      return usageError(
+          problem.getCommandLine(), "there is no option --invitation here; " + refusal);
+    }
     String message = Arrays.stream(args)
         .filter(InvisibleCharacters::areLost)
         .findFirst()
         .map(lost -> "'" + lost + "' " + InvisibleCharacters.LOST)
         .orElseGet(() -> message(problem));
-    return usageError(problem.getCommandLine(), message);
+    return usageError(problem.getCommandLine(), InvitationMasker.mask(message, List.of(args)));
   }
 
   private static int usageError(CommandLine command, String why) {
-    command.getErr().println("fencewire: " + why.replaceAll("\\R", " "));
+    command.getErr().println("fencewire: " + InvitationMasker.mask(why).replaceAll("\\R", " "));
     command.getErr().flush();
     return CommandLine.ExitCode.USAGE;
   }
@@ -268,6 +294,12 @@ public final class CommandParser implements Callable<Integer> {
       }
     }
     String message = String.valueOf(problem.getMessage()).replaceFirst("^Error: ", "");
+    if (message.equals("Missing required subcommand")) {
+      CommandSpec group = problem.getCommandLine().getCommandSpec();
+      return "'" + group.name() + "' needs one of the commands "
+          + String.join(", ", group.subcommands().keySet()) + "; see '" + group.qualifiedName()
+          + " --help'";
+    }
     Matcher unknown = UNKNOWN_TO_HELP.matcher(message);
     if (unknown.matches()) {
       return "there is no command '" + unknown.group(1) + "'"
@@ -309,7 +341,10 @@ public final class CommandParser implements Callable<Integer> {
     }
     String why =
         problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;
-    command.getErr().println(command.getCommandSpec().qualifiedName() + " failed: " + why);
+    command
+        .getErr()
+        .println(
+            command.getCommandSpec().qualifiedName() + " failed: " + InvitationMasker.mask(why));
     command.getErr().flush();
     return CommandLine.ExitCode.SOFTWARE;
   }
@@ -341,6 +376,17 @@ public final class CommandParser implements Callable<Integer> {
     public <K> K create(Class<K> type) throws Exception {
       if (type == ConfigCommand.class) {
         return type.cast(new ConfigCommand(around.environment()));
+      }
+      String directory =
+          around.properties().getOrDefault("user.dir", ""); // not yet known to be a valid path
+      if (type == OwnerFolderMixin.class) {
+        return type.cast(new OwnerFolderMixin(directory));
+      }
+      if (type == OwnerPeersMixin.class) {
+        return type.cast(new OwnerPeersMixin(directory));
+      }
+      if (type == NetworkCommand.class) {
+        return type.cast(new NetworkCommand(directory));
       }
       Function<AdminPortMixin, ?> constructor = ADMIN_COMMANDS.get(type);
       return constructor == null

@@ -1,6 +1,8 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.AdminTokenCheck;
 import io.fencewire.app.launcher.JsonArgument;
+import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.server.ListedPeers;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "config",
     description = "Prints the effective configuration as JSON that -conf accepts: the file, "
-        + "overridden by FENCEWIRE_ environment variables.",
+        + "overridden by FENCEWIRE_ environment variables. An invitation is masked.",
     mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Callable<Integer> {
   private final Map<String, String> environment;
@@ -69,7 +71,10 @@ public final class ConfigCommand implements Callable<Integer> {
       JsonObject given = conf == null ? new JsonObject() : JsonArgument.read("--conf", conf);
       NodeSettings settings = NodeSettings.read(given, environment);
       NodeOptions options = NodeOptions.of(settings);
-      settings.admin();
+      AdminOptions admin = settings.admin();
+      if (instead != null && instead.validate) {
+        AdminTokenCheck.check(options, admin);
+      }
       Path listed = options.server().entry().listed();
       if (listed != null && instead != null && instead.validate) {
         ListedPeers.read(listed);

@@ -7,6 +7,9 @@ import io.fencewire.options.NetworkProfile;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Transport;
+import io.fencewire.policy.Invitation;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.service.members.MembershipStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,6 +78,12 @@ final class CrawlCommandOptions {
   private @Nullable Path key;
 
   @Option(
+      names = MembershipOptions.OPTION,
+      paramLabel = "TEXT",
+      description = MembershipOptions.DESCRIPTION)
+  private @Nullable Invitation invitation;
+
+  @Option(
       names = "--limit",
       paramLabel = "N",
       description = "The maximum number of addresses to visit, 1 to 20000. Default: 500.")
@@ -98,13 +108,21 @@ final class CrawlCommandOptions {
    * @throws IllegalArgumentException if an option is invalid
    * @throws IOException if the key can't be read, or no node was reached
    */
-  void run(Function<@Nullable Long, CrawlReport> reports) throws IOException {
+  void run(Map<String, String> environment, Function<@Nullable Long, CrawlReport> reports)
+      throws IOException {
     CrawlOptions options = new CrawlOptions(starts, limit, time, atOnce, network.isAleo());
     NodeOptions node = CrawlerNode.options(network(), transport);
     CrawlReport report =
         reports.apply(network.isAleo() ? node.server().profile().version() : null);
-    CrawlerNode crawler =
-        new CrawlerNode(node, TemporaryNode.identity(key, network.keys()), options, report);
+    if (network.isAleo() && invitation != null) {
+      throw new IllegalArgumentException(MembershipOptions.OPTION
+          + " has no effect beside --network " + network + "; leave it out");
+    }
+    SigningIdentity identity = TemporaryNode.identity(key, network.keys());
+    MembershipStore membership = network.isAleo()
+        ? null
+        : MembershipOptions.of(invitation, key, environment).open(identity, name, transport);
+    CrawlerNode crawler = new CrawlerNode(node, identity, options, report, membership);
     Runnable asBefore = TerminalInfo.quiet();
     CompletableFuture<Void> reported = new CompletableFuture<>();
     Thread signalled = new Thread(() -> endEarly(crawler, reported));

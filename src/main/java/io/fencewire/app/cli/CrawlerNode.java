@@ -11,10 +11,13 @@ import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.PeerServerVerticle;
+import io.fencewire.service.members.MembershipStore;
+import io.fencewire.service.members.MembershipVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,7 @@ public final class CrawlerNode {
   private final CrawlVerticle crawl;
   private final PeerServerVerticle server;
   private final HeartbeatVerticle heartbeat;
+  private final @Nullable MembershipStore membership;
 
   /**
    * Creates a crawler.
@@ -39,6 +43,19 @@ public final class CrawlerNode {
    */
   public CrawlerNode(
       NodeOptions node, SigningIdentity identity, CrawlOptions options, CrawlListener listener) {
+    this(node, identity, options, listener, null);
+  }
+
+  /** A crawler that may be a member of a private network. */
+  CrawlerNode(
+      NodeOptions given,
+      SigningIdentity identity,
+      CrawlOptions options,
+      CrawlListener listener,
+      @Nullable MembershipStore membership) {
+    NodeOptions node =
+        membership == null ? given : given.in(membership.state().network(), List.of());
+    this.membership = membership;
     this.heartbeat = new HeartbeatVerticle(NODE, PINGS);
     this.server = new PeerServerVerticle(NODE, node.server(), identity);
     this.crawl = new CrawlVerticle(NODE, options, listener);
@@ -66,8 +83,11 @@ public final class CrawlerNode {
 
   /** Runs the crawl to its end. Closing Vert.x closes the remaining connections. */
   public Future<CrawlProgress> run(Vertx vertx) {
-    return vertx
-        .deployVerticle(heartbeat)
+    Future<?> joined = membership == null
+        ? Future.succeededFuture()
+        : vertx.deployVerticle(new MembershipVerticle(NODE, membership));
+    return joined
+        .compose(done -> vertx.deployVerticle(heartbeat))
         .compose(done -> vertx.deployVerticle(server))
         .compose(done -> vertx.deployVerticle(crawl))
         .compose(done -> crawl.over());

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
@@ -76,6 +77,7 @@ public final class PeersCommand implements Callable<Integer> {
     }
     CommandLine line = admin.line();
     request.run(
+        admin.environment(),
         version -> new CrawlReport(line.getOut(), line.getErr(), admin.json(), full, version));
   }
 
@@ -83,9 +85,26 @@ public final class PeersCommand implements Callable<Integer> {
     if (connections.isEmpty()) {
       return "no connections";
     }
-    List<List<String>> rows = new ArrayList<>(List.of(HEAD));
-    connections.forEach(connection -> rows.add(connectionRow((JsonObject) connection)));
+    List<JsonObject> all = connections.stream().map(JsonObject.class::cast).toList();
+    boolean hasMembers = all.stream().anyMatch(connection -> connection.containsKey("member"));
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(hasMembers ? withMember(HEAD, "MEMBER", "ROLE") : HEAD);
+    for (JsonObject connection : all) {
+      List<String> row = connectionRow(connection);
+      rows.add(
+          hasMembers
+              ? withMember(
+                  row,
+                  connection.getString("member", UNKNOWN),
+                  connection.getString("role", UNKNOWN))
+              : row);
+    }
     return TerminalFormat.table(rows);
+  }
+
+  /** The columns of a private network come last, so that the others keep their place. */
+  private static List<String> withMember(List<String> row, String member, String role) {
+    return Stream.concat(row.stream(), Stream.of(member, role)).toList();
   }
 
   private List<String> connectionRow(JsonObject connection) {

@@ -12,6 +12,7 @@ import io.fencewire.app.launcher.VertxMetricsSetup;
 import io.fencewire.bus.BusCodec;
 import io.fencewire.bus.ShutdownWaitTracker;
 import io.fencewire.options.ConfigurationException;
+import io.fencewire.options.InvitationMasker;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Deployable;
@@ -189,7 +190,7 @@ public abstract class ProgramLauncher extends VertxApplication implements VertxA
 
   private static void say(String line) {
     TerminalInfo.writer(System.err, properties())
-        .println("fencewire: " + line.replaceAll("\\R", " "));
+        .println("fencewire: " + InvitationMasker.mask(line).replaceAll("\\R", " "));
   }
 
   /** The manifest's, so that an application may put its own verticle into a jar of its own. */

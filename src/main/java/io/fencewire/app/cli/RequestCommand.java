@@ -11,9 +11,12 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
+import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.server.ServerOptions;
+import io.fencewire.service.members.MembershipStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -107,7 +110,13 @@ public final class RequestCommand implements Callable<Integer> {
       names = "--network-name",
       paramLabel = "NAME",
       description = "The network.name of the node. Default: fencewire.")
-  private String name = "fencewire";
+  private @Nullable String name;
+
+  @Option(
+      names = MembershipOptions.OPTION,
+      paramLabel = "TEXT",
+      description = MembershipOptions.DESCRIPTION + " Then --bootstrap is optional.")
+  private @Nullable Invitation invitation;
 
   @Option(
       names = "--transport",
@@ -141,11 +150,11 @@ public final class RequestCommand implements Callable<Integer> {
     if (third != null) {
       throw new IllegalArgumentException("--peer replaces ADDRESS: only TOPIC and TEXT may follow");
     }
-    if (bootstrap == null) {
+    if (usesRunningNode()) {
       mustBeLeftOut("--peer without --bootstrap", "--key", "--network-name", "--transport");
       print(askByRunningNode(peer, first, request(second)));
     } else {
-      mustBeLeftOut("--bootstrap", "--admin", AdminToken.OPTION, "--node");
+      mustNotNameRunningNode();
       print(askFromHere(bootstrap, PeerId.parse(peer), first, request(second)));
     }
     return 0;
@@ -157,13 +166,32 @@ public final class RequestCommand implements Callable<Integer> {
     }
     mustBeLeftOut("--topic", "--peer");
     Buffer request = request(first);
-    if (bootstrap == null) {
+    if (usesRunningNode()) {
       mustBeLeftOut("--topic without --bootstrap", "--key", "--network-name", "--transport");
       return askByRunningNode(null, wanted, request);
     }
-    mustBeLeftOut("--bootstrap", "--admin", AdminToken.OPTION, "--node");
+    mustNotNameRunningNode();
     Asking asking = new Asking().setPatience(admin.timeout());
     return fromHere(bootstrap, (own, there) -> own.request(wanted, request, asking));
+  }
+
+  private MembershipOptions membership() {
+    return MembershipOptions.of(invitation, key, admin.environment());
+  }
+
+  /** The variable may be that of a running member, whose admin port always has a token. */
+  private boolean usesRunningNode() {
+    return bootstrap == null
+        && invitation == null
+        && ((key == null && admin.isConfigured()) || !membership().isPrivate());
+  }
+
+  private void mustNotNameRunningNode() {
+    mustBeLeftOut(
+        bootstrap != null ? "--bootstrap" : invitation != null ? MembershipOptions.OPTION : "--key",
+        "--admin",
+        AdminToken.OPTION,
+        "--node");
   }
 
   private void mustBeLeftOut(String beside, String... options) {
@@ -190,21 +218,27 @@ public final class RequestCommand implements Callable<Integer> {
 
   /** Asks this peer, or if none is named the node at the address. */
   private Buffer askFromHere(
-      DialTarget target, @Nullable PeerId wanted, String about, Buffer request) throws IOException {
+      @Nullable DialTarget target, @Nullable PeerId wanted, String about, Buffer request)
+      throws IOException {
     return fromHere(
         target,
         (own, there) -> own.request(
             Objects.requireNonNullElse(wanted, there), about, request, admin.timeout()));
   }
 
+  /** Without a target it dials the bootstrap addresses of the private network. */
   private Buffer fromHere(
-      DialTarget target, BiFunction<PeerNetwork, PeerId, Future<Buffer>> question)
+      @Nullable DialTarget target, BiFunction<PeerNetwork, PeerId, Future<Buffer>> question)
       throws IOException {
     JsonObject network = new JsonObject().put("profile", "private").put("name", name);
     ServerOptions options = CrawlerNode.options(network, transport).server();
-    try (TemporaryNode node =
-        new TemporaryNode(options, TemporaryNode.identity(key, Ed25519Identity.KEY_FORM))) {
-      PeerId there = connect(node, target);
+    SigningIdentity identity = TemporaryNode.identity(key, Ed25519Identity.KEY_FORM);
+    MembershipOptions membership = membership();
+    MembershipStore store = membership.open(identity, name, transport);
+    try (TemporaryNode node = new TemporaryNode(options, identity, membership.member())) {
+      PeerId there = store == null
+          ? connect(node, Objects.requireNonNull(target))
+          : node.connectAny(target == null ? store.addresses() : List.of(target));
       return node.await(own -> question.apply(own, there));
     }
   }
@@ -216,7 +250,9 @@ public final class RequestCommand implements Callable<Integer> {
       throw problem.getCause() instanceof DialException dial
               && dial.reason() == CloseReason.OTHER_NETWORK
           ? new IOException(
-              problem.getMessage() + "; --network-name is " + InvisibleCharacters.quoted(name),
+              problem.getMessage() + "; a network with members needs " + MembershipOptions.OPTION
+                  + "; --network-name is "
+                  + InvisibleCharacters.quoted(Objects.requireNonNullElse(name, "fencewire")),
               problem)
           : problem;
     }

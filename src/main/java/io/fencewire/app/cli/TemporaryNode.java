@@ -5,6 +5,7 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.heartbeat.HeartbeatOptions;
+import io.fencewire.options.MemberOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -35,11 +36,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A node that lives as long as one command. It dials only the addresses that the command names, and
- * persists nothing.
+ * stores no messages.
  */
 final class TemporaryNode implements AutoCloseable {
   private static final String NAME = "command";
@@ -61,8 +63,14 @@ final class TemporaryNode implements AutoCloseable {
   private final PeerNetwork network = PeerNetwork.of(vertx, NAME);
   private final NodeVerticle node;
 
-  /** Starts the node. */
+  /** Starts a node in an open network. */
   TemporaryNode(ServerOptions server, SigningIdentity identity) throws IOException {
+    this(server, identity, MemberOptions.NONE);
+  }
+
+  /** Starts a node that may be a member of a private network. */
+  TemporaryNode(ServerOptions server, SigningIdentity identity, MemberOptions member)
+      throws IOException {
     node = new NodeVerticle(
         new NodeOptions(
             NAME,
@@ -74,7 +82,8 @@ final class TemporaryNode implements AutoCloseable {
             NO_REFRESH,
             NO_RELAYING,
             JournalOptions.NONE,
-            NodeOptions.DRAIN),
+            NodeOptions.DRAIN,
+            member),
         identity);
     try {
       await(network -> vertx.deployVerticle(node));
@@ -113,6 +122,22 @@ final class TemporaryNode implements AutoCloseable {
   /** Dials an address and returns the peer's identity. */
   PeerId connect(DialTarget target) throws IOException {
     return await(network -> network.connect(target.toString()).map(PeerConnection::peer));
+  }
+
+  /** Dials these addresses, and returns the identity of the first peer that accepts. */
+  PeerId connectAny(List<DialTarget> targets) throws IOException {
+    return await(network -> {
+      List<Future<PeerConnection>> dials =
+          targets.stream().map(target -> network.connect(target.toString())).toList();
+      return Future.any(dials)
+          .transform(end -> dials.stream()
+              .filter(Future::succeeded)
+              .findFirst()
+              .map(dial -> dial.map(PeerConnection::peer))
+              .orElseGet(() -> Future.failedFuture(new IllegalStateException(dials.stream()
+                  .map(dial -> dial.cause().getMessage())
+                  .collect(Collectors.joining("; "))))));
+    });
   }
 
   /**

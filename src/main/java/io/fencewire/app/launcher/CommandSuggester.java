@@ -17,7 +17,10 @@ public final class CommandSuggester {
     Map<String, String> commands = new TreeMap<>();
     parent.subcommands().forEach((name, command) -> {
       commands.put(name, name);
-      command.getSubcommands().keySet().forEach(inner -> commands.put(inner, name + " " + inner));
+      command
+          .getSubcommands()
+          .keySet()
+          .forEach(inner -> commands.putIfAbsent(inner, name + " " + inner));
     });
     String word = typed.strip().toLowerCase(Locale.ROOT);
     int least = Math.min(EDITS_MAX, word.length() / 3) + 1;

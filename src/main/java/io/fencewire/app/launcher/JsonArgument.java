@@ -35,6 +35,9 @@ public final class JsonArgument {
       .build();
   private static final Pattern PLACE = Pattern.compile("line: (\\d+), column: (\\d+)");
 
+  /** A string that is an invitation. JSON forbids the line breaks that a mail may have added. */
+  private static final Pattern INVITATION = Pattern.compile("\"\\s*+fwinv1[\\w\\s-]++\"");
+
   private JsonArgument() {}
 
   /**
@@ -50,15 +53,26 @@ public final class JsonArgument {
       throw new LaunchException(option, text, "it is empty; " + RIGHT);
     }
     try {
-      if (Json.decodeValue(content) instanceof JsonObject object) {
-        warnOfKeysThatStandTwice(option, content);
+      String unwrapped = unwrapInvitation(content);
+      if (Json.decodeValue(unwrapped) instanceof JsonObject object) {
+        warnOfKeysThatStandTwice(option, unwrapped);
         return object;
       }
     } catch (DecodeException e) {
       throw new LaunchException(
-          option, text, "this is not valid JSON" + place(e, content) + "; " + RIGHT);
+          option,
+          text,
+          "this is not valid JSON" + place(e, unwrapInvitation(content)) + "; " + RIGHT);
     }
     throw new LaunchException(option, text, "this is not a JSON object; " + RIGHT);
+  }
+
+  /** Moves the line breaks behind the string, so that errors name the right line. */
+  private static String unwrapInvitation(String content) {
+    return INVITATION
+        .matcher(content)
+        .replaceAll(
+            found -> found.group().replaceAll("\\s", "") + found.group().replaceAll("\\S", ""));
   }
 
   /** The last one counts, and all that was said before it is lost. */

@@ -126,6 +126,7 @@ public final class LaunchCheck {
       NodeSettings settings = NodeSettings.read(given, around.environment());
       node = NodeOptions.of(settings);
       admin = settings.admin();
+      AdminTokenCheck.check(node, admin);
       if (admin.enabled()) {
         AdminDependencyCheck.check();
       }

@@ -1,6 +1,7 @@
 package io.fencewire.app.launcher;
 
 import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.options.InvitationMasker;
 
 /** Invalid launch input. The message names the key, the value and the expected form. */
 public final class LaunchException extends IllegalArgumentException {
@@ -8,8 +9,9 @@ public final class LaunchException extends IllegalArgumentException {
   private static final int SHOWN_MAX = 120;
 
   LaunchException(String name, Object value, String right) {
-    super(name + " = " + shortened(InvisibleCharacters.shown(String.valueOf(value))) + " is wrong: "
-        + right);
+    super(name + " = "
+        + shortened(InvisibleCharacters.shown(InvitationMasker.mask(String.valueOf(value))))
+        + " is wrong: " + right);
   }
 
   private static String shortened(String value) {

@@ -2,6 +2,7 @@ package io.fencewire.bus.message;
 
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Lease;
+import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param landmarks the blocks that tell its peer's chain from others; empty if it has named none
  * @param peerTopics what its peer wants; null unless that is an edge node
  * @param ownTopics what its peer takes us to want; null for all
+ * @param member who its peer is; null in an open network
  */
 public record Holding(
     PeerConnection connection,
@@ -28,7 +30,8 @@ public record Holding(
     Traffic traffic,
     List<Locator> landmarks,
     @Nullable TopicFilter peerTopics,
-    @Nullable TopicFilter ownTopics) {
+    @Nullable TopicFilter ownTopics,
+    @Nullable MemberStatus member) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
@@ -39,6 +42,20 @@ public record Holding(
   public record Traffic(long brought, long queued, long written) {
     /** None. */
     public static final Traffic NONE = new Traffic(0, 0, 0);
+  }
+
+  /** A connection in an open network. */
+  public Holding(
+      PeerConnection connection,
+      ConnectionState state,
+      Lease lease,
+      boolean busy,
+      @Nullable Long height,
+      Traffic traffic,
+      List<Locator> landmarks,
+      @Nullable TopicFilter peerTopics,
+      @Nullable TopicFilter ownTopics) {
+    this(connection, state, lease, busy, height, traffic, landmarks, peerTopics, ownTopics, null);
   }
 
   /** A connection between two nodes that carry every topic. */

@@ -87,6 +87,8 @@ class MetricsEndpointTest {
     Properties help = new Properties();
     help.load(new StringReader(
         Files.readString(Path.of("src/main/resources/io/fencewire/monitor/metrics.properties"))));
+    help.keySet()
+        .removeIf(name -> name.toString().startsWith("membership_")); // see MemberRoutesTest
 
     assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|(?<!_age)_seconds)? \\w+\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());

@@ -27,6 +27,10 @@ class CommandHelpTest {
     "help pubish, publish",
     "peer --json, peers",
     "sendfile a b, send-file",
+    "members list, member",
+    "roles list, role",
+    "invite anna, member invite",
+    "member invte anna, invite",
   })
   void aMistypedCommandGetsASuggestion(String line, String meant) {
     CommandRun run = CommandRun.of(Map.of(), line.split(" "));

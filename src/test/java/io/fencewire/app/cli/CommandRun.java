@@ -4,14 +4,25 @@ import io.fencewire.NodeVerticle;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.Map;
 
 /** A command line that was executed in this process: its exit code and what it has said. */
 record CommandRun(int code, String out, String err) {
   static CommandRun of(Map<String, String> environment, String... args) {
+    return of(environment, Map.of(), args);
+  }
+
+  /** With this current directory. */
+  static CommandRun in(Path directory, String... args) {
+    return of(Map.of(), Map.of("user.dir", directory.toString()), args);
+  }
+
+  private static CommandRun of(
+      Map<String, String> environment, Map<String, String> properties, String[] args) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    var around = new Surroundings(environment, Map.of(), NodeVerticle.class.getName());
+    var around = new Surroundings(environment, properties, NodeVerticle.class.getName());
     int code = CommandParser.commandLine(around, launch -> -1)
         .setErr(new PrintWriter(err))
         .setOut(new PrintWriter(out))

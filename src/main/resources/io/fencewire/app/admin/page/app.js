@@ -1,4 +1,4 @@
-// The dashboard. One stream of server-sent events drives it; topics, readers and tables are polled.
+// The dashboard. One stream of server-sent events drives it; topics, readers, tables and members are polled.
 import { access, call, url } from './api.js';
 import { Chart } from './charts.js';
 import { Data } from './data.js';

@@ -1,4 +1,4 @@
-// The lists of topics, readers and tables, and the sync status.
+// The lists of topics, readers, tables and members, and the sync status.
 import { call } from './api.js';
 import { badge, button, name, row, rows, set, words } from './tables.js';
 import { visible } from './text.js';
@@ -7,6 +7,7 @@ const find = id => document.getElementById(id);
 const TOPICS_PAGE = 50;
 const ROWS_MAX = 500;
 const SYNC = { in_sync: ['in sync', 'good'], syncing: ['syncing', 'warn'], alone: ['alone', 'plain'] };
+const MEMBER_TONES = { active: 'good', suspended: 'warn', removed: 'plain' };
 
 const count = number => number?.toLocaleString() ?? '–';
 
@@ -62,6 +63,7 @@ export class Data {
       this.load('topics', { most: TOPICS_PAGE, after: this.starts.at(-1) });
       this.load('readers');
       this.load('tables');
+      this.load('members');
     }
   }
 
@@ -131,6 +133,31 @@ export class Data {
       set(cells[3], count(reader.deadLetters));
       cells[3].classList.toggle('error', reader.deadLetters > 0);
       badge(cells[4], ...(reader.isReading ? ['reading', 'good'] : ['stopped', 'plain']));
+    });
+  }
+
+  /** An error leaves the section as it is: shown with the cause, or hidden in an open network. */
+  members(all, { isPrivate, network, policy, self, error }) {
+    if (!error) {
+      find('membership').hidden = !isPrivate;
+    }
+    find('self').hidden = !isPrivate;
+    if (isPrivate) {
+      const who = self.state === 'unknown' ? 'not admitted'
+        : `member ${self.name}, role ${self.role}${self.state === 'active' ? '' : `, ${self.state}`}`;
+      set(find('self'), visible(`${network}: ${who}, ${policy ? `policy ${policy}` : 'no policy yet'}`));
+      find('self').classList.toggle('error', self.state !== 'active');
+    }
+    const made = rows(find('members'), all.map((member, i) => `${i}`), () => row(4));
+    all.forEach((member, i) => {
+      const { cells } = made.get(`${i}`);
+      name(cells[0], member.name);
+      name(cells[1], member.role);
+      badge(cells[2], member.state, MEMBER_TONES[member.state]);
+      const nodes = [...(member.isSelf ? ['this node'] : []),
+        ...(member.connected.length > 0 ? [`${words.count(member.connected.length, 'node')} connected`] : [])];
+      const tone = nodes.length > 0 ? 'good' : member.state === 'active' ? 'warn' : 'plain';
+      badge(cells[3], nodes.join(', ') || 'not connected', tone);
     });
   }
 

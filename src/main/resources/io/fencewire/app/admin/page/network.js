@@ -13,15 +13,20 @@ export class Network {
     this.links = new Map();
     this.changes = new Map();
     this.names = new Map();
+    this.members = new Map();
     new ResizeObserver(() => this.wake()).observe(canvas);
   }
 
   /** Takes in who is connected to whom: connections by the node that told of them. */
   show(connections, chosen) {
     const links = new Map();
+    this.members = new Map();
     for (const [node, peers] of connections) {
       for (const peer of peers) {
         const known = links.get(peer.session) ?? { ends: [], state: peer.state, through: peer.through };
+        if (peer.member) {
+          this.members.set(peer.peer, peer.member);
+        }
         known.ends.push({ node, peer: peer.peer, dialled: peer.direction === 'outbound' });
         links.set(peer.session, known);
       }
@@ -57,7 +62,8 @@ export class Network {
 
   /** From who dialled to who was dialled. */
   way(node, peer, dialled) {
-    const other = this.names.get(peer) ?? peer.slice(0, 8);
+    const member = this.members.get(peer); // several nodes may share its name
+    const other = this.names.get(peer) ?? (member ? `${member} ` : '') + peer.slice(0, 8);
     return dialled ? [node, other] : [other, node];
   }
 

@@ -110,7 +110,7 @@ export function connections(table, peers, courses, open) {
   const made = rows(table, [...latest.keys()], token => row(9, () => open(latest.get(token) ?? { token })));
   latest.forEach((peer, token) => {
     const cells = made.get(token).cells;
-    set(cells[0], peer.peer.slice(0, 12));
+    set(cells[0], peer.peer.slice(0, 12) + (peer.member ? ` ${visible(peer.member)} (${visible(peer.role)})` : ''));
     cells[0].title = `${peer.peer} ${peer.through ? `through ${peer.through}` : `at ${peer.address}`}`;
     set(cells[1], peer.direction + words.through(peer));
     set(cells[2], peer.state);

@@ -1,0 +1,139 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.NetworkOwner;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.PolicyEditor;
+import io.fencewire.service.members.OwnerStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code fencewire network}: creates and maintains a private network. */
+@Command(
+    name = "network",
+    description = "Creates and maintains a private network, which admits only members.",
+    mixinStandardHelpOptions = true)
+public final class NetworkCommand {
+  private static final String ADDRESSES =
+      "Where members will listen: 1 to 16 of ip:port, [ipv6]:port or name:port.";
+
+  private final String directory;
+
+  @Spec
+  private @Nullable CommandSpec spec;
+
+  NetworkCommand(String directory) {
+    this.directory = directory;
+  }
+
+  @Command(
+      name = "create",
+      description =
+          "Creates a network and its owner's folder, and prints the invitation of the member 'first', which has all rights.",
+      mixinStandardHelpOptions = true)
+  void create(
+      @Parameters(index = "0", paramLabel = "NAME", description = "The network's name.")
+          String name,
+      @Option(
+              names = "--bootstrap",
+              paramLabel = "ADDRESS",
+              split = ",",
+              required = true,
+              description = ADDRESSES)
+          List<DialTarget> bootstrap,
+      @Option(
+              names = "--folder",
+              paramLabel = "DIR",
+              description = "The folder to create. Default: ./NAME.")
+          @Nullable
+          Path named)
+      throws IOException {
+    CommandLine line = Objects.requireNonNull(spec).commandLine();
+    Path folder = named == null ? Path.of(PolicyEditor.name("the network name", name)) : named;
+    String absolute = Path.of(directory).resolve(folder).toString();
+    String invitation = OwnerRunner.await(
+        line, vertx -> NetworkOwner.create(vertx, absolute, name, OwnerRunner.texts(bootstrap)));
+    line.getOut().println(invitation);
+    line.getErr()
+        .println(
+            "Created the owner's folder " + folder + ". Move " + folder.resolve(OwnerStore.ROOT_KEY)
+                + " to a safe place offline: only a recovery needs it.");
+    line.getErr()
+        .println("Start a node at " + bootstrap.get(0) + " with this invitation in "
+            + MembershipOptions.VARIABLE + ".");
+    line.getErr().println(MemberCommand.PASSWORD_ADVICE);
+  }
+
+  @Command(
+      name = "recover",
+      description = "Replaces a lost or leaked owner key. Members and invitations stay.",
+      mixinStandardHelpOptions = true)
+  void recover(
+      @Mixin OwnerPeersMixin owner,
+      @Option(
+              names = "--root",
+              paramLabel = "FILE",
+              required = true,
+              description = "The file root.key.")
+          Path root,
+      @Option(
+              names = "--approve",
+              paramLabel = "FINGERPRINT",
+              defaultValue = "",
+              description =
+                  "Start from the network's policy, which an earlier attempt has shown with this fingerprint.")
+          String approval)
+      throws IOException {
+    String folder = owner.folder().toString();
+    String key = Path.of(directory).resolve(root).toString();
+    OwnerReport report = OwnerRunner.await(
+        owner.line(),
+        vertx -> NetworkOwner.recover(vertx, folder, key, owner.options().setApproval(approval)));
+    owner.print(OwnerReportFormatter.change(folder + " has a new owner key", report, List.of()));
+    owner.line().getErr().println("Move " + root + " offline again.");
+  }
+
+  @Command(
+      name = "prune",
+      description = "Makes space in the policy: drops the removed members.",
+      mixinStandardHelpOptions = true)
+  void prune(
+      @Mixin OwnerPeersMixin owner,
+      @Option(
+              names = "--manifests",
+              paramLabel = "N",
+              defaultValue = "0",
+              description =
+                  "Also drop the N oldest manifests. The messages that they have kept valid become void.")
+          int manifests)
+      throws IOException {
+    owner.change("pruned", owner.options(), network -> network.prune(manifests));
+  }
+
+  @Command(
+      name = "bootstrap",
+      description = "Sets the addresses that later commands dial, and that later invitations name.",
+      mixinStandardHelpOptions = true)
+  void bootstrap(
+      @Mixin OwnerFolderMixin owner,
+      @Parameters(paramLabel = "ADDRESS", arity = "1..*", split = ",", description = ADDRESSES)
+          List<DialTarget> addresses)
+      throws IOException {
+    String[] texts = OwnerRunner.texts(addresses);
+    owner.print("the bootstrap addresses are "
+        + owner.run(
+            new OwnerOptions(),
+            network -> network.setBootstrap(texts).map(String.join(", ", texts))));
+  }
+}

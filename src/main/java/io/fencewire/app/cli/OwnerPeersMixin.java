@@ -1,0 +1,31 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.peer.DialTarget;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The options of an owner's command that dials the network. */
+final class OwnerPeersMixin extends OwnerFolderMixin {
+  static final String FORCE =
+      "Proceed although a replica is silent. Messages that only it has become void.";
+  static final String PURGE = "Also make the earlier messages void that lose their permission.";
+  static final String OFFLINE =
+      "Dial nobody. The next command or invitation takes the change to the members.";
+
+  @Option(
+      names = "--peer",
+      paramLabel = "ADDRESS",
+      description = "A member to dial, besides the bootstrap addresses; may be repeated.")
+  private List<DialTarget> peers = new ArrayList<>();
+
+  OwnerPeersMixin(String directory) {
+    super(directory);
+  }
+
+  /** New options with these peers. */
+  OwnerOptions options() {
+    return new OwnerOptions().setPeers(OwnerRunner.texts(peers));
+  }
+}

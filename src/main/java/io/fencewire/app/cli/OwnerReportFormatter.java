@@ -1,0 +1,168 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.api.NetworkReport;
+import io.fencewire.api.NetworkReport.MemberReport;
+import io.fencewire.api.NetworkReport.NodeReport;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.common.EnumNames;
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Formats the results of an owner's commands. */
+final class OwnerReportFormatter {
+  private static final List<String> MEMBER_HEAD =
+      List.of("MEMBER", "ROLE", "STATE", "INVITATION", "NODE", "REPLICA", "POLICY");
+  private static final List<String> ROLE_HEAD = List.of("ROLE", "PUBLISH", "HANDLE", "REQUEST");
+  private static final String NONE = ListFormatter.NONE;
+
+  private OwnerReportFormatter() {}
+
+  /** Whether a report names nodes. */
+  static boolean hasNodes(OwnerReport report) {
+    return !report.answered().isEmpty() || !report.silent().isEmpty();
+  }
+
+  /** What was done, who has answered, and what stays valid. */
+  static String change(String done, OwnerReport report, List<MemberReport> members) {
+    List<String> lines = new ArrayList<>();
+    lines.add(TerminalFormat.line(done) + "; policy " + report.version()
+        + (report.isDelivered()
+            ? ""
+            : ", which no member has yet: the next command or invitation delivers it"));
+    report.pinned().forEach(node -> lines.add("pinned: " + node));
+    if (!report.answered().isEmpty()) {
+      lines.add("answered: " + names(report.answered(), members));
+    }
+    if (!report.silent().isEmpty()) {
+      lines.add("silent, and passed over: " + names(report.silent(), members));
+    }
+    if (hasNodes(report) && report.pinned().isEmpty()) {
+      lines.add(report.keptBatches()
+          + (report.keptBatches() == 1 ? " batch stays" : " batches stay") + " valid");
+    }
+    return String.join(System.lineSeparator(), lines);
+  }
+
+  private static String names(List<PeerId> nodes, List<MemberReport> members) {
+    Map<PeerId, String> names = new HashMap<>();
+    for (MemberReport member : members) {
+      member
+          .nodes()
+          .forEach(node -> names.put(
+              node.identity(), member.status().name() + " (" + node.identity().brief() + ")"));
+    }
+    return nodes.stream()
+        .map(node -> names.getOrDefault(node, node.brief()))
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
+  /** One row for each node, and for each member without one. Identities are whole, as commands need them. */
+  static String members(NetworkReport network, boolean wasAsked) {
+    List<List<String>> rows = new ArrayList<>(List.of(MEMBER_HEAD));
+    for (MemberReport member : network.members()) {
+      if (member.nodes().isEmpty()) {
+        rows.add(row(member, NONE, NONE, NONE));
+      }
+      for (NodeReport node : member.nodes()) {
+        rows.add(row(
+            member,
+            node.identity().toString(),
+            node.isReplica() ? "yes" : "no",
+            Objects.requireNonNullElse(
+                node.version(), wasAsked && member.status().isActive() ? "no answer" : NONE)));
+      }
+    }
+    return "network " + network.name() + ", policy " + network.version()
+        + (network.manifests().isEmpty()
+            ? ""
+            : ", batches in each manifest: " + network.manifests())
+        + System.lineSeparator() + TerminalFormat.table(rows);
+  }
+
+  private static List<String> row(MemberReport member, String node, String replica, String policy) {
+    MemberStatus status = member.status();
+    return List.of(
+        status.name(),
+        status.role(),
+        EnumNames.of(status.state()),
+        member.hasInvitation() ? "open" : NONE,
+        node,
+        replica,
+        policy);
+  }
+
+  /** The same as JSON. */
+  static String membersJson(NetworkReport network) {
+    JsonArray members = new JsonArray();
+    for (MemberReport member : network.members()) {
+      JsonArray nodes = new JsonArray();
+      member
+          .nodes()
+          .forEach(node -> nodes.add(new JsonObject()
+              .put("peer", node.identity().toString())
+              .put("isReplica", node.isReplica())
+              .put("policy", node.version())));
+      members.add(new JsonObject()
+          .put("name", member.status().name())
+          .put("role", member.status().role())
+          .put("state", EnumNames.of(member.status().state()))
+          .put("hasInvitation", member.hasInvitation())
+          .put("nodes", nodes));
+    }
+    return TerminalFormat.json(json(network)
+        .put("members", members)
+        .put("manifests", new JsonArray(network.manifests()))
+        .encodePrettily());
+  }
+
+  /** One row for each role. */
+  static String roles(NetworkReport network) {
+    List<List<String>> rows = new ArrayList<>(List.of(ROLE_HEAD));
+    network
+        .roles()
+        .forEach(role -> rows.add(List.of(
+            role.name(),
+            patterns(role.publish()),
+            patterns(role.handle()),
+            patterns(role.request()))));
+    return TerminalFormat.table(rows);
+  }
+
+  /** A pattern is quoted if it could be taken for two, or for none. */
+  static String patterns(List<String> patterns) {
+    return patterns.isEmpty()
+        ? NONE
+        : patterns.stream()
+            .map(one -> one.contains(" ") || one.equals(NONE)
+                ? InvisibleCharacters.quoted(one)
+                : TerminalFormat.escaped(one))
+            .collect(Collectors.joining(" "));
+  }
+
+  /** The same as JSON. */
+  static String rolesJson(NetworkReport network) {
+    JsonArray roles = new JsonArray();
+    network
+        .roles()
+        .forEach(role -> roles.add(new JsonObject()
+            .put("name", role.name())
+            .put("publish", new JsonArray(role.publish()))
+            .put("handle", new JsonArray(role.handle()))
+            .put("request", new JsonArray(role.request()))));
+    return TerminalFormat.json(json(network).put("roles", roles).encodePrettily());
+  }
+
+  private static JsonObject json(NetworkReport network) {
+    return new JsonObject().put("network", network.name()).put("policy", network.version());
+  }
+}

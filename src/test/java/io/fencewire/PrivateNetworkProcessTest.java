@@ -1,0 +1,122 @@
+package io.fencewire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.policy.Invitation;
+import io.fencewire.protocol.wire.Bytes;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The life of a private network, with the real program. */
+@Tag("process")
+class PrivateNetworkProcessTest {
+  @TempDir
+  private Path folder;
+
+  private final List<String> output = new ArrayList<>();
+
+  @Test
+  void aMemberIsInvitedJoinsAndIsRemovedAndNoOutputHasAnInvitation() throws IOException {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    String owner = "--folder=" + folder.resolve("shops");
+    String first =
+        invitation(run(0, "network", "create", "shops", "--bootstrap=127.0.0.1:" + port, owner));
+    try (Jvm hub = node("hub", port, first)) {
+      String atHub = admin(hub);
+      run(0, "role", "set", "till", "--publish=orders.*", owner);
+      String second = invitation(run(0, "member", "invite", "anna", "--role=till", owner));
+      output.clear();
+      try (Jvm anna = node("anna", 0, second)) {
+        String atAnna = admin(anna);
+        String token = "--token-file=" + folder.resolve("token");
+        awaitLine(anna, "this node is member 'anna'");
+
+        run(0, "publish", "orders.berlin", "milk", "--copies=1", atAnna, token);
+        assertThat(run(1, "publish", "prices", "1", atAnna, token))
+            .contains("may not publish on 'prices'");
+        assertThat(run(0, "peers", atHub, token))
+            .containsPattern("MEMBER +ROLE\n(.*\n)*.* anna +till");
+        assertThat(run(0, "member", "remove", "anna", owner))
+            .contains("anna is removed", "answered: first", "1 batch stays valid");
+        assertThat(run(1, "publish", "orders.berlin", "tea", atAnna, token))
+            .contains("member 'anna'", "may not publish");
+        assertThat(run(0, "subscribe", "orders.berlin", "--from-start", "--once", atHub, token))
+            .isEqualTo("milk");
+
+        Path flight = folder.resolve("flight.jsonl");
+        run(0, "record", flight.toString(), atAnna, token);
+        output.add(Files.readString(flight));
+        for (Jvm node : List.of(anna, hub)) {
+          node.terminate();
+          node.exitCode(30);
+          output.addAll(node.said());
+        }
+      }
+      String all = String.join("\n", output);
+      assertThat(all).contains(" DEBUG ");
+      for (String text : List.of(first, second)) {
+        Bytes seed = Objects.requireNonNull(
+            Invitation.parse(text, Invitation.Kind.INVITATION).seed());
+        assertThat(all)
+            .doesNotContain(
+                "fwinv", text.substring(70, 90), HexFormat.of().formatHex(seed.toArray(), 0, 8));
+      }
+    }
+  }
+
+  private Jvm node(String name, int port, String invitation) throws IOException {
+    JsonObject conf = new JsonObject()
+        .put("node", name)
+        .put("key", folder.resolve(name + ".key").toString())
+        .put("listen", JsonObject.of("port", port))
+        .put("network", JsonObject.of("invitation", invitation))
+        .put("peers", JsonObject.of("book", ""))
+        .put("gossip", JsonObject.of("folder", folder.resolve(name).toString(), "linger", "1s"))
+        .put(
+            "admin",
+            JsonObject.of(
+                "enabled", true, "port", 0, "tokenFile", folder.resolve("token").toString()));
+    return Jvm.start(List.of("-Dfencewire.log=debug"), "-conf", conf.encode());
+  }
+
+  private static String admin(Jvm node) {
+    String line = awaitLine(node, "admin port of");
+    return "--admin=" + line.substring(line.lastIndexOf(' ') + 1);
+  }
+
+  private static String awaitLine(Jvm node, String part) {
+    String line = "";
+    while (!line.contains(part)) {
+      line = node.await("");
+    }
+    return line;
+  }
+
+  private static String invitation(String printed) {
+    return printed.lines().filter(line -> line.startsWith("fwinv1")).findFirst().orElseThrow();
+  }
+
+  private String run(int code, String... args) throws IOException {
+    try (Jvm command = Jvm.start(List.of(), args)) {
+      int actual = command.exitCode(60);
+      String said = String.join("\n", command.said());
+      assertThat(actual).as(said).isEqualTo(code);
+      output.add(said);
+      return said;
+    }
+  }
+}
