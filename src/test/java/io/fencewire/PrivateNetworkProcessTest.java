@@ -1,5 +1,9 @@
 package io.fencewire;
 
+import io.vertx.core.json.JsonArray;
+
+import java.util.concurrent.TimeUnit;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.policy.Invitation;
@@ -36,14 +40,14 @@ class PrivateNetworkProcessTest {
     String first =
         invitation(run(0, "network", "create", "shops", "--bootstrap=127.0.0.1:" + port, owner));
     try (Jvm hub = node("hub", port, first)) {
-      String atHub = admin(hub);
+      String atHub = admin(hub, "first");
       run(0, "role", "set", "till", "--publish=orders.*", owner);
       String second = invitation(run(0, "member", "invite", "anna", "--role=till", owner));
       output.clear();
       try (Jvm anna = node("anna", 0, second)) {
-        String atAnna = admin(anna);
+        String atAnna = admin(anna, "anna");
         String token = "--token-file=" + folder.resolve("token");
-        awaitLine(anna, "this node is member 'anna'");
+        
 
         run(0, "publish", "orders.berlin", "milk", "--copies=1", atAnna, token);
         assertThat(run(1, "publish", "prices", "1", atAnna, token))
@@ -85,7 +89,7 @@ class PrivateNetworkProcessTest {
         .put("listen", JsonObject.of("port", port))
         .put("network", JsonObject.of("invitation", invitation))
         .put("peers", JsonObject.of("book", ""))
-        .put("gossip", JsonObject.of("folder", folder.resolve(name).toString(), "linger", "1s"))
+        .put("gossip", JsonObject.of("folder", folder.resolve(name).toString(), "linger", "1s", "retention", JsonArray.of(JsonObject.of("topic", "orders.*", "keep", "16MiB"))))
         .put(
             "admin",
             JsonObject.of(
@@ -93,17 +97,20 @@ class PrivateNetworkProcessTest {
     return Jvm.start(List.of("-Dfencewire.log=debug"), "-conf", conf.encode());
   }
 
-  private static String admin(Jvm node) {
-    String line = awaitLine(node, "admin port of");
-    return "--admin=" + line.substring(line.lastIndexOf(' ') + 1);
-  }
-
-  private static String awaitLine(Jvm node, String part) {
-    String line = "";
-    while (!line.contains(part)) {
-      line = node.await("");
+  /** Waits until the node is a member and has an admin port, in either order. */
+  private static String admin(Jvm node, String member) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    String option = "";
+    boolean isMember = false;
+    while (option.isEmpty() || !isMember) {
+      assertThat(System.nanoTime() - deadline).as("%s has joined", member).isNegative();
+      String line = node.await("");
+      isMember |= line.contains("this node is member '" + member + "'");
+      if (line.contains("admin port of")) {
+        option = "--admin=" + line.substring(line.lastIndexOf(' ') + 1);
+      }
     }
-    return line;
+    return option;
   }
 
   private static String invitation(String printed) {

@@ -1,0 +1,52 @@
+package io.fencewire.browser;
+
+import io.fencewire.options.AdminOptions;
+import io.fencewire.app.admin.AdminVerticle;
+import java.io.IOException;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import io.fencewire.Node;
+import java.nio.file.Path;
+import io.fencewire.PrivateNetworkFixture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+
+import org.junit.jupiter.api.AutoClose;
+
+/** A private network on the dashboard. */
+@Tag("browser")
+class MembersBrowserTest {
+  @AutoClose
+  private final Browser browser = new Browser();
+
+  @TempDir
+  private Path folder;
+
+  @Test
+  void membersHaveNamesAndAnAbsentOneIsVisible() throws IOException {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
+      Node anna = network.join(network.options("anna"), "relay");
+      await(network.owner.invite("bob", "member"));
+      AdminVerticle admin = new AdminVerticle(AdminOptions.at(0), List.of("hub"), new JsonObject());
+      await(network.vertx.deployVerticle(admin));
+      browser.open("http://127.0.0.1:" + admin.port() + "/", 1280, 1500);
+
+      awaitText("#self", "shops: member first, role member, policy 1.3");
+      awaitText("#connections tbody", "anna (relay)");
+      awaitText("#members tbody tr:nth-child(1)", "1 node connected");
+      awaitText("#members tbody tr:nth-child(2)", "not connected");
+      browser.screenshot(Path.of("target/screenshots/members.png"));
+      await(anna.close());
+      awaitText("#members tbody tr:nth-child(1)", "not connected");
+      assertThat(browser.complaints()).isEmpty();
+    }
+  }
+
+  private void awaitText(String selector, String text) {
+    browser.until("!!document.querySelector('" + selector + "')?.innerText.includes('" + text + "')");
+  }
+}
