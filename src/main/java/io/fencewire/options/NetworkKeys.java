@@ -43,10 +43,7 @@ final class NetworkKeys {
       text("a string of 1 to 255 characters", ".{1,255}"),
       NAME_DEFAULT,
       "the network's name; peers of other networks are refused");
-  static final OptionKey<String> INVITATION = OptionKey.of(
-      "network.invitation",
-      OptionType.invitation(),
-      "",
+  static final OptionKey<String> INVITATION = new OptionKey<>("network.invitation", OptionType.invitation(), all -> "", "none",
       "the invitation to a private network; it is a secret");
 
   static final OptionKey<String> FOLDER = new OptionKey<>(

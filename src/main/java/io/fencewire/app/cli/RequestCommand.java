@@ -110,7 +110,7 @@ public final class RequestCommand implements Callable<Integer> {
       names = "--network-name",
       paramLabel = "NAME",
       description = "The network.name of the node. Default: fencewire.")
-  private @Nullable String name;
+  private String name = "fencewire";
 
   @Option(
       names = MembershipOptions.OPTION,
@@ -234,7 +234,7 @@ public final class RequestCommand implements Callable<Integer> {
     ServerOptions options = CrawlerNode.options(network, transport).server();
     SigningIdentity identity = TemporaryNode.identity(key, Ed25519Identity.KEY_FORM);
     MembershipOptions membership = membership();
-    MembershipStore store = membership.open(identity, name, transport);
+    MembershipStore store = membership.open(identity, admin.given("--network-name").isEmpty() ? null : name, transport);
     try (TemporaryNode node = new TemporaryNode(options, identity, membership.member())) {
       PeerId there = store == null
           ? connect(node, Objects.requireNonNull(target))
@@ -252,7 +252,7 @@ public final class RequestCommand implements Callable<Integer> {
           ? new IOException(
               problem.getMessage() + "; a network with members needs " + MembershipOptions.OPTION
                   + "; --network-name is "
-                  + InvisibleCharacters.quoted(Objects.requireNonNullElse(name, "fencewire")),
+                  + InvisibleCharacters.quoted(name),
               problem)
           : problem;
     }
