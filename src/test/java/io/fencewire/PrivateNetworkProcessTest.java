@@ -1,13 +1,10 @@
 package io.fencewire;
 
-import io.vertx.core.json.JsonArray;
-
-import java.util.concurrent.TimeUnit;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.wire.Bytes;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +45,6 @@ class PrivateNetworkProcessTest {
       try (Jvm anna = node("anna", 0, second)) {
         String atAnna = admin(anna, "anna");
         String token = "--token-file=" + folder.resolve("token");
-        
 
         run(0, "publish", "orders.berlin", "milk", "--copies=1", atAnna, token);
         assertThat(run(1, "publish", "prices", "1", atAnna, token))
@@ -89,7 +86,15 @@ class PrivateNetworkProcessTest {
         .put("listen", JsonObject.of("port", port))
         .put("network", JsonObject.of("invitation", invitation))
         .put("peers", JsonObject.of("book", ""))
-        .put("gossip", JsonObject.of("folder", folder.resolve(name).toString(), "linger", "1s", "retention", JsonArray.of(JsonObject.of("topic", "orders.*", "keep", "16MiB"))))
+        .put(
+            "gossip",
+            JsonObject.of(
+                "folder",
+                folder.resolve(name).toString(),
+                "linger",
+                "1s",
+                "retention",
+                JsonArray.of(JsonObject.of("topic", "orders.*", "keep", "16MiB"))))
         .put(
             "admin",
             JsonObject.of(

@@ -43,7 +43,11 @@ final class NetworkKeys {
       text("a string of 1 to 255 characters", ".{1,255}"),
       NAME_DEFAULT,
       "the network's name; peers of other networks are refused");
-  static final OptionKey<String> INVITATION = new OptionKey<>("network.invitation", OptionType.invitation(), all -> "", "none",
+  static final OptionKey<String> INVITATION = new OptionKey<>(
+      "network.invitation",
+      OptionType.invitation(),
+      all -> "",
+      "none",
       "the invitation to a private network; it is a secret");
 
   static final OptionKey<String> FOLDER = new OptionKey<>(

@@ -1,21 +1,20 @@
 package io.fencewire.browser;
 
-import io.fencewire.options.AdminOptions;
-import io.fencewire.app.admin.AdminVerticle;
-import java.io.IOException;
-import io.vertx.core.json.JsonObject;
-import java.util.List;
-import io.fencewire.Node;
-import java.nio.file.Path;
-import io.fencewire.PrivateNetworkFixture;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static io.fencewire.PrivateNetworkFixture.await;
-
+import io.fencewire.Node;
+import io.fencewire.PrivateNetworkFixture;
+import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.options.AdminOptions;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A private network on the dashboard. */
 @Tag("browser")
@@ -47,6 +46,7 @@ class MembersBrowserTest {
   }
 
   private void awaitText(String selector, String text) {
-    browser.until("!!document.querySelector('" + selector + "')?.innerText.includes('" + text + "')");
+    browser.until(
+        "!!document.querySelector('" + selector + "')?.innerText.includes('" + text + "')");
   }
 }

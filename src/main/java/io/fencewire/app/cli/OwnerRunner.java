@@ -20,8 +20,8 @@ import picocli.CommandLine;
 final class OwnerRunner {
   private static final long CLOSE_SECONDS = 10;
 
- /** A cold JVM on a busy machine loads classes for seconds. That is worth no warning. */
- private static final long BLOCKED_SECONDS = 20;
+  /** A cold JVM on a busy machine loads classes for seconds. That is worth no warning. */
+  private static final long BLOCKED_SECONDS = 20;
 
   /** A hint for the errors with a phrase. It is given if the command has the option. */
   private record Hint(String phrase, String option, String text) {}
@@ -48,7 +48,8 @@ final class OwnerRunner {
    */
   static <T> T await(CommandLine command, Function<Vertx, Future<T>> call) throws IOException {
     Runnable logsAsBefore = TerminalInfo.quiet();
-    Vertx vertx = Vertx.vertx(VertxFileSettings.alone(new VertxOptions().setMaxEventLoopExecuteTime(TimeUnit.SECONDS.toNanos(BLOCKED_SECONDS))));
+    Vertx vertx = Vertx.vertx(VertxFileSettings.alone(
+        new VertxOptions().setMaxEventLoopExecuteTime(TimeUnit.SECONDS.toNanos(BLOCKED_SECONDS))));
     try {
       Future<T> result = Future.succeededFuture(vertx).compose(call);
       result.otherwiseEmpty().await();

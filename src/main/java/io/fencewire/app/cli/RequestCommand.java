@@ -234,7 +234,8 @@ public final class RequestCommand implements Callable<Integer> {
     ServerOptions options = CrawlerNode.options(network, transport).server();
     SigningIdentity identity = TemporaryNode.identity(key, Ed25519Identity.KEY_FORM);
     MembershipOptions membership = membership();
-    MembershipStore store = membership.open(identity, admin.given("--network-name").isEmpty() ? null : name, transport);
+    MembershipStore store =
+        membership.open(identity, admin.given("--network-name").isEmpty() ? null : name, transport);
     try (TemporaryNode node = new TemporaryNode(options, identity, membership.member())) {
       PeerId there = store == null
           ? connect(node, Objects.requireNonNull(target))
