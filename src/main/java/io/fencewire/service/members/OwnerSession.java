@@ -28,9 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -183,9 +180,9 @@ public final class OwnerSession {
           }
 
           Future<Void> surveyed = survey.run(false);
-          return surveyed
-              .timeout(SURVEY_LEAD_MILLIS, TimeUnit.MILLISECONDS)
-              .transform(any -> publish(setState(member, MemberState.SUSPENDED), List.of()))
+          return publisher
+              .awaitAtMost(surveyed, SURVEY_LEAD_MILLIS)
+              .compose(any -> publish(setState(member, MemberState.SUSPENDED), List.of()))
               .compose(suspended -> narrow(
                       setState(member, MemberState.REMOVED),
                       Future.all(surveyed, FutureLoops.delay(vertx, SETTLE_MILLIS)))

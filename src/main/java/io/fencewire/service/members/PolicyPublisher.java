@@ -13,6 +13,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.service.history.FutureLoops;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -20,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -32,7 +32,7 @@ public final class PolicyPublisher {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
 
   /** Once one member has stored a policy, the other connected ones get this long. */
-  private static final long OTHERS_NANOS = 1_000_000_000L;
+  private static final long OTHERS_MILLIS = 1_000;
 
   private static final long CONFIRM_NANOS = 20_000_000_000L;
 
@@ -136,14 +136,26 @@ public final class PolicyPublisher {
               .toList();
           Future<?> first =
               each.isEmpty() ? Future.failedFuture("the connections have ended") : Future.any(each);
-          return first.compose(one -> Future.join(each)
-              .timeout(OTHERS_NANOS, TimeUnit.NANOSECONDS)
-              .transform(others -> Future.<Void>succeededFuture()));
+          return first.compose(one -> awaitAtMost(Future.join(each), OTHERS_MILLIS));
         })
         .recover(problem -> Future.failedFuture(new IllegalStateException(
             "policy " + version + " is signed, but no member has confirmed it: "
                 + problem.getMessage() + ". The next command delivers it",
             problem)));
+  }
+
+  /**
+   * Succeeds when a step has ended, or after this time. {@link Future#timeout} would continue on a
+   * thread of Netty, because a composite future has no context.
+   */
+  Future<Void> awaitAtMost(Future<?> step, long millis) {
+    Promise<Void> ended = Promise.promise();
+    long timer = vertx.setTimer(millis, due -> ended.tryComplete());
+    step.onComplete(end -> {
+      vertx.cancelTimer(timer);
+      ended.tryComplete();
+    });
+    return ended.future();
   }
 
   private Future<Void> awaitStored(PeerId peer, PolicyVersion version, long deadline) {
