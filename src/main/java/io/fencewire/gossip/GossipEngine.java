@@ -565,6 +565,11 @@ final class GossipEngine {
     }
 
     @Override
+    public boolean isExpelled(PeerId node) {
+      return policy.isRemoved(node);
+    }
+
+    @Override
     public void voided(VoidRange range) {
       policy.voided(range);
     }

@@ -2,6 +2,8 @@ package io.fencewire.gossip;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.Right;
@@ -63,6 +65,12 @@ final class PolicyEnforcer {
       counters.add(GossipCounter.DENIED);
     }
     return isValid;
+  }
+
+  /** Whether a node is known to be a removed member. */
+  boolean isRemoved(PeerId node) {
+    return state != null
+        && authorizer.member(node, state.issuerOf(node)).state() == MemberState.REMOVED;
   }
 
   // Own messages.

@@ -67,6 +67,9 @@ public interface GossipView {
   /** The policy that this turn applies. */
   Authorizer authorizer();
 
+  /** Whether the policy has removed this node. */
+  boolean isExpelled(PeerId node);
+
   /** Stored batches have become void. */
   void voided(VoidRange range);
 

@@ -433,6 +433,18 @@ public final class LocalStore {
     }
   }
 
+  /** A batch that is gone can't be judged. If it may be void, it no longer proves a gap. */
+  void forgetDoubtfulEnds() {
+    Authorizer authorizer = gossip.authorizer();
+    for (LogIndex log : logs()) {
+      if (log.isIssuerKnown
+          && log.highest > log.stored.last()
+          && !authorizer.permits(log.id.author(), log.issuer, log.topic.name)) {
+        removeVoid(log, new RangeSet());
+      }
+    }
+  }
+
   /** The log is as if they had never come: they raise no floor, and leave no gap at its end. */
   private void removeVoid(LogIndex log, RangeSet numbers) {
     log.holeTick = clock.tick();
@@ -467,7 +479,7 @@ public final class LocalStore {
   }
 
   private @Nullable LogIndex prove(Batch batch) {
-    return batch.topic().startsWith(TopicMessage.OF_NODES)
+    LogIndex log = batch.topic().startsWith(TopicMessage.OF_NODES)
         ? null
         : prove(
             batch.topic(),
@@ -475,6 +487,11 @@ public final class LocalStore {
             batch.time(),
             batch.number(),
             batch.first() + batch.count());
+    if (log != null && log.highest == batch.number()) {
+      log.issuer = batch.issuer();
+      log.isIssuerKnown = true;
+    }
+    return log;
   }
 
   /** A signed batch shows that a log reaches this far. Null if the log has another topic. */

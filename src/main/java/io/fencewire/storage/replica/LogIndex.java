@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.util.ArrayList;
@@ -39,6 +40,13 @@ final class LogIndex {
   long highest;
 
   long nextMessage;
+
+  /** The key that has certified the author of the highest batch; null if none or not known. */
+  @Nullable
+  PeerId issuer;
+
+  /** Whether that is known. It is not for a batch that was on disk at the start. */
+  boolean isIssuerKnown;
 
   /** The highest batch that has left the store since the start, and when the last one did. */
   long evicted;

@@ -138,6 +138,7 @@ final class ReplicaSet {
         && !replica.isUnsupported
         && !replica.isReplaced
         && !replica.isRemoved
+        && !replica.isExpelled
         && (replica.isConnected()
             || (links > 0 && replica.isDurable() && replica.address.jvm().isEmpty()));
   }
@@ -178,6 +179,21 @@ final class ReplicaSet {
     }
     trim();
     changed();
+  }
+
+  /** The policy has changed. Returns whether it has removed a replica's node, or admitted it again. */
+  boolean updateExpelled() {
+    boolean hasChanged = false;
+    for (ReplicaState replica : all) {
+      boolean isExpelled =
+          replica.address.jvm().isEmpty() && gossip.isExpelled(replica.address.peer());
+      hasChanged |= isExpelled != replica.isExpelled;
+      replica.isExpelled = isExpelled;
+    }
+    if (hasChanged) {
+      changed();
+    }
+    return hasChanged;
   }
 
   /** A search has named a replica, or it has announced itself. */

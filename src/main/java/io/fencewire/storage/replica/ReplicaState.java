@@ -48,6 +48,9 @@ final class ReplicaState {
   boolean isUnsupported;
   boolean isRemoved;
 
+  /** Whether the policy has removed its node. Nothing waits for it, or for what it has listed. */
+  boolean isExpelled;
+
   /** Whether another store now answers at its address. */
   boolean isReplaced;
 
@@ -127,13 +130,18 @@ final class ReplicaState {
 
   /** Whether cursors wait for what it lists of this author. */
   boolean counts(PeerId author) {
-    return wasUpWithin(GRACE_MILLIS)
+    return !isExpelled
+        && wasUpWithin(GRACE_MILLIS)
         && (!score.isSuspect(clock.now()) || score.hasDelivered(author));
   }
 
   /** Whether rounds wait for its catalog. */
   boolean isTrusted() {
-    return !isUnsupported && !isRemoved && !isReplaced && !score.isSuspect(clock.now());
+    return !isUnsupported
+        && !isRemoved
+        && !isReplaced
+        && !isExpelled
+        && !score.isSuspect(clock.now());
   }
 
   /** It has connected or answered. */

@@ -186,8 +186,10 @@ public final class ReplicationEngine {
   public void policyChanged(boolean mayVoid) {
     if (mayVoid) {
       store.cache().clear();
+      store.forgetDoubtfulEnds();
     }
-    cursors.values().forEach(cursor -> cursor.policyChanged(mayVoid));
+    boolean hasOtherReplicas = replicas.updateExpelled();
+    cursors.values().forEach(cursor -> cursor.policyChanged(mayVoid || hasOtherReplicas));
     catalogs.relistDenied();
     sweeper.request(mayVoid);
   }

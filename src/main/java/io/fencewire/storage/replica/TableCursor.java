@@ -254,6 +254,7 @@ final class TableCursor extends StoreCursor {
       ReplicaState replica = listing.replica();
       if (replica.isDown()
           && !replica.isReplaced
+          && !replica.isExpelled
           && replica.score.hasDelivered(log.id.author())
           && (listing.table() == null || !tableRanges(log, listing, covered, 1).isEmpty())
           && listing.ranges().all().entrySet().stream()
