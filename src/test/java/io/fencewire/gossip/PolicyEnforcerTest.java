@@ -85,7 +85,7 @@ class PolicyEnforcerTest {
   void aDeniedFetchedBatchIsNotStoredUntilItIsPermitted() {
     alice.storing(1 << 20).publish(TOPIC, "old");
     world.run(1_000);
-    alice.restart();
+    world.misers.add(alice); // gossip never brings it
     allow();
     Reader replay = bob.subscribe(TOPIC, true);
     world.connect(alice, bob);

@@ -15,18 +15,22 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.sim.ReplicaNetwork.Fault;
+import io.fencewire.storage.journal.SimFolder;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** One run of a member's application. It reads one topic in every way, and checks M2 and M6. */
@@ -35,7 +39,7 @@ final class MemberApp {
 
   final ReplicaApp base;
 
-  /** What the replay from the start of this run has delivered. */
+  /** What the replay from the start of this run has delivered, or has rightly reported as a gap. */
   final Set<MessageId> replayed = new HashSet<>();
 
   private final MemberNetwork network;
@@ -49,9 +53,15 @@ final class MemberApp {
   private final Set<MessageId> invalidated = new HashSet<>();
   private final List<Message<Buffer>> mustInvalidate = new ArrayList<>();
 
+  static boolean covers(Collection<Gap> gaps, MessageId id) {
+    return gaps.stream()
+        .anyMatch(gap ->
+            gap.log().equals(id.log()) && gap.from() <= id.number() && id.number() <= gap.to());
+  }
+
   /** What a new replay or a new reader has got. */
   static final class Probe {
-    final Set<Integer> serials = new TreeSet<>();
+    final Map<Integer, MessageId> serials = new TreeMap<>();
     final Set<Gap> gaps = new LinkedHashSet<>();
     boolean isBehind;
   }
@@ -72,15 +82,40 @@ final class MemberApp {
           () -> verdict.complete(Judgement.ACCEPT)))));
     }
     this.table = topic.latest(MessageLedger::key);
-    watch("subscriber", topic.subscribe(), live::add);
-    watch("replay", topic.replay(), message -> replayed.add(message.id()));
-    read("reader", gap -> member.host.note(() -> "its reader has " + gap), message -> {
+    watch("subscriber", topic.subscribe(), gap -> {}, live::add);
+    watch(
+        "replay",
+        topic.replay(),
+        gap -> replayed.addAll(excused(gap)),
+        message -> replayed.add(message.id()));
+    read("reader", this::readerGap, message -> {
       if (isSlow && !network.replicas.isHealed() && choices.oneIn(3)) {
         return Future.failedFuture(SimContext.INJECTED);
       }
       member.read.add(message.id());
       return Future.succeededFuture();
     });
+  }
+
+  private void readerGap(Gap gap) {
+    member.host.note(() -> "its reader has " + gap);
+    member.read.addAll(excused(gap));
+  }
+
+  /** Replicas may be out of reach. But a gap excuses nothing valid that the node's own disk has. */
+  private Set<MessageId> excused(Gap gap) {
+    Set<MessageId> ids = new HashSet<>();
+    LongStream.rangeClosed(gap.from(), gap.to())
+        .forEach(number -> ids.add(new MessageId(gap.log(), number)));
+    if (isSlow) {
+      return ids; // the batch may have come while the gap was waiting
+    }
+    Authorizer newest = network.newest();
+    member.host.folder.records().stream()
+        .map(SimFolder.BatchRecord::batch)
+        .filter(batch -> !newest.isVoid(batch))
+        .forEach(batch -> MessageLedger.ids(batch).forEach(ids::remove));
+    return ids;
   }
 
   private void require(Future<?> step) {
@@ -91,10 +126,17 @@ final class MemberApp {
     });
   }
 
-  private void watch(String kind, MessageStream<Buffer> stream, Consumer<Message<Buffer>> taker) {
+  private void watch(
+      String kind,
+      MessageStream<Buffer> stream,
+      Consumer<Gap> gapTaker,
+      Consumer<Message<Buffer>> taker) {
     stream
         .exceptionHandler(problem -> member.host.note(() -> "its " + kind + " is told " + problem))
-        .gapHandler(gap -> member.host.note(() -> "its " + kind + " has " + gap))
+        .gapHandler(gap -> {
+          member.host.note(() -> "its " + kind + " has " + gap);
+          gapTaker.accept(gap);
+        })
         .handler(message -> {
           received(kind, message);
           taker.accept(message);
@@ -105,8 +147,9 @@ final class MemberApp {
         });
   }
 
-  private void read(String name, Handler<Gap> gaps, Function<Message<Buffer>, Future<Void>> taker) {
-    require(peers.read(TOPIC, name, new Reading().setGapHandler(gaps), message -> {
+  private void read(
+      String name, Handler<Gap> gapTaker, Function<Message<Buffer>, Future<Void>> taker) {
+    require(peers.read(TOPIC, name, new Reading().setGapHandler(gapTaker), message -> {
       received(name, message);
       return taker.apply(message);
     }));
@@ -136,7 +179,7 @@ final class MemberApp {
             .caughtUpHandler(now -> probe.isBehind = false)
             .handler(message -> {
               received("new replay", message);
-              probe.serials.add(MessageLedger.serial(message.body()));
+              probe.serials.put(MessageLedger.serial(message.body()), message.id());
             }));
     return probe;
   }
@@ -146,7 +189,7 @@ final class MemberApp {
     base.after(
         0,
         () -> read(name, probe.gaps::add, message -> {
-          probe.serials.add(MessageLedger.serial(message.body()));
+          probe.serials.put(MessageLedger.serial(message.body()), message.id());
           return Future.succeededFuture();
         }));
     return probe;

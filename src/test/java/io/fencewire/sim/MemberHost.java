@@ -30,7 +30,7 @@ final class MemberHost {
   final ReplicaHost host;
   final long skewMillis;
 
-  /** What the named reader has handled, in all runs. */
+  /** What the named reader has handled in all runs, or has rightly reported as a gap. */
   final Set<MessageId> read = new HashSet<>();
 
   private final MemberNetwork network;

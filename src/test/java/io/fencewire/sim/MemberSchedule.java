@@ -308,19 +308,37 @@ public final class MemberSchedule implements Schedule {
       boolean isCalm = !faults.hasFaults()
           && sanction == Sanction.REMOVE
           && network.members.stream().noneMatch(one -> one.host.node.cluster().isClustered());
-      long patience = isCalm ? AGREE_NANOS - SECOND : PATIENCE_NANOS;
-      network.await("M5", patience, () -> {
+      long deadline = world.now() + (isCalm ? AGREE_NANOS - SECOND : PATIENCE_NANOS);
+      network.await("M5", deadline - world.now(), () -> {
         Set<Integer> missing = new TreeSet<>(promised);
-        missing.removeAll(Objects.requireNonNull(all.get(network.newcomer)).get(0).serials);
+        missing.removeAll(
+            Objects.requireNonNull(all.get(network.newcomer)).get(0).serials.keySet());
         return missing.isEmpty() ? "" : "the newcomer lacks " + missing;
       });
-      network.await("M4", patience, () -> difference(all));
+      network.await("M4", deadline - world.now(), () -> difference(all));
+      // A neighbour that ignores the policy may list void batches, and then get out of reach.
+      network.await(
+          "M4",
+          network.neighbour.ignoresPolicy() ? PATIENCE_NANOS : deadline - world.now(),
+          () -> behind(all));
       network.await("M5", PATIENCE_NANOS, this::unread);
       pause(choices.among(0, 0, GRACE_NANOS));
-      network.await("M4", patience, () -> difference(all));
+      network.await("M4", PATIENCE_NANOS, () -> difference(all));
       if (world.violation() == null) {
         world.note(705, () -> "all agree");
       }
+    }
+
+    private String behind(Map<MemberHost, List<Probe>> all) {
+      for (MemberHost member : network.honest()) {
+        if (all.getOrDefault(member, List.of()).stream().anyMatch(probe -> probe.isBehind)) {
+          return member.host + ": its new replay is not caught up";
+        }
+        if (!Objects.requireNonNull(member.app()).isTableComplete()) {
+          return member.host + ": its table is not complete";
+        }
+      }
+      return "";
     }
 
     private String difference(Map<MemberHost, List<Probe>> all) {
@@ -329,11 +347,9 @@ public final class MemberSchedule implements Schedule {
         for (Probe probe : entry.getValue()) {
           String who = entry.getKey().host + ": its new "
               + (probe == entry.getValue().get(0) ? "replay" : "reader");
-          if (!probe.serials.equals(model.serials)) {
-            return who + " has " + probe.serials + ", the newcomer " + model.serials;
-          }
-          if (probe.isBehind) {
-            return who + " is not caught up";
+          if (lacks(probe, model) || lacks(model, probe)) {
+            return who + " has " + probe.serials.keySet() + ", the newcomer "
+                + model.serials.keySet();
           }
           if (!gaps(probe).equals(gaps(model))) {
             return who + " has the gaps " + probe.gaps + ", the newcomer " + model.gaps;
@@ -343,14 +359,18 @@ public final class MemberSchedule implements Schedule {
       List<Integer> table = Objects.requireNonNull(network.newcomer.app()).table();
       for (MemberHost member : network.honest()) {
         List<Integer> own = Objects.requireNonNull(member.app()).table();
-        if (!Objects.requireNonNull(member.app()).isTableComplete()) {
-          return member.host + ": its table is not complete";
-        }
         if (hasNoFuture(member) && hasNoFuture(network.newcomer) && !own.equals(table)) {
           return member.host + ": its table has " + own + ", the newcomer's " + table;
         }
       }
       return "";
+    }
+
+    /** The only copy of a message may come within reach after one of them has reported its gap. */
+    private static boolean lacks(Probe probe, Probe other) {
+      return other.serials.entrySet().stream()
+          .anyMatch(one -> !probe.serials.containsKey(one.getKey())
+              && !MemberApp.covers(probe.gaps, one.getValue()));
     }
 
     /** A table holds back values from its future, and guesses the time from those that it has. */
@@ -366,7 +386,7 @@ public final class MemberSchedule implements Schedule {
           .collect(Collectors.toSet());
     }
 
-    /** M5: replays and readers that ran all the time have every valid message, too. */
+    /** M5: replays and readers that ran all the time have every valid message. */
     private String unread() {
       for (MemberHost member : network.honest()) {
         for (int serial : promised) {
