@@ -1,5 +1,7 @@
 package io.fencewire.sim;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
@@ -22,7 +24,6 @@ import io.fencewire.sim.MemberApp.Probe;
 import io.fencewire.storage.journal.SimFolder;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -148,16 +149,17 @@ public final class MemberSchedule implements Schedule {
       Map<PeerId, Set<Integer>> held = new HashMap<>();
       network.honest().forEach(one -> held.put(one.identity(), stored(one, batch -> true)));
       traffic(2);
-      List<Boolean> areFirst = new ArrayList<>();
+      AtomicInteger attempts = new AtomicInteger();
       OwnerReport report = repeat(() -> {
-        areFirst.add(network.newest().manifests().isEmpty());
+        attempts.incrementAndGet();
         return command(
             options,
             session -> sanction == Sanction.REMOVE
                 ? session.remove(MemberNetwork.SUSPECT)
                 : session.assign(MemberNetwork.SUSPECT, MemberNetwork.NARROW_ROLE));
       });
-      if (report != null && !isPurge && areFirst.size() == 1) {
+      // After a retry, the manifest may be that of an attempt with other answers.
+      if (report != null && !isPurge && attempts.get() == 1) {
         report.answered().forEach(node -> promised.addAll(held.getOrDefault(node, Set.of())));
       }
     }
