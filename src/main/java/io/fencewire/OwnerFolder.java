@@ -5,6 +5,7 @@ import io.fencewire.api.OwnerReport;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.TextFileDecoder;
+import io.fencewire.options.InvitationMasker;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Policy;
@@ -40,14 +41,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** The owner's folder on disk: its keys, its lock, and the short-lived node of each command. */
 final class OwnerFolder {
   private static final String LOCK = "lock";
   private static final long KEY_BYTES_MAX = 64 * 1024;
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final Pattern SECRET = Pattern.compile("fw(inv|owner|root)1[\\w-]{4}");
 
   /** The folders that this JVM has locked. Closing a second channel of the file would unlock it. */
   private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
@@ -106,7 +105,7 @@ final class OwnerFolder {
     String message = problem instanceof FileSystemException
         ? "can't use " + path + ": " + problem
         : String.valueOf(problem.getMessage());
-    if (SECRET.matcher(message).find()) {
+    if (InvitationMasker.isIn(message)) {
       return new IllegalArgumentException(
           "an invitation or a key was given in place of a name, a file or an address");
     }

@@ -64,11 +64,7 @@ public final class NodeSettings {
   /** One line for each value that is valid, but may not mean what its author thinks. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>();
-    String variable = variables.get(NetworkKeys.INVITATION.name());
-    if (variable != null && get(NetworkKeys.INVITATION).isEmpty()) {
-      lines.add(
-          variable + " is empty: unless this node has joined before, it runs in an open network");
-    }
+
     for (OptionKey<?> key : OptionKeys.all()) {
       if (given.get(key.name()) instanceof String text) {
         String setting = variables.getOrDefault(key.name(), key.name()) + " = "

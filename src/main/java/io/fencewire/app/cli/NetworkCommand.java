@@ -93,13 +93,18 @@ public final class NetworkCommand {
               defaultValue = "",
               description =
                   "Start from the network's policy, which an earlier attempt has shown with this fingerprint.")
-          String approval)
+          String approval,
+      @Option(
+              names = "--force",
+              description = "Start from the folder's policy, although the network has a newer one.")
+          boolean force)
       throws IOException {
     String folder = owner.folder().toString();
     String key = Path.of(directory).resolve(root).toString();
     OwnerReport report = OwnerRunner.await(
         owner.line(),
-        vertx -> NetworkOwner.recover(vertx, folder, key, owner.options().setApproval(approval)));
+        vertx -> NetworkOwner.recover(
+            vertx, folder, key, owner.options().setApproval(approval).setForce(force)));
     owner.print(OwnerReportFormatter.change(folder + " has a new owner key", report, List.of()));
     owner.line().getErr().println("Move " + root + " offline again.");
   }

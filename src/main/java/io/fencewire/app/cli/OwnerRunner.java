@@ -27,7 +27,7 @@ final class OwnerRunner {
   private record Hint(String phrase, String option, String text) {}
 
   private static final List<Hint> HINTS = List.of(
-      new Hint("force it|with force", "--force", "to force it, add --force"),
+      new Hint("force it|force the|with force", "--force", "to force it, add --force"),
       new Hint("purge them", "--purge", "to purge them, add --purge"),
       new Hint("approve (\\p{XDigit}{8,})", "--approve", "to approve it, add --approve $1"),
       new Hint("Name the address", "--peer", "to name an address, add --peer ADDRESS"),

@@ -73,4 +73,18 @@ public final class FutureLoops {
     }
     return Future.all(lanes).mapEmpty();
   }
+
+  /**
+   * Succeeds when a step has ended, or after this time. {@link Future#timeout} would continue on a
+   * thread of Netty, because a composite future has no context.
+   */
+  public static Future<Void> awaitAtMost(Vertx vertx, Future<?> step, long millis) {
+    Promise<Void> ended = Promise.promise();
+    long timer = vertx.setTimer(millis, due -> ended.tryComplete());
+    step.onComplete(end -> {
+      vertx.cancelTimer(timer);
+      ended.tryComplete();
+    });
+    return ended.future();
+  }
 }

@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ final class NetworkSurvey {
   private static final long SURVEY_NANOS = 300_000_000_000L;
 
   /** For all that one node is asked. */
-  private static final long ASK_SECONDS = 25;
+  private static final long ASK_MILLIS = 25_000;
 
   private static final int DIALS_MAX = 256;
   private static final int DIALS_AT_ONCE = 16;
@@ -179,7 +178,7 @@ final class NetworkSurvey {
         connected.containsKey(node) || online.containsKey(node) || found.contains(node)
             ? TIMEOUT
             : SHORT_TIMEOUT;
-    return dial(node)
+    Future<?> answered = dial(node)
         .transform(
             dialled -> client.status(node, timeout)) // without a connection it looks for a relay
         .compose(status -> client
@@ -189,9 +188,8 @@ final class NetworkSurvey {
               answers.put(node, status.version());
               authentic.forEach(this::add);
               status.peers().forEach(peer -> addPeer(node, peer));
-            }))
-        .timeout(ASK_SECONDS, TimeUnit.SECONDS)
-        .transform(end -> release(node));
+            }));
+    return FutureLoops.awaitAtMost(vertx, answered, ASK_MILLIS).compose(end -> release(node));
   }
 
   private Future<?> dial(PeerId node) {

@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -180,8 +182,7 @@ public final class OwnerSession {
           }
 
           Future<Void> surveyed = survey.run(false);
-          return publisher
-              .awaitAtMost(surveyed, SURVEY_LEAD_MILLIS)
+          return FutureLoops.awaitAtMost(vertx, surveyed, SURVEY_LEAD_MILLIS)
               .compose(any -> publish(setState(member, MemberState.SUSPENDED), List.of()))
               .compose(suspended -> narrow(
                       setState(member, MemberState.REMOVED),

@@ -13,7 +13,6 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.service.history.FutureLoops;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -136,26 +135,13 @@ public final class PolicyPublisher {
               .toList();
           Future<?> first =
               each.isEmpty() ? Future.failedFuture("the connections have ended") : Future.any(each);
-          return first.compose(one -> awaitAtMost(Future.join(each), OTHERS_MILLIS));
+          return first.compose(
+              one -> FutureLoops.awaitAtMost(vertx, Future.join(each), OTHERS_MILLIS));
         })
         .recover(problem -> Future.failedFuture(new IllegalStateException(
             "policy " + version + " is signed, but no member has confirmed it: "
                 + problem.getMessage() + ". The next command delivers it",
             problem)));
-  }
-
-  /**
-   * Succeeds when a step has ended, or after this time. {@link Future#timeout} would continue on a
-   * thread of Netty, because a composite future has no context.
-   */
-  Future<Void> awaitAtMost(Future<?> step, long millis) {
-    Promise<Void> ended = Promise.promise();
-    long timer = vertx.setTimer(millis, due -> ended.tryComplete());
-    step.onComplete(end -> {
-      vertx.cancelTimer(timer);
-      ended.tryComplete();
-    });
-    return ended.future();
   }
 
   private Future<Void> awaitStored(PeerId peer, PolicyVersion version, long deadline) {
