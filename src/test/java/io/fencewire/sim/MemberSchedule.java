@@ -1,7 +1,5 @@
 package io.fencewire.sim;
 
-import java.util.concurrent.atomic.AtomicInteger;
-
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
@@ -32,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -239,7 +238,7 @@ public final class MemberSchedule implements Schedule {
                     network.ownerFolder,
                     network.ownerStore(),
                     MemberNetwork.bootstrap(),
-                    new OwnerOptions())
+                    new OwnerOptions().setForce(true))
                 .run(network.root, key, () -> network.ownerKey = key));
       });
       traffic(2);
@@ -384,8 +383,20 @@ public final class MemberSchedule implements Schedule {
     private Set<Gap> gaps(Probe probe) {
       return probe.gaps.stream()
           .filter(gap -> sanction != Sanction.NARROW_AND_GRANT
-              && gap.log().author().equals(suspect.identity()))
+              && gap.log().author().equals(suspect.identity())
+              && !isLostEnd(gap, probe))
           .collect(Collectors.toSet());
+    }
+
+    /** The same holds for an end that a manifest keeps valid, and that only the suspect had. */
+    private boolean isLostEnd(Gap gap, Probe probe) {
+      Authorizer policy = network.newest();
+      return probe.serials.values().stream()
+              .noneMatch(id -> id.log().equals(gap.log()) && id.number() > gap.to())
+          && network.batches.values().stream()
+              .anyMatch(batch -> batch.log().equals(gap.log())
+                  && batch.first() + batch.count() - 1 == gap.to()
+                  && !policy.isVoid(batch));
     }
 
     /** M5: replays and readers that ran all the time have every valid message. */

@@ -62,7 +62,7 @@ class MemberStormTest {
       for (int i = 0; i < BATCHES; i++) {
         publish(anna, "orders", "order " + i);
       }
-      await(anna.network().flush());
+      net.until(() -> replay(net.hub, "orders").size(), BATCHES, "the hub has all orders");
       for (int i = 5; i < 25; i += 5) {
         await(nodes
             .get(i)

@@ -435,14 +435,17 @@ public final class LocalStore {
 
   /** A batch that is gone can't be judged. If it may be void, it no longer proves a gap. */
   void forgetDoubtfulEnds() {
-    Authorizer authorizer = gossip.authorizer();
     for (LogIndex log : logs()) {
-      if (log.isIssuerKnown
-          && log.highest > log.stored.last()
-          && !authorizer.permits(log.id.author(), log.issuer, log.topic.name)) {
+      if (log.highest > log.stored.last() && isDoubtful(log)) {
         removeVoid(log, new RangeSet());
       }
     }
+  }
+
+  /** Whether only a manifest can make a batch of this log valid. */
+  boolean isDoubtful(LogIndex log) {
+    return log.isIssuerKnown
+        && !gossip.authorizer().permits(log.id.author(), log.issuer, log.topic.name);
   }
 
   /** The log is as if they had never come: they raise no floor, and leave no gap at its end. */

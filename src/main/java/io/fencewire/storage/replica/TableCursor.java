@@ -250,6 +250,9 @@ final class TableCursor extends StoreCursor {
   private void noteUnreachable(LogIndex log) {
     RangeSet covered = of(log.id).covered;
     unreachable.remove(log.id);
+    if (node.store().isDoubtful(log)) {
+      return; // the rest may be void, and then no other replica ever has it
+    }
     for (LogIndex.Listing listing : log.listings) {
       ReplicaState replica = listing.replica();
       if (replica.isDown()
