@@ -212,13 +212,19 @@ public final class NodeVerticle extends VerticleBase {
               "network.folder = " + given.memberFolder()
                   + " has no membership; set network.invitation, or for an open network have no such folder");
         }
+        if (!hasKeyFile && given.journal().folder() != null) {
+          LOG.warn(
+              "{}: gossip.folder is set, but no key file. After each restart, removals wait for the old identity as a silent replica",
+              given.node());
+        }
         membership = store;
         return given.in(store.state().network(), store.addresses());
       } catch (FileSystemException problem) {
         throw new ConfigurationException("network.folder = " + given.memberFolder() + " is wrong: "
             + problem + "; set it to a directory that this node can write");
       } catch (IOException problem) {
-        throw new ConfigurationException("can't join the private network: " + problem.getMessage());
+        throw new ConfigurationException("can't join the private network: " + problem.getMessage()
+            + (isOnDisk ? " (network.folder = " + given.memberFolder() + ")" : ""));
       }
     });
   }

@@ -17,15 +17,16 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.SyncStatus;
-import io.fencewire.policy.Invitation;
+import io.fencewire.policy.Manifest;
 import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyEntry;
-import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -144,10 +145,7 @@ class MemberRemovalTest {
     publish(till, "prices", "milk=1");
     net.until(() -> values(prices), List.of("milk=1"), "the price");
     Policy last = Objects.requireNonNull(net.policy(net.hub).current().policy());
-    Invitation leaked = Invitation.parse(
-        Files.readString(Path.of(net.ownerFolder(), "owner.key")), Invitation.Kind.OWNER_KEY);
-    SigningIdentity thief =
-        Ed25519Identity.fromSeed(Objects.requireNonNull(leaked.seed()).toArray());
+    SigningIdentity thief = net.ownerKey();
     net.policy(net.hub)
         .offer(Policy.sign(
                 last.network(),
@@ -184,5 +182,32 @@ class MemberRemovalTest {
     awaitAt(net.hub, "prices", "milk=1");
     awaitAt(till, "prices", "milk=1");
     assertThat(await(net.owner.invite("bob", "member"))).startsWith("fwinv1");
+  }
+
+  @Test
+  void aReplayWaitsAtAStoredMessageUntilItsManifestHasArrived() throws IOException {
+    Node till = net.join(net.options("till"), "member");
+    publish(till, "orders", "stolen");
+    awaitAt(net.hub, "orders", "stolen");
+    publish(net.hub, "orders", "honest");
+    Manifest manifest = Manifest.of(List.of(Bytes.wrap(new byte[32])));
+    PolicyState state = net.policy(net.hub);
+    PolicyEditor draft =
+        PolicyEditor.after(Objects.requireNonNull(state.current().policy()));
+    draft
+        .setState(draft.select("till", node -> null), MemberState.REMOVED)
+        .addManifest(manifest.name());
+    state.adopt(draft.sign(net.ownerKey()), List.of());
+    List<String> seen = new CopyOnWriteArrayList<>();
+
+    net.hub
+        .network()
+        .replay("orders")
+        .caughtUpHandler(all -> seen.add("caught up"))
+        .handler(message -> seen.add(message.body().toString()));
+
+    net.until(() -> seen, List.of("honest"), "the other author is not held up");
+    state.add(manifest);
+    net.until(() -> seen, List.of("honest", "caught up"), "the void message is skipped");
   }
 }

@@ -11,10 +11,15 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.monitor.PartClient;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.Role;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.service.members.MembershipFolder;
+import io.fencewire.service.members.OwnerSession;
+import io.fencewire.service.members.OwnerStore;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +27,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -177,5 +184,75 @@ class NetworkOwnerTest {
             .getOrDefault("dialable", -1L),
         0L,
         "it has nobody to dial");
+  }
+
+  @Test
+  void aPolicyThatCanNotBeStoredReachesNobody() throws IOException {
+    MembershipFolder disk = MembershipFolder.at(Path.of(net.ownerFolder()));
+    MembershipFolder full = new MembershipFolder() {
+      @Override
+      public byte @Nullable [] read(String name) throws IOException {
+        return disk.read(name);
+      }
+
+      @Override
+      public void replace(String name, byte[] content) throws IOException {
+        throw new IOException("No space left on device");
+      }
+
+      @Override
+      public void delete(String name) {}
+    };
+    SigningIdentity key = net.ownerKey();
+    OwnerStore store = Objects.requireNonNull(OwnerStore.open(full, key::verify));
+    OwnerSession session = new OwnerSession(
+        net.vertx, net.hub.name(), store, key, new OwnerOptions().setOffline(true));
+
+    assertThatThrownBy(() ->
+            await(session.add(draft -> draft.add(net.hub.identity(), false, "ben", "member"))))
+        .hasMessageContaining("No space left");
+  }
+
+  @Test
+  void aSuspendedReplicaStopsARemoval() {
+    net.join(net.replica("office"), "member");
+    net.join(net.options("till"), "member");
+    await(net.owner.suspend("office"));
+
+    assertThatThrownBy(() -> await(net.owner.remove("till")))
+        .hasMessageContaining("replica 'office'")
+        .hasMessageContaining("it is suspended");
+  }
+
+  @Test
+  void aManifestRepeatsNoBatchOfAnEarlierOne() {
+    Node till = net.join(net.options("till"), "member");
+    for (String order : List.of("first", "second")) {
+      net.until(() -> till.network().membership().status().role(), "member", "it may publish");
+      publish(till, "orders", order);
+      net.until(() -> replay(net.hub, "orders").contains(order), "the order has arrived");
+
+      assertThat(await(net.owner.assign("till", "relay")).keptBatches()).isOne();
+      assertThat(replay(net.hub, "orders")).startsWith("first").endsWith(order);
+      await(net.owner.assign("till", "member"));
+    }
+  }
+
+  @Test
+  void aNodeWithoutAFolderWhoseMemoryCanNotBeReadStopsARemoval() {
+    Node office = net.join(net.options("office"), "member");
+    net.join(net.options("till"), "member");
+    net.vertx.eventBus().addInboundInterceptor(delivery -> {
+      if (delivery.body() instanceof SyncMessage.ServeRequest
+          && delivery.message().address().contains("office")) {
+        delivery.message().fail(0, "it is too slow");
+      } else {
+        delivery.next();
+      }
+    });
+
+    assertThatThrownBy(() ->
+            await(net.owner.with(new OwnerOptions().setPeers(office.address())).remove("till")))
+        .hasMessageContaining("node 'office' (" + office.identity() + ") is silent");
   }
 }

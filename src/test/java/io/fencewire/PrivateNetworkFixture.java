@@ -10,7 +10,10 @@ import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Invitation;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -59,6 +63,13 @@ public final class PrivateNetworkFixture implements AutoCloseable {
 
   public String ownerFolder() {
     return folder.resolve("owner").toString();
+  }
+
+  /** The key in the owner's folder, as a thief would read it. */
+  public SigningIdentity ownerKey() throws IOException {
+    Invitation key = Invitation.parse(
+        Files.readString(Path.of(ownerFolder(), "owner.key")), Invitation.Kind.OWNER_KEY);
+    return Ed25519Identity.fromSeed(Objects.requireNonNull(key.seed()).toArray());
   }
 
   public FencewireOptions hubOptions() {

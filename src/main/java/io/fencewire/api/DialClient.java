@@ -5,6 +5,7 @@ import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.ServerId;
 import io.vertx.core.Future;
@@ -62,8 +63,10 @@ final class DialClient {
       return Future.succeededFuture(answer.connection());
     }
     if (answer.refusal() == null) {
-      return Future.failedFuture(new IllegalStateException(
-          "the dial of " + address + " was not executed: " + answer.outcome()));
+      return Future.failedFuture(new IllegalStateException("the dial of " + address
+          + (answer.outcome() == Outcome.UNKNOWN
+              ? " timed out, and may still succeed"
+              : " was not executed: " + answer.outcome())));
     }
     return Future.failedFuture(new DialException(
         answer.refusal(), address + ": " + answer.refusal().meaning() + ": " + answer.detail()));

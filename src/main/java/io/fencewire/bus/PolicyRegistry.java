@@ -76,7 +76,8 @@ public final class PolicyRegistry {
   private static PolicyState followed(
       Vertx vertx, NodeBus bus, PrivateNetwork network, MemberNode self) {
     String node = bus.addresses().node();
-    PolicyState known = map(vertx, FOLLOWED).get(node).state;
+    Entry entry = map(vertx, FOLLOWED).get(node);
+    PolicyState known = entry == null ? null : entry.state;
     if (known != null
         && known.network().equals(network)
         && known.self().certificate().equals(self.certificate())) {

@@ -46,7 +46,8 @@ public final class Manifest {
         Math.min(offset + max, digests.length));
   }
 
-  boolean has(byte[] digest) {
+  /** Whether it lists this digest. */
+  public boolean has(byte[] digest) {
     int low = 0;
     int high = name.count;
     while (low < high) {

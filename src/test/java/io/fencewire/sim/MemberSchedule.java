@@ -124,7 +124,7 @@ public final class MemberSchedule implements Schedule {
       for (MemberHost member : network.members) {
         member.watch();
         if (member != network.newcomer) {
-          world.after(member.host.address * 50 * MILLI, member.host::start);
+          world.after(member.host.address * (50 * MILLI), member.host::start);
         }
       }
       network.await("M1", RECOVER_NANOS, this::disconnected);

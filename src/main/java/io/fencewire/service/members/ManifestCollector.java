@@ -49,9 +49,15 @@ import org.jspecify.annotations.Nullable;
  * two batches with one number, the first counts. It runs on the owner's context.
  */
 final class ManifestCollector {
-  private static final long TIMEOUT_MILLIS = 30_000;
+  /** The sync transport has a shorter timeout of its own. */
+  private static final long TIMEOUT_MILLIS = 150_000;
 
-  private static final int PULL_BYTES = 256 * 1024;
+  private static final int PULL_BYTES_MIN = 32 * 1024;
+  private static final int PULL_BYTES_MAX = 256 * 1024;
+
+  /** After a pull that was quicker than this, the next one is twice as large. */
+  private static final long QUICK_NANOS = 4_000_000_000L;
+
   private static final int PULL_RANGES = 256;
 
   /** The limit of the ranges that one store may list. */
@@ -139,7 +145,10 @@ final class ManifestCollector {
       }
     } else if (!numbers.has(batch.number())) {
       numbers.add(batch.number());
-      digests.add(Bytes.wrap(batch.digest(before.network().id())));
+      byte[] digest = batch.digest(before.network().id());
+      if (state.current().manifests().values().stream().noneMatch(kept -> kept.has(digest))) {
+        digests.add(Bytes.wrap(digest));
+      }
       authors.add(batch.log().author());
     }
   }
@@ -153,6 +162,7 @@ final class ManifestCollector {
     private final List<CatalogEntry> unserved = new ArrayList<>();
     private long store;
     private long listedRanges;
+    private int pullBytes = PULL_BYTES_MIN;
     private CatalogRequest nextPage = new CatalogRequest(0, 0, 0);
     private List<Long> siblings = List.of();
 
@@ -216,8 +226,12 @@ final class ManifestCollector {
       if (ranges.isEmpty() || isOverfull()) {
         return Future.succeededFuture(false);
       }
-      return send(new PullRequest(ranges, PULL_BYTES, Long.MAX_VALUE, table), PullReply.class)
+      long sentAt = now();
+      return send(new PullRequest(ranges, pullBytes, Long.MAX_VALUE, table), PullReply.class)
           .compose(reply -> {
+            if (now() - sentAt < QUICK_NANOS) {
+              pullBytes = Math.min(PULL_BYTES_MAX, 2 * pullBytes);
+            }
             List<Batch> batches = reply.batches().stream()
                 .map(AgedBatch::batch)
                 .filter(batch -> left.containsKey(batch.log()))

@@ -8,7 +8,6 @@ import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
-import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.SignatureCheck;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -74,12 +73,12 @@ public final class MembershipStore {
           : MemberCertificate.issue(
               invitation.network(), issuers.apply(invitation.seed().toArray()), node);
       // A stored policy stays in force, also if the invitation is newer.
-      boolean hasPolicy = stored != null && stored.policy().size() > 0;
+
       file = new MembershipFile(
           invitation.network(),
           invitation.addresses(),
           new MemberNode(node.peerId(), certificate, isReplica),
-          hasPolicy ? PolicyVersion.NONE : invitation.lowest(),
+          stored != null && stored.policy().size() > 0 ? stored.lowest() : invitation.lowest(),
           stored == null ? Bytes.EMPTY : stored.policy());
     } else if (stored == null) {
       return null;

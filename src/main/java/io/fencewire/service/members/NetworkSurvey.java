@@ -3,6 +3,7 @@ package io.fencewire.service.members;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -97,6 +98,11 @@ final class NetworkSurvey {
     return member.isActive() && !member.equals(Policy.OWNER);
   }
 
+  private boolean isSuspended(PeerId node) {
+    return !isExcluded.test(node)
+        && state.current().member(node, issuerOf(node)).state() == MemberState.SUSPENDED;
+  }
+
   /** These nodes are about to lose their rights, so their reports don't count. */
   void exclude(Predicate<PeerId> nodes) {
     isExcluded = nodes;
@@ -123,12 +129,13 @@ final class NetworkSurvey {
     found.add(node);
   }
 
-  /** The known replicas among the active members. */
+  /** The known replicas. A suspended one is among them: it may come back with its messages. */
   Set<PeerId> replicas() {
     Set<PeerId> all = new LinkedHashSet<>(found);
     all.removeIf(node -> nodes.containsKey(node) && !isActive(node));
     nodes.values().stream()
-        .filter(node -> node.isReplica() && isActive(node.identity()))
+        .filter(
+            node -> node.isReplica() && (isActive(node.identity()) || isSuspended(node.identity())))
         .forEach(node -> all.add(node.identity()));
     return all;
   }

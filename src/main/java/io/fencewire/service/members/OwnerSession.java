@@ -47,7 +47,7 @@ public final class OwnerSession {
   /** The time for reading all replicas, and that for all other nodes. */
   private static final long REPLICAS_NANOS = 1_200_000_000_000L;
 
-  private static final long OTHERS_NANOS = 60_000_000_000L;
+  private static final long OTHERS_NANOS = 600_000_000_000L;
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -119,9 +119,9 @@ public final class OwnerSession {
     return connected
         .compose(done -> check.get())
         .compose(done -> publish(draft, List.of()).recover(problem -> {
-          // Once it is signed, the caller must get the invitation. That then carries the policy.
+          // Once it is stored, the caller must get the invitation. That then carries the policy.
           isOnline = false;
-          return draft.isSameAs(store.policy()) && !isForked()
+          return draft.isSameAs(store.policy()) && store.isSaved() && !isForked()
               ? Future.succeededFuture()
               : Future.failedFuture(problem);
         }))
@@ -319,13 +319,15 @@ public final class OwnerSession {
           Set<PeerId> replicas = survey.replicas();
           replicas.stream()
               .filter(node -> !survey.answers().containsKey(node))
-              .forEach(node -> silent.put(node, "it does not answer"));
+              .forEach(node -> silent.put(
+                  node, survey.isActive(node) ? "it does not answer" : "it is suspended"));
           Map<Boolean, List<PeerId>> sources = survey.answers().keySet().stream()
               .filter(survey::isActive)
               .collect(Collectors.partitioningBy(replicas::contains));
           // The other nodes add what only their memory has.
-          return read(collector, Objects.requireNonNull(sources.get(true)), true)
-              .compose(read -> read(collector, Objects.requireNonNull(sources.get(false)), false));
+          return read(collector, Objects.requireNonNull(sources.get(true)), REPLICAS_NANOS)
+              .compose(read ->
+                  read(collector, Objects.requireNonNull(sources.get(false)), OTHERS_NANOS));
         })
         .compose(done -> collector.isOverfull()
             ? Future.failedFuture(PolicyEditor.manifestsFull())
@@ -334,9 +336,9 @@ public final class OwnerSession {
   }
 
   /** Each node gets at most half of the time that is left, so a slow one starves no other. */
-  private Future<Void> read(ManifestCollector collector, List<PeerId> nodes, boolean areReplicas) {
+  private Future<Void> read(ManifestCollector collector, List<PeerId> nodes, long nanos) {
     LongSupplier clock = RuntimeEnvironment.of(vertx).nanoTime();
-    long end = clock.getAsLong() + (areReplicas ? REPLICAS_NANOS : OTHERS_NANOS);
+    long end = clock.getAsLong() + nanos;
     return FutureLoops.forEach(nodes, 1, node -> {
       long deadline = end - (end - clock.getAsLong()) / 2;
       return collector
@@ -345,7 +347,7 @@ public final class OwnerSession {
           .transform(result -> {
             if (result.succeeded()) {
               answered.add(node);
-            } else if (areReplicas) {
+            } else {
               silent.put(node, String.valueOf(result.cause().getMessage()));
             }
             return survey.release(node);
@@ -382,7 +384,7 @@ public final class OwnerSession {
                 + state
                     .current()
                     .member(one.getKey(), survey.issuerOf(one.getKey()))
-                    .name() + "' (" + one.getKey().brief() + ") is silent: " + one.getValue())
+                    .name() + "' (" + one.getKey() + ") is silent: " + one.getValue())
             .collect(Collectors.joining("; "));
     return remember()
         .compose(

@@ -86,6 +86,11 @@ public final class OwnerStore {
     membership.savePolicy();
   }
 
+  /** False after a failed {@link #save}: then {@link #policy} must reach nobody. */
+  boolean isSaved() {
+    return membership.isPolicySaved();
+  }
+
   /** Remembers nodes. New ones never push out known ones, which may be replicas that are off. */
   void saveNodes(Collection<MemberNode> nodes) throws IOException {
     Set<PeerId> known = nodes().stream().map(MemberNode::identity).collect(Collectors.toSet());

@@ -1,11 +1,13 @@
 package io.fencewire.service.members;
 
 import io.fencewire.api.DialException;
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Manifest;
@@ -34,6 +36,9 @@ public final class PolicyPublisher {
   private static final long OTHERS_MILLIS = 1_000;
 
   private static final long CONFIRM_NANOS = 20_000_000_000L;
+
+  /** The allowance for each byte of the policy: 2 kB/s. */
+  private static final long NANOS_PER_BYTE = 500_000;
 
   /** The allowance for each digest of a new manifest: 8 kB/s. */
   private static final long NANOS_PER_DIGEST = 4_000_000;
@@ -85,7 +90,11 @@ public final class PolicyPublisher {
   }
 
   private static String cause(DialTarget address, Throwable problem) {
-    return (problem instanceof DialException ? "" : address + ": ") + problem.getMessage();
+    return (problem instanceof DialException ? "" : address + ": ")
+        + problem.getMessage()
+        + (problem instanceof DialException failed && failed.reason() == CloseReason.NOT_ADMITTED
+            ? " (a recovery may have replaced this owner key)"
+            : "");
   }
 
   /** Completes when the other dials of {@link #connect} have ended too, however. */
@@ -98,8 +107,8 @@ public final class PolicyPublisher {
         .network()
         .connect(address.toString())
         .recover(problem -> attempt < DIALS_MAX
-                && problem instanceof DialException failed
-                && TEMPORARY.contains(failed.reason())
+                && (!(problem instanceof DialException failed)
+                    || TEMPORARY.contains(failed.reason()))
             ? FutureLoops.delay(vertx, RETRY_MILLIS * attempt)
                 .compose(due -> dial(address, attempt + 1))
             : Future.failedFuture(problem));
@@ -122,7 +131,10 @@ public final class PolicyPublisher {
     long digests = state.current().manifests().keySet().stream()
         .mapToLong(Manifest.Name::count)
         .sum();
-    long deadline = now() + CONFIRM_NANOS + digests * NANOS_PER_DIGEST;
+    long deadline = now()
+        + CONFIRM_NANOS
+        + digests * NANOS_PER_DIGEST
+        + Objects.requireNonNull(state.current().policy()).bytes().size() * NANOS_PER_BYTE;
     return client
         .connections()
         .compose(all -> all.isEmpty()
@@ -145,18 +157,29 @@ public final class PolicyPublisher {
   }
 
   private Future<Void> awaitStored(PeerId peer, PolicyVersion version, long deadline) {
-    return FutureLoops.repeat(() -> client.status(peer, STATUS_TIMEOUT).compose(status -> {
-      if (status.version().isAfter(version)) {
-        return Future.failedFuture(
-            "peer " + peer.brief() + " has the newer policy " + status.version());
-      }
-      if (status.version().equals(version) && status.isStored()) {
-        return Future.succeededFuture(false);
-      }
-      return now() - deadline > 0
-          ? Future.failedFuture("peer " + peer.brief() + " has not stored it in time; see its log")
-          : FutureLoops.delay(vertx, POLL_MILLIS).map(true);
-    }));
+    return FutureLoops.repeat(() -> client
+        .status(peer, STATUS_TIMEOUT)
+        .compose(
+            status -> {
+              if (status.version().isAfter(version)) {
+                return Future.failedFuture(
+                    "peer " + peer.brief() + " has the newer policy " + status.version());
+              }
+              if (status.version().equals(version) && status.isStored()) {
+                return Future.succeededFuture(false);
+              }
+              return now() - deadline > 0
+                  ? Future.failedFuture(
+                      "peer " + peer.brief() + " has not stored it in time; see its log")
+                  : FutureLoops.delay(vertx, POLL_MILLIS).map(true);
+            },
+            problem -> isTimeout(problem) && now() - deadline < 0
+                ? Future.succeededFuture(true)
+                : Future.failedFuture(problem)));
+  }
+
+  private static boolean isTimeout(Throwable problem) {
+    return problem instanceof PeerException failed && failed.failure() == Failure.TIMEOUT;
   }
 
   private long now() {

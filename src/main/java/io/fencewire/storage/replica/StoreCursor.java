@@ -7,6 +7,7 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.HashMap;
@@ -455,7 +456,15 @@ abstract class StoreCursor {
   private @Nullable StoredBatch look(CursorLogState track) {
     track.demand = null;
     holding.remove(track);
-    return next(track);
+    StoredBatch head = next(track);
+    Authorizer policy = node.gossip().authorizer();
+    if (head != null
+        && !policy.isComplete()
+        && policy.judge(head.batch()) != Authorizer.Verdict.VALID) {
+      await(track); // a manifest that is on its way decides
+      return null;
+    }
+    return head;
   }
 
   private void enqueue(CursorLogState track, @Nullable StoredBatch head) {
