@@ -83,19 +83,23 @@ public final class HealthProbe {
   }
 
   private static Future<PartHealth> servers(PartClient parts, String node) {
-    return parts.servers(new AskStats(), ServerStats.class).map(servers -> {
-      if (servers.isEmpty()) {
-        return PartHealth.down("no server of node '" + node + "' answers");
-      }
-      Map<String, Object> data = new LinkedHashMap<>();
-      data.put("servers", servers.size());
-      data.put(
-          "connections",
-          servers.values().stream()
-              .mapToLong(stats -> stats.gauges().getOrDefault("held", 0L))
-              .sum());
-      return new PartHealth(true, data);
-    });
+    return parts
+        .servers(new AskStats(), ServerStats.class)
+        .map(servers -> {
+          if (servers.isEmpty()) {
+            return PartHealth.down("no server of node '" + node + "' answers");
+          }
+          Map<String, Object> data = new LinkedHashMap<>();
+          data.put("servers", servers.size());
+          data.put(
+              "connections",
+              servers.values().stream()
+                  .mapToLong(stats -> stats.gauges().getOrDefault("held", 0L))
+                  .sum());
+          return new PartHealth(true, data);
+        })
+        .otherwise(problem ->
+            PartHealth.down("no server of node '" + node + "' answers: " + problem.getMessage()));
   }
 
   /** A node whose disk fails keeps running, so it is still up. */

@@ -49,12 +49,11 @@ public final class PartClient {
         .map(stats -> new PartStats(role.word(), "", stats));
   }
 
-  /** Queries each server that gossip knows. The result is empty if gossip does not reply. */
+  /** Queries each server that gossip knows. Fails if gossip does not reply. */
   public <T extends BusRecord> Future<Map<ServerId, T>> servers(
       BusRecord question, Class<T> answer) {
     return ask(Role.GOSSIP, new RoleQuestion.AskServers(), ServersAnswer.class)
-        .compose(known -> each(known.servers(), question, answer))
-        .otherwise(Map.of());
+        .compose(known -> each(known.servers(), question, answer));
   }
 
   /** Queries these servers. One that does not reply is omitted. */

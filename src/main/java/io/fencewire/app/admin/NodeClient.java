@@ -148,7 +148,8 @@ final class NodeClient {
 
   /** The recently refused commands that its servers retain. */
   Future<List<Refusal>> refusals() {
-    return servers(new ServerCommand.AskRefusals(), RefusalsAnswer.class)
+    return client
+        .servers(new ServerCommand.AskRefusals(), RefusalsAnswer.class)
         .map(answers -> answers.values().stream()
             .flatMap(answer -> answer.refusals().stream())
             .toList());
@@ -226,10 +227,10 @@ final class NodeClient {
     });
   }
 
-  /** Queries each server that gossip knows. The result is empty if gossip does not reply. */
+  /** For figures that a reply omits when they are not known. */
   private <T extends BusRecord> Future<Map<ServerId, T>> servers(
       BusRecord question, Class<T> answer) {
-    return client.servers(question, answer);
+    return client.servers(question, answer).otherwise(Map.of());
   }
 
   private Future<NodeMetrics> askAll() {
