@@ -7,6 +7,7 @@ import io.fencewire.api.DialException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.options.MemberOptions;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
@@ -236,7 +237,8 @@ public final class RequestCommand implements Callable<Integer> {
     MembershipOptions membership = membership();
     MembershipStore store =
         membership.open(identity, admin.given("--network-name").isEmpty() ? null : name, transport);
-    try (TemporaryNode node = new TemporaryNode(options, identity, membership.member())) {
+    try (TemporaryNode node = new TemporaryNode(
+        options, identity, membership.isPrivate() ? membership.member() : MemberOptions.NONE)) {
       PeerId there = store == null
           ? connect(node, Objects.requireNonNull(target))
           : node.connectAny(target == null ? store.addresses() : List.of(target));
