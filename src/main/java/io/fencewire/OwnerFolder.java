@@ -87,6 +87,9 @@ final class OwnerFolder {
 
   /** Runs a task after the earlier ones, on the folder's context. Its result comes on the caller's. */
   synchronized <T> Future<T> exclusive(Supplier<Future<T>> task) {
+    if (VertxInternals.isClosed(vertx)) {
+      return Future.failedFuture(new IllegalStateException("this Vert.x is closed"));
+    }
     Promise<T> result = VertxInternals.promise(vertx.getOrCreateContext());
     Promise<Void> ended = Promise.promise();
     last.onComplete(earlier -> context.runOnContext(turn -> Future.succeededFuture()

@@ -13,6 +13,7 @@ import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.JsonGateway;
 import io.fencewire.api.Key;
+import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerQuestion;
@@ -37,6 +38,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -53,6 +55,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Everything that applications can call, with null and after the end: methods that return a future
@@ -69,6 +72,9 @@ class PublicMethodsTest {
   private final Node node = start();
   private final Map<Class<?>, Object> samples = new HashMap<>();
 
+  @TempDir
+  Path folder;
+
   PublicMethodsTest() {
     Node peer = start();
     PeerNetwork network = node.network();
@@ -84,6 +90,8 @@ class PublicMethodsTest {
                 .topic("work", Codec.of(body -> Buffer.buffer(), body -> body))
                 .answeredBy(Codec.of(body -> Buffer.buffer(), body -> body)),
             new Asking(),
+            new OwnerOptions(),
+            network.membership(),
             From.beginning(),
             new Reading(),
             new PublishOptions(),
@@ -228,7 +236,11 @@ class PublicMethodsTest {
   }
 
   private Object[] arguments(Executable call) {
-    return Stream.of(call.getParameterTypes()).map(this::sample).toArray();
+    Object[] arguments = Stream.of(call.getParameterTypes()).map(this::sample).toArray();
+    if (call.getDeclaringClass() == NetworkOwner.class) {
+      arguments[1] = folder.toString();
+    }
+    return arguments;
   }
 
   private Object sample(Class<?> type) {

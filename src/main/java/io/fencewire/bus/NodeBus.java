@@ -573,7 +573,7 @@ public final class NodeBus {
 
   /** Unregisters consumers; succeeds if Vert.x is closed. */
   public Future<Void> stop(MessageConsumer<?>... consumers) {
-    return VertxInternals.eventLoops(vertx).isShuttingDown()
+    return VertxInternals.isClosed(vertx)
         ? Future.succeededFuture()
         : Future.join(Stream.of(consumers).map(MessageConsumer::unregister).toList())
             .mapEmpty();
@@ -581,7 +581,7 @@ public final class NodeBus {
 
   /** Once its event loops have ended, Vert.x throws this wherever it is asked for anything. */
   private static void mustRun(Vertx vertx) {
-    if (VertxInternals.eventLoops(vertx).isShuttingDown()) {
+    if (VertxInternals.isClosed(vertx)) {
       throw new RejectedExecutionException("its event loops have ended");
     }
   }

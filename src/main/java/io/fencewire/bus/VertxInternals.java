@@ -89,6 +89,11 @@ public final class VertxInternals {
     return ((VertxInternal) vertx).createEventLoopContext();
   }
 
+  /** Whether its event loops take no more tasks. */
+  public static boolean isClosed(Vertx vertx) {
+    return eventLoops(vertx).isShuttingDown();
+  }
+
   static EventLoopGroup eventLoops(Vertx vertx) {
     return ((VertxInternal) vertx).nettyEventLoopGroup();
   }
