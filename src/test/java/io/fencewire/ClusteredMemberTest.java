@@ -48,7 +48,7 @@ class ClusteredMemberTest {
       Node first = await(Fencewire.start(cluster.join(), jvm.apply("a").setInvitation(invitation)));
       net.connect(first, net.hub);
       Vertx second = cluster.join();
-      assertThatThrownBy(() -> await(Fencewire.start(second, jvm.apply("b"))))
+      assertThatThrownBy(() -> await(Fencewire.start(second, net.options("billing"))))
           .hasMessageContaining("the same network.invitation");
       Node other = await(Fencewire.start(second, jvm.apply("b").setInvitation(invitation)));
       Node third = await(Fencewire.start(cluster.join(), jvm.apply("c").setInvitation(invitation)));
