@@ -168,6 +168,8 @@ final class SubscriptionClient {
             unsubscribe(source); // cancelled meanwhile
           } else if (isToAttach) {
             attach();
+          } else {
+            grantCredit(); // deliveries may have overtaken the reply
           }
         }));
   }

@@ -275,4 +275,16 @@ class MessageStreamTest {
         new Delivery(asked.id(), asked.attempt(), 2, parts)));
     loop.turn(() -> assertThat(offsets).containsExactly(2L));
   }
+
+  @Test
+  void creditForDeliveriesThatOvertakeTheReplyIsGranted() {
+    loop.turn(() -> streams.get(0).handler(message -> {}));
+    io.vertx.core.eventbus.Message<BusRecord> asked = role.message(Subscribe.class, any -> true);
+    deliver((Subscribe) asked.body(), 1, LARGE, 1, 2, 3, 4);
+    await(bus.whenAllIsHeard());
+
+    NodeBus.answer(asked, new Here(instance, 0));
+
+    assertThat(gossip.next(Took.class, any -> true).bytes()).isGreaterThan(4 * LARGE);
+  }
 }
