@@ -30,6 +30,13 @@ final class ConnectionDeadlines {
     }
   }
 
+  /** Sets a deadline, unless an earlier one of this kind is set. */
+  void setNoLater(TimeoutKind timeout, long at) {
+    if (!isSet(timeout) || at - due[timeout.ordinal()] < 0) {
+      set(timeout, at);
+    }
+  }
+
   /** Whether this deadline is set. */
   boolean isSet(TimeoutKind timeout) {
     return due[timeout.ordinal()] != NEVER;

@@ -105,7 +105,7 @@ final class ExchangeRouter {
     connection.exchanged(now, TopicMessage.isInternal(ask.topic()));
     if (connection.requests().ask(ask, asker)) {
       writeRequests(connection, now);
-      arm(connection);
+      connection.deadlines().setNoLater(TimeoutKind.REQUEST, ask.deadline());
     } else {
       asker.accept(Answer.failed(Failure.BUSY, "too many requests to this peer are in flight"));
     }
