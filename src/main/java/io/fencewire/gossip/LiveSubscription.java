@@ -29,12 +29,12 @@ final class LiveSubscription {
 
   private final Subscribe asked;
   private final DeliveryQueue out;
+  private final Consumer<LiveSubscription> filled;
   private final LocalStore store;
   private final ReadBuffer disk;
   private final long since;
   private final JoinBacklogDetector joinTracker;
   private final Map<LogId, Offset> offsets = new BoundedMap<>(OFFSETS_MAX, true);
-  private boolean waiting;
 
   /**
    * Starts with what was published since its first request; in logs that it has read before, at the
@@ -42,6 +42,7 @@ final class LiveSubscription {
    *
    * @param cache the batch cache
    * @param present the logs of its topic
+   * @param filled is told when there is something to {@link #flush}
    */
   LiveSubscription(
       Subscribe asked,
@@ -51,11 +52,13 @@ final class LiveSubscription {
       JoinBacklogDetector joinTracker,
       ReplicationEngine replication,
       Consumer<LogId> loaded,
+      Consumer<LiveSubscription> filled,
       long now) {
     this.asked = asked;
+    this.filled = filled;
     this.out = new DeliveryQueue(asked, port::deliver);
     this.store = replication.store();
-    this.disk = replication.newBuffer(loaded, error -> out.add(new Part(null, null, error)));
+    this.disk = replication.newBuffer(loaded, error -> add(new Part(null, null, error)));
     this.since = asked.begunAt(now);
     this.joinTracker = joinTracker;
     for (Position position : asked.positions()) {
@@ -116,15 +119,6 @@ final class LiveSubscription {
   long neededFrom(LogId log) {
     Offset offset = offsets.get(log);
     return offset == null ? 1 : offset.batch;
-  }
-
-  /** Sets whether some log waits for an earlier log of its author. */
-  void waits(boolean some) {
-    waiting = some;
-  }
-
-  boolean isWaiting() {
-    return waiting;
   }
 
   Subscribe asked() {
@@ -194,7 +188,7 @@ final class LiveSubscription {
     Batch batch = stored.batch();
     if (batch.first() + batch.count() > offset.message) {
       reportGap(log.id(), batch.first(), offset, log.wasDropped(offset.batch - 1));
-      out.add(new Part(batch, null));
+      add(new Part(batch, null));
       offset.message = batch.first() + batch.count();
     }
     disk.release(log.id(), offset.batch++);
@@ -218,7 +212,7 @@ final class LiveSubscription {
       reportGap(log.id(), batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {
-      out.add(new Part(batch, null));
+      add(new Part(batch, null));
     }
     offset.message = batch.first() + batch.count();
   }
@@ -227,8 +221,13 @@ final class LiveSubscription {
   private void reportGap(LogId log, long first, Offset offset, boolean late) {
     if (offset.message != 0 && first > offset.message) {
       Gap.Reason why = late ? Gap.Reason.TOO_LATE : Gap.Reason.LOST;
-      out.add(new Part(null, new Gap(log, offset.message, first - 1, why)));
+      add(new Part(null, new Gap(log, offset.message, first - 1, why)));
     }
+  }
+
+  private void add(Part part) {
+    out.add(part);
+    filled.accept(this);
   }
 
   /** Delivers what this turn has read. */

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ final class SubscriptionRegistry {
   private final ReplicationEngine replication;
   private final Map<Long, LiveSubscription> all = new LinkedHashMap<>();
   private final Map<String, List<LiveSubscription>> byTopic = new HashMap<>();
+  private final Set<LiveSubscription> unflushed = new LinkedHashSet<>();
+  private final Set<LiveSubscription> waiting = new LinkedHashSet<>();
   private @Nullable Long pollAt;
 
   SubscriptionRegistry(
@@ -57,7 +61,15 @@ final class SubscriptionRegistry {
     unsubscribe(asked.id());
     usage.use(asked.topic(), now);
     LiveSubscription one = new LiveSubscription(
-        asked, cache, logs.of(asked.topic()), port, joinTracker, replication, this::stored, now);
+        asked,
+        cache,
+        logs.of(asked.topic()),
+        port,
+        joinTracker,
+        replication,
+        this::stored,
+        unflushed::add,
+        now);
     all.put(asked.id(), one);
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);
@@ -67,6 +79,8 @@ final class SubscriptionRegistry {
     LiveSubscription gone = all.remove(id);
     if (gone != null) {
       gone.disk().close();
+      unflushed.remove(gone);
+      waiting.remove(gone);
       byTopic.computeIfPresent(
           gone.topic(), (topic, some) -> some.remove(gone) && some.isEmpty() ? null : some);
     }
@@ -133,12 +147,12 @@ final class SubscriptionRegistry {
     }
     if (pollAt != null && now - pollAt >= 0) {
       pollAt = null;
-      all.values().stream().filter(LiveSubscription::isWaiting).toList().forEach(one -> {
-        one.waits(false);
-        readAll(one, now);
-      });
+      List<LiveSubscription> due = List.copyOf(waiting);
+      waiting.clear();
+      due.forEach(one -> readAll(one, now));
     }
-    all.values().forEach(LiveSubscription::flush);
+    unflushed.forEach(LiveSubscription::flush);
+    unflushed.clear();
   }
 
   /** Reads a log, but first what is left of those before it, and at its end those after it. */
@@ -162,7 +176,7 @@ final class SubscriptionRegistry {
     }
     LogState before = one.isFresh(log) ? null : logs.before(log);
     if (before != null && repair.isAwaited(before, log, now)) {
-      one.waits(true);
+      waiting.add(one);
       pollAt = pollAt == null ? Long.valueOf(now + POLL_NANOS) : pollAt;
       return false;
     }
