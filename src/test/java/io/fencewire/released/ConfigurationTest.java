@@ -36,6 +36,9 @@ class ConfigurationTest {
       }
     });
 
+    assertThat(now).contains("gossip.give = \"256MiB\"");
+    now.add("gossip.give = \"8MiB\""); // a limit that was raised breaks no program
+
     new Released("configuration.txt").mustBeAmong(now);
   }
 

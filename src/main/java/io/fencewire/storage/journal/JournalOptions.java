@@ -27,7 +27,7 @@ public record JournalOptions(
     StorageRules rules) {
   /** No persistence: messages stay in memory only. */
   public static final JournalOptions NONE =
-      new JournalOptions(null, 1L << 30, null, 8L << 20, 64L << 20, true);
+      new JournalOptions(null, 1L << 30, null, 256L << 20, 64L << 20, true);
 
   /** Less than this is no journal: a file must be small against it. */
   public static final long KEEP_MIN = 1L << 20;
