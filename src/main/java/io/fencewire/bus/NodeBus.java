@@ -172,6 +172,17 @@ public final class NodeBus {
     vertx.eventBus().publish(address, message);
   }
 
+  /** False if a topic certainly has no validator, so that {@link #judge} need not be called. */
+  public boolean mayHaveValidator(String topic) {
+    return mayHaveConsumer(addresses.validator(topic))
+        || mayHaveConsumer(addresses.jsonValidator(topic));
+  }
+
+  private boolean mayHaveConsumer(String address) {
+    return VertxInternals.mayHaveConsumer(vertx, address)
+        || (vertx.isClustered() && !BusRegistrationRepair.of(vertx).hasNoHandler(address));
+  }
+
   /**
    * Asks the validator of a topic, or else its JSON validator. Fails with a ReplyException if there
    * is neither, or on a timeout. Other JVMs are not asked while they are known to have none.

@@ -1,6 +1,7 @@
 package io.fencewire.bus;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -8,12 +9,17 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Vert.x release, so use only what every 5.x has.
  */
 public final class VertxInternals {
+  /** The bus's consumers by address; null on the module path, or if a Vert.x release has moved them. */
+  private static final @Nullable Field CONSUMERS = findConsumers();
+
   private VertxInternals() {}
 
   /** A promise whose listeners run on this context. */
@@ -87,6 +96,55 @@ public final class VertxInternals {
   /** A context that belongs to no verticle, and so outlives the caller's. */
   public static Context createEventLoopContext(Vertx vertx) {
     return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /** The number of event loops. */
+  public static int loopCount(Vertx vertx) {
+    return loopList(vertx).size();
+  }
+
+  /** The index of a context's event loop; -1 if it is none of its Vert.x. */
+  public static int loopIndex(Context context) {
+    return loopList(context.owner()).indexOf(((ContextInternal) context).nettyEventLoop());
+  }
+
+  /** A context of the same verticle, on the event loop with this index. The index wraps around. */
+  public static Context onLoop(Context context, int index) {
+    List<EventLoop> loops = loopList(context.owner());
+    return ((ContextInternal) context)
+        .toBuilder().withEventLoop(loops.get(index % loops.size())).build();
+  }
+
+  private static List<EventLoop> loopList(Vertx vertx) {
+    List<EventLoop> loops = new ArrayList<>();
+    eventLoops(vertx).forEach(loop -> loops.add((EventLoop) loop));
+    return loops;
+  }
+
+  /**
+   * False if an address certainly has no consumer in this JVM. Vert.x has no call for that, and a failed
+   * request costs a reply consumer, a timer and an exception.
+   */
+  static boolean mayHaveConsumer(Vertx vertx, String address) {
+    EventBus bus = vertx.eventBus();
+    try {
+      return CONSUMERS == null
+          || !CONSUMERS.getDeclaringClass().isInstance(bus)
+          || !(CONSUMERS.get(bus) instanceof Map<?, ?> consumers)
+          || consumers.containsKey(address);
+    } catch (IllegalAccessException unknown) {
+      return true;
+    }
+  }
+
+  private static @Nullable Field findConsumers() {
+    try {
+      Field field =
+          Class.forName("io.vertx.core.eventbus.impl.EventBusImpl").getDeclaredField("handlerMap");
+      return field.trySetAccessible() ? field : null;
+    } catch (ReflectiveOperationException otherVersion) {
+      return null;
+    }
   }
 
   /** Whether its event loops take no more tasks. */
