@@ -366,6 +366,7 @@ final class BatchSender {
       port.send(link, message, entry.position());
       window.sent(entry.position(), size, now);
     }
+    window.charge(entry.batch(), now);
     if (!link.isOurs()) {
       entry.handOver();
     }

@@ -28,13 +28,18 @@ final class BatchValidator {
   }
 
   /** Checks the author's signature. */
-  void verify(Batch batch, GossipPort.Answer<Boolean> answer) {
-    port.verify(batch, (isSigned, now) -> {
+  void verify(Batch batch, boolean isAlone, GossipPort.Answer<Boolean> answer) {
+    GossipPort.Answer<Boolean> counting = (isSigned, now) -> {
       if (!isSigned) {
         counters.add(GossipCounter.FORGED);
       }
       answer.take(isSigned, now);
-    });
+    };
+    if (isAlone) {
+      port.verifyAlone(batch, counting);
+    } else {
+      port.verify(batch, counting);
+    }
   }
 
   /** Asks the validator about a correctly signed batch. A timeout is retried once. */
@@ -62,7 +67,7 @@ final class BatchValidator {
    * @param isValidated whether another JVM of this node has accepted it
    */
   void validateFetched(Batch batch, PeerId from, boolean isValidated, Consumer<Validity> listener) {
-    verify(batch, (isSigned, now) -> {
+    verify(batch, false, (isSigned, now) -> {
       if (isSigned && !policy.admits(batch)) {
         listener.accept(Validity.DENIED);
         return;

@@ -73,6 +73,9 @@ final class BatchWriter {
     }
   }
 
+  /** The batches of one publish, and what tells its caller. */
+  record Unsigned(List<Batch> batches, Runnable answer) {}
+
   /** A queued publish. */
   static final class Draft {
     private final Publish command;
@@ -189,27 +192,27 @@ final class BatchWriter {
   }
 
   /**
-   * Writes the next draft of this topic; empty if there is none, or it is not validated yet.
+   * Numbers the next draft of this topic; null if there is none, or it is not validated yet.
    *
    * @param denial if not null, the drafts fail with it
    */
-  List<Batch> next(String topic, @Nullable String denial, long now) {
+  @Nullable
+  Unsigned next(String topic, @Nullable String denial, long now) {
     LogTail tail = tail(topic);
-    List<Batch> batches = List.of();
-    while (batches.isEmpty() && !tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
+    while (!tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
       Draft draft = tail.drafts.remove();
       waitingBytes -= draft.size();
       waiting--;
       if (denial != null) {
         draft.answer.accept(Published.denied(tail.log, draft.results.length, denial));
       } else if (now - draft.command.deadline() <= 0) { // else the caller was told that it failed
-        batches = write(topic, tail, draft);
+        return write(topic, tail, draft);
       }
     }
-    return batches;
+    return null;
   }
 
-  private List<Batch> write(String topic, LogTail tail, Draft draft) {
+  private Unsigned write(String topic, LogTail tail, Draft draft) {
     if (signs && hasSibling && draft.time < tail.time && start < LogRunNumber.START_MAX) {
       raiseStart(start + 1);
     }
@@ -226,13 +229,24 @@ final class BatchWriter {
         problem = "publish on topic '" + topic + "' failed validation: " + draft.results[i];
       }
     }
-    List<Batch> batches = write(topic, good, draft.time);
-    draft.answer.accept(new Published(tail.log, numbers, problem, null));
-    return batches;
+    Published result = new Published(tail.log, numbers, problem, null);
+    return new Unsigned(number(topic, good, draft.time), () -> draft.answer.accept(result));
+  }
+
+  /** Signs batches. It may be called on any thread. */
+  List<Batch> sign(List<Batch> batches) {
+    return signs
+        ? batches.stream().map(batch -> batch.signedBy(network, signer)).toList()
+        : batches;
+  }
+
+  /** Writes and signs messages. */
+  List<Batch> write(String topic, List<Bytes> messages, long time) {
+    return sign(number(topic, messages, time));
   }
 
   /** Writes messages in as few batches as possible, because each costs one signature. */
-  List<Batch> write(String topic, List<Bytes> messages, long time) {
+  private List<Batch> number(String topic, List<Bytes> messages, long time) {
     LogTail tail = tail(topic);
     List<Batch> batches = new ArrayList<>();
     int togetherMax = signs ? Batch.MESSAGES_MAX : 1;
@@ -246,16 +260,8 @@ final class BatchWriter {
         size += messages.get(to++).size();
       }
       List<Bytes> part = messages.subList(from, to);
-      batches.add(Batch.signed(
-          network,
-          tail.log,
-          ++tail.batches,
-          tail.messages + 1,
-          time,
-          topic,
-          part,
-          certificate.get(),
-          signer));
+      batches.add(Batch.unsigned(
+          tail.log, ++tail.batches, tail.messages + 1, time, topic, part, certificate.get()));
       tail.messages += part.size();
       from = to;
     }

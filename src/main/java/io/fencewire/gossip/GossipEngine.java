@@ -193,6 +193,7 @@ final class GossipEngine {
   private void applyPolicy(long now) {
     Authorizer before = policy.update();
     if (before != null) {
+      publishing.flush(now); // so that the sweep sees it
       boolean mayVoid = policy.authorizer().mayVoid(before);
       if (mayVoid) {
         policy.sweep(logs, cache);
@@ -590,6 +591,11 @@ final class GossipEngine {
   void publish(Publish command, long time, Consumer<Published> answer) {
     String obstacle = parting && instances.isEmpty() ? "can't publish: the node is closing" : "";
     publishing.publish(command, obstacle, time, answer);
+  }
+
+  /** Signs in this turn what waits for a worker thread. */
+  void flushSigning() {
+    publishing.flush(turnAt);
   }
 
   /** Refuses further publishes: all connections are about to close. */

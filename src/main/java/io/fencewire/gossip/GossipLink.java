@@ -50,7 +50,7 @@ final class GossipLink {
   private final GossipPort port;
   private final BatchSender sender;
   private final Map<LogId, PeerLogState> logStates = new BoundedMap<>(LOG_STATES_MAX);
-  private final SendWindow window = new SendWindow();
+  private final SendWindow window;
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
   private @Nullable TopicFilter filter;
@@ -85,6 +85,7 @@ final class GossipLink {
     this.connection = connection;
     this.instance = instance;
     this.port = port;
+    this.window = new SendWindow(isLegacy());
     this.sender = new BatchSender(this, window, control, port, cache, counters);
   }
 
@@ -125,6 +126,11 @@ final class GossipLink {
   /** Whether the other end knows only transactions and solutions. */
   boolean isPlain() {
     return connection != null && !connection.traits().hasExtensions();
+  }
+
+  /** Whether the other end is a released node, whose budget counts each message as a kibibyte. */
+  boolean isLegacy() {
+    return !isPlain() && !takesFilters();
   }
 
   /** Whether the other end understands topic filters. */
@@ -438,7 +444,12 @@ final class GossipLink {
   @Nullable
   Long deadline() {
     Long free = window.blockedUntil();
-    return free == null ? control.deadline() : free;
+    if (free != null) {
+      return free;
+    }
+    Long paced = window.pacedUntil();
+    Long announce = control.deadline();
+    return paced == null || (announce != null && announce - paced < 0) ? announce : paced;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The I/O of {@link GossipEngine}. No method calls back in the same turn. */
 interface GossipPort {
@@ -22,6 +23,17 @@ interface GossipPort {
 
   /** Checks the signatures of a batch: its author's, and that in its certificate. */
   void verify(Batch batch, Answer<Boolean> answer);
+
+  /** The same for the only batch that waits: handing it to a thread would take longer than the check. */
+  default void verifyAlone(Batch batch, Answer<Boolean> answer) {
+    verify(batch, answer);
+  }
+
+  /** Whether the event loop has the time for so many signatures. If so, they count against it. */
+  boolean maySignInTurn(int signatures, long now);
+
+  /** Runs a task on a worker thread. */
+  void sign(Supplier<List<List<Batch>>> task, Answer<List<List<Batch>>> answer);
 
   /** Asks the validator of this topic. */
   void validate(Judge question, Answer<ValidationResult> answer);

@@ -27,6 +27,7 @@ import io.fencewire.bus.message.SyncMessage.AskStatus;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.bus.message.SyncMessage.NodeStatus;
+import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Histogram;
 import io.fencewire.peer.Judgement;
@@ -71,6 +72,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,6 +86,11 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
   private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
+  private static final int CHECKS_PER_TASK = 8;
+
+  /** The signatures a second that are made on the event loop. They take about a quarter of it. */
+  private static final int SIGNATURES_IN_TURN = 6_000;
+
   /** How often an edge node looks for topics that it no longer wants. */
   private static final long TOPICS_MILLIS = 10_000;
 
@@ -94,6 +101,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
+  private final Budget signaturesInTurn = new Budget(SIGNATURES_IN_TURN, 1);
+  private final List<Check> unverified = new ArrayList<>();
+  private final List<LongConsumer> results = new ArrayList<>();
   private final ClockSkewDetector clockSkew = new ClockSkewDetector();
   private final Histogram validationTimes = new Histogram("judging");
   private final Map<ServerId, Outgoing> outgoing = new LinkedHashMap<>();
@@ -328,6 +338,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   @Override
   public Future<?> stop() {
     return linger.await().compose(delivered -> {
+      turn(gossip::flushSigning, nanoTime.getAsLong());
       linger.logUndelivered(journal != null);
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       ended = true;
@@ -347,6 +358,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       return; // batches may still have been with the threads that check them
     }
     gossip.turn(event, now);
+    startChecks();
     outgoing.forEach(
         (server, turn) -> servers.write(server, List.copyOf(turn.writes), Map.copyOf(turn.taken)));
     outgoing.clear();
@@ -531,19 +543,62 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   @Override
   public void verify(Batch batch, Answer<Boolean> answer) {
+    unverified.add(new Check(batch, answer));
+  }
+
+  private record Check(Batch batch, Answer<Boolean> answer) {}
+
+  /** Several checks share a task, because a task costs a third of a check. */
+  private void startChecks() {
+    for (int from = 0; from < unverified.size(); from += CHECKS_PER_TASK) {
+      List<Check> checks = List.copyOf(
+          unverified.subList(from, Math.min(unverified.size(), from + CHECKS_PER_TASK)));
+      workers
+          .executeBlocking(
+              () -> checks.stream().map(check -> isAuthentic(check.batch)).toList(), false)
+          .onComplete(done -> {
+            for (int i = 0; i < checks.size(); i++) {
+              later(checks.get(i).answer, done.succeeded() && done.result().get(i));
+            }
+          });
+    }
+    unverified.clear();
+  }
+
+  @Override
+  public void verifyAlone(Batch batch, Answer<Boolean> answer) {
+    later(answer, isAuthentic(batch));
+  }
+
+  @Override
+  public boolean maySignInTurn(int signatures, long now) {
+    boolean may = !signaturesInTurn.isOver(now);
+    signaturesInTurn.take(may ? signatures : 0, now);
+    return may;
+  }
+
+  @Override
+  public void sign(Supplier<List<List<Batch>>> task, Answer<List<List<Batch>>> answer) {
     workers
-        .executeBlocking(
-            () -> identity.verify(
-                    batch.log().author(), batch.digest(options.network()), batch.signature())
-                && (policy == null
-                    ? batch.issuer() == null
-                    : policy.hasAuthenticCertificate(batch)),
-            false)
-        .onComplete(done -> later(answer, done.succeeded() && done.result()));
+        .executeBlocking(task::get, false)
+        .onSuccess(signed -> later(answer, signed))
+        .onFailure(problem -> {
+          LOG.debug("{}: a worker failed to sign, so the event loop does", node, problem);
+          inTurn(gossip::flushSigning);
+        });
+  }
+
+  private boolean isAuthentic(Batch batch) {
+    return identity.verify(batch.log().author(), batch.digest(options.network()), batch.signature())
+        && (policy == null ? batch.issuer() == null : policy.hasAuthenticCertificate(batch));
   }
 
   @Override
   public void validate(Judge question, Answer<ValidationResult> answer) {
+    if (!bus.mayHaveValidator(question.topic())) {
+      later(answer, withoutValidator(question.topic()));
+      return;
+    }
     long asked = nanoTime.getAsLong();
     bus.judge(question, options.validate().toMillis()).onComplete(done -> {
       validationTimes.add(nanoTime.getAsLong() - asked);
@@ -604,11 +659,23 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     bus.run(context, () -> turn(event, nanoTime.getAsLong()));
   }
 
+  /** Results that come together share a turn. */
   private <T> void later(Answer<T> answer, T result) {
-    context.runOnContext(turn -> {
-      long now = nanoTime.getAsLong();
-      turn(() -> answer.take(result, now), now);
-    });
+    results.add(now -> answer.take(result, now));
+    if (results.size() == 1) {
+      context.runOnContext(turn -> {
+        List<LongConsumer> all = List.copyOf(results);
+        results.clear();
+        long now = nanoTime.getAsLong();
+        turn(() -> all.forEach(one -> one.accept(now)), now);
+      });
+    }
+  }
+
+  private ValidationResult withoutValidator(String topic) {
+    return options.form().needsValidation(topic)
+        ? ValidationResult.UNJUDGED
+        : ValidationResult.ACCEPT;
   }
 
   /** Maps a validator's reply, or its failure, to a result. */
@@ -622,10 +689,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
     if (answer.cause() instanceof ReplyException failure) {
       return switch (failure.failureType()) {
-        case NO_HANDLERS ->
-          options.form().needsValidation(topic)
-              ? ValidationResult.UNJUDGED
-              : ValidationResult.ACCEPT;
+        case NO_HANDLERS -> withoutValidator(topic);
         case TIMEOUT -> ValidationResult.EXPIRED;
         case RECIPIENT_FAILURE, ERROR -> ValidationResult.IGNORE;
       };

@@ -11,6 +11,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,10 +39,10 @@ final class PublishPipeline {
   private final SingleCopyScheduler singleCopies;
   private final TopicUsageTracker usage;
   private final GossipCounters counters;
+  private final SigningQueue signing;
   private final Set<String> writing = new LinkedHashSet<>();
 
-  // Our rate limit: a little below what peers treat as a flood.
-  private final Budget own = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 7 / 8, 1);
+  private final Budget own = authorBudget();
 
   // Its share for items of peers without extensions: we sign those, so they count against us.
   private final Budget relayed = new Budget(Batch.AUTHOR_KIB_PER_SECOND * 3 / 8, 1);
@@ -79,6 +80,12 @@ final class PublishPipeline {
     this.singleCopies = singleCopies;
     this.usage = usage;
     this.counters = counters;
+    this.signing = new SigningQueue(writer, port, this::accept);
+  }
+
+  /** An author's rate limit: a little below what peers treat as a flood. */
+  static Budget authorBudget() {
+    return new Budget(Batch.AUTHOR_KIB_PER_SECOND * 7 / 8, 1);
   }
 
   /**
@@ -146,32 +153,53 @@ final class PublishPipeline {
 
   /** Writes queued publishes into our logs, as capacity and the rate limit allow. */
   void turn(int instances, long now) {
-    for (String topic : List.copyOf(writing)) {
-      boolean more = true;
-      while (more && !policy.isJoining() && hasCapacity(topic, now) && !own.isOver(now)) {
-        List<Batch> batches = writer.next(topic, policy.denial(topic), now);
-        for (Batch batch : batches) {
-          usage.use(topic, now);
-          counters.add(GossipCounter.PUBLISHED, batch.count());
-          own.take(batch.cost() * (1 + instances), now); // they write in the same name
-          List<GossipLink> senders = items.senders(batch); // before it counts as forwarded
-          singleCopies.published(
-              cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now), now);
-          singleCopies.turn(now);
-          links.forEach(link -> link.turn(now));
-        }
-        more = !batches.isEmpty();
-      }
-      if (!more) {
-        writing.remove(topic);
+    Iterator<String> topics = writing.iterator();
+    while (topics.hasNext() && !policy.isJoining() && !own.isOver(now) && !signing.isFull()) {
+      if (writeAll(topics.next(), instances, now)) {
+        topics.remove();
       }
     }
+    signing.turn();
     writeAt = null;
     if (!writing.isEmpty() && own.isOver(now)) {
       writeAt = own.freeAt();
     } else if (!writing.isEmpty() && now - givenAt < UNWANTED_NANOS) {
       writeAt = givenAt + UNWANTED_NANOS;
     }
+  }
+
+  /** Returns false if a publish of this topic has to wait. */
+  private boolean writeAll(String topic, int instances, long now) {
+    while (hasCapacity(topic, now) && !own.isOver(now) && !signing.isFull()) {
+      BatchWriter.Unsigned next = writer.next(topic, policy.denial(topic), now);
+      if (next == null) {
+        return true;
+      }
+      // The other instances write in the same name.
+      next.batches().forEach(batch -> own.take(cost(batch) * (1 + instances), now));
+      signing.add(next, now);
+    }
+    return false;
+  }
+
+  private void accept(Batch batch, long now) {
+    usage.use(batch.topic(), now);
+    counters.add(GossipCounter.PUBLISHED, batch.count());
+    List<GossipLink> senders = items.senders(batch); // before it counts as forwarded
+    singleCopies.published(
+        cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now), now);
+    singleCopies.turn(now);
+    links.forEach(link -> link.turn(now));
+  }
+
+  /** Signs and caches all that has a number already. */
+  void flush(long now) {
+    signing.flush(now);
+  }
+
+  /** While a released node is a peer, we publish no faster than it may be sent our messages. */
+  private long cost(Batch batch) {
+    return links.stream().anyMatch(GossipLink::isLegacy) ? batch.legacyCost() : batch.cost();
   }
 
   /** When something more can be written; null if nothing waits for a time. */
@@ -229,7 +257,7 @@ final class PublishPipeline {
 
   /** How many of our batches and queued publishes were not sent to any peer yet. */
   long unheard() {
-    long unheard = writer.waiting();
+    long unheard = waiting();
     CachedBatch next = cache.from(0);
     while (next != null) {
       unheard += isUnheard(next) ? 1 : 0;
@@ -240,7 +268,7 @@ final class PublishPipeline {
 
   /** How many publishes wait for validation or capacity. */
   long waiting() {
-    return writer.waiting();
+    return (long) writer.waiting() + signing.size();
   }
 
   // Items of peers without extensions.
@@ -253,6 +281,7 @@ final class PublishPipeline {
   /** Writes an item of such a peer into a log of ours. */
   void relay(
       AleoGossipItem item, List<GossipLink> holders, CachedBatch.Use use, long time, long now) {
+    flush(now); // the item may follow them in their log
     for (Batch batch : writer.write(item.topic(), List.of(item.body()), time)) {
       relayed.take(batch.cost(), now);
       own.take(batch.cost(), now);

@@ -1,6 +1,8 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.message.LinkStatus;
+import io.fencewire.peer.Budget;
+import io.fencewire.protocol.wire.Batch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ final class SendWindow {
   private static final long BLOCKED_MAX_NANOS = 1_000_000_000L;
 
   private final Map<Long, Flight> inFlight = new LinkedHashMap<>(); // by cache position
+  private final @Nullable Budget legacyBudget;
+  private @Nullable Long pacedUntil;
   private LinkStatus status = LinkStatus.UNKNOWN;
   private long sent;
   private long arrived;
@@ -35,6 +39,11 @@ final class SendWindow {
    * @param sentBy the total bytes sent up to its end
    */
   private record Flight(long sentBy, long at) {}
+
+  /** A released peer closes a connection that exceeds its budget, so that window has a rate limit too. */
+  SendWindow(boolean isLegacy) {
+    legacyBudget = isLegacy ? PublishPipeline.authorBudget() : null;
+  }
 
   /** The link begins. */
   void begin(long now) {
@@ -59,12 +68,12 @@ final class SendWindow {
   }
 
   boolean isFull() {
-    return sent - arrived >= status.queueBytes();
+    return pacedUntil != null || sent - arrived >= status.queueBytes();
   }
 
   /** Whether it is full even for light logs, which may exceed it by half. */
   boolean isOverfull() {
-    return sent - arrived >= status.queueBytes() * 3L / 2;
+    return pacedUntil != null || sent - arrived >= status.queueBytes() * 3L / 2;
   }
 
   /** The total bytes sent. */
@@ -89,6 +98,20 @@ final class SendWindow {
     }
     sent += bytes;
     inFlight.put(position, new Flight(sent, now));
+  }
+
+  /** Counts a sent batch against the rate limit. */
+  void charge(Batch batch, long now) {
+    if (legacyBudget != null) {
+      legacyBudget.take(batch.legacyCost(), now);
+      pacedUntil = legacyBudget.isOver(now) ? Long.valueOf(legacyBudget.freeAt()) : null;
+    }
+  }
+
+  /** When the rate limit lets the next batch go; null if it does now. */
+  @Nullable
+  Long pacedUntil() {
+    return pacedUntil;
   }
 
   /** Whether this batch is in flight, so that it need not be resent. */
@@ -130,6 +153,9 @@ final class SendWindow {
 
   /** Whether something may be sent now. */
   boolean isOpen(long now) {
+    if (pacedUntil != null && now - pacedUntil >= 0) {
+      pacedUntil = null;
+    }
     if (refusedAt != null && now - refusedAt >= blockedNanos) {
       refusedAt = null;
       blockedNanos = Math.min(2 * blockedNanos, BLOCKED_MAX_NANOS);

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class SignatureQueue {
   /** Concurrent checks: enough to keep the threads busy, too few to form a second queue. */
-  static final int CHECKED_MAX = 8;
+  static final int CHECKED_MAX = 32;
 
   private final Map<GossipLink, Map<PeerId, ArrayDeque<Runnable>>> waiting = new LinkedHashMap<>();
   private int checked;
@@ -23,6 +23,11 @@ final class SignatureQueue {
         .computeIfAbsent(link, none -> new LinkedHashMap<>())
         .computeIfAbsent(author, none -> new ArrayDeque<>())
         .add(check);
+  }
+
+  /** Whether one check runs, and none waits. */
+  boolean isAlone() {
+    return checked == 1 && waiting.isEmpty();
   }
 
   /** One has been checked. */

@@ -107,7 +107,7 @@ final class ValidationPipeline {
   }
 
   private void check(Candidate candidate, Arrivals arrivals) {
-    validator.verify(candidate.batch, (isSigned, now) -> {
+    validator.verify(candidate.batch, signatures.isAlone(), (isSigned, now) -> {
       signatures.done();
       if (isSigned) {
         validate(candidate, arrivals, now);

@@ -117,6 +117,9 @@ final class GossipSchedule {
     int count = 2 + random.nextInt(5);
     for (int i = 0; i < count; i++) {
       Node node = world.node(small ? 1 << 20 : 64 << 20);
+      if (seed % 4 == 3) {
+        node.signsInTurn = world.random::nextBoolean;
+      }
       if (i >= 2 && oneIn(8)) {
         node.plain();
         plain.add(node);

@@ -57,8 +57,10 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -263,7 +265,12 @@ final class GossipWorld {
           other.id,
           new ListenAddress("10.0.0.1", 4130),
           Direction.OUTBOUND,
-          new PeerTraits(NodeType.CLIENT, 1, plain ? 0 : node.isEdge || other.isEdge ? 4 : 1),
+          new PeerTraits(
+              NodeType.CLIENT,
+              1,
+              plain
+                  ? 0
+                  : node.isEdge || other.isEdge ? 4 : Math.min(node.extensions, other.extensions)),
           tokens);
     }
 
@@ -313,6 +320,8 @@ final class GossipWorld {
 
   /** One node: its gossip, and what its applications have heard. */
   final class Node implements GossipPort {
+    BooleanSupplier signsInTurn = () -> true;
+    int extensions = 1;
     final PeerId id;
     final List<WireMessage> sent = new ArrayList<>();
     final List<WireMessage> received = new ArrayList<>();
@@ -621,6 +630,16 @@ final class GossipWorld {
       boolean genuine =
           signature(batch.log().author(), batch.digest(NETWORK)).equals(batch.signature());
       after(judgingNanos, () -> turn(() -> answer.take(genuine, now)));
+    }
+
+    @Override
+    public boolean maySignInTurn(int signatures, long time) {
+      return signsInTurn.getAsBoolean();
+    }
+
+    @Override
+    public void sign(Supplier<List<List<Batch>>> task, Answer<List<List<Batch>>> answer) {
+      after(judgingNanos, () -> turn(() -> answer.take(task.get(), now)));
     }
 
     @Override

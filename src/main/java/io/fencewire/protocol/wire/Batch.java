@@ -88,8 +88,8 @@ public final class Batch implements WireMessage {
     in.end();
   }
 
-  private Batch(Batch other, long age) {
-    this.bytes = other.bytes;
+  private Batch(Batch other, byte[] bytes, long age) {
+    this.bytes = bytes;
     this.log = other.log;
     this.number = other.number;
     this.first = other.first;
@@ -143,6 +143,26 @@ public final class Batch implements WireMessage {
       List<Bytes> messages,
       Bytes certificate,
       Signer signer) {
+    return unsigned(log, number, first, time, topic, messages, certificate)
+        .signedBy(network, signer);
+  }
+
+  /** A copy with its author's signature. */
+  public Batch signedBy(Bytes network, Signer signer) {
+    Batch copy = new Batch(this, bytes.clone(), age);
+    signer.sign(digest(network)).copyTo(copy.bytes, 0);
+    return copy;
+  }
+
+  /** One with zeros in place of the signature. */
+  public static Batch unsigned(
+      LogId log,
+      long number,
+      long first,
+      long time,
+      String topic,
+      List<Bytes> messages,
+      Bytes certificate) {
     byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
     int size =
         messages.stream().mapToInt(message -> Integer.BYTES + message.size()).sum();
@@ -151,10 +171,8 @@ public final class Batch implements WireMessage {
     LogRange.encode(log, out);
     out.u64(number).u64(first).u64(time).u8(utf8.length).bytes(utf8).u16(messages.size());
     messages.forEach(message -> out.u32(message.size()).bytes(message));
-    byte[] bytes = out.bytes(certificate).toArray();
-    signer.sign(digest(network, bytes)).copyTo(bytes, 0);
     try {
-      return new Batch(bytes, 0);
+      return new Batch(out.bytes(certificate).toArray(), 0);
     } catch (WireException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
@@ -181,7 +199,7 @@ public final class Batch implements WireMessage {
 
   /** The same with another age. */
   public Batch aged(long millis) {
-    return new Batch(this, Math.min(millis, 0xffffffffL));
+    return new Batch(this, bytes, Math.min(millis, 0xffffffffL));
   }
 
   /** The log it belongs to. */
@@ -219,8 +237,13 @@ public final class Batch implements WireMessage {
     return Integer.BYTES + bytes.length;
   }
 
-  /** What it takes of a budget: a kibibyte for each message, or its length if that is more. */
+  /** What it takes of a budget: its length in kibibytes, and at least one for every 32 messages. */
   public long cost() {
+    return Math.max((count() + 31) / 32, size() / 1024);
+  }
+
+  /** What it takes of a released node's budget, where each message counts as a kibibyte. */
+  public long legacyCost() {
     return Math.max(count(), size() / 1024);
   }
 
