@@ -732,6 +732,21 @@
       <properties>
         <test.sources>${project.basedir}/src/bench/java</test.sources>
       </properties>
+      <dependencies>
+        <dependency>
+          <!-- Only to compile the comparison with NATS. src/bench/nats/run gets its own copy. -->
+          <groupId>io.nats</groupId>
+          <artifactId>jnats</artifactId>
+          <version>2.26.4</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>org.bouncycastle</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -747,7 +762,8 @@
                   <target>
                     <jar destfile="${project.build.directory}/benchmarks.jar"
                          basedir="${project.build.testOutputDirectory}"
-                         includes="io/fencewire/bench/**">
+                         includes="io/fencewire/bench/**"
+                         excludes="io/fencewire/bench/nats/**">
                       <manifest>
                         <attribute name="Main-Class" value="io.fencewire.bench.Benchmark"/>
                         <attribute name="Class-Path" value="fencewire.jar"/>

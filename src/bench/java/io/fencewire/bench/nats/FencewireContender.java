@@ -1,0 +1,147 @@
+package io.fencewire.bench.nats;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
+import io.fencewire.api.Codec;
+import io.fencewire.api.Key;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Fencewire with its defaults. -Dfw.KEY=VALUE sets a configuration key, and -Dloops=N the event loops. */
+@SuppressWarnings("NullAway.Init") // open sets the fields.
+final class FencewireContender implements ContenderPort {
+  private Vertx vertx;
+  private Context context;
+  private PeerNetwork network;
+  private PeerId other;
+
+  @Override
+  public String open(@Nullable String peer, @Nullable String folder) {
+    int loops = Integer.getInteger("loops", VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE);
+    vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
+    context = vertx.getOrCreateContext();
+    Node node = start(folder);
+    network = node.network();
+    if (peer != null) {
+      other = network.connect(peer).await().peer();
+    }
+    return node.address();
+  }
+
+  private Node start(@Nullable String folder) {
+    FencewireOptions options = new FencewireOptions();
+    if (folder != null) {
+      options.set("gossip.folder", folder).setKeyFile(folder + ".key");
+    }
+    for (String key : System.getProperties().stringPropertyNames()) {
+      if (key.startsWith("fw.")) {
+        options.set(key.substring("fw.".length()), System.getProperty(key));
+      }
+    }
+    return Fencewire.start(vertx, options).await();
+  }
+
+  @Override
+  public void close() {
+    vertx.close().await();
+  }
+
+  @Override
+  public void run(Runnable task) {
+    context.runOnContext(now -> task.run());
+  }
+
+  @Override
+  public void echo() {
+    network.handle("echo", request -> Future.succeededFuture(request.body())).await();
+  }
+
+  @Override
+  public void request(byte[] body, Consumer<byte[]> answer) {
+    network
+        .request(other, "echo", Buffer.buffer(body))
+        .onComplete(reply -> answer.accept(reply.getBytes()), FailureLatch::fail);
+  }
+
+  @Override
+  public void subscribe(String topic, Consumer<byte[]> handler) {
+    network
+        .subscribe(topic)
+        .gapHandler(FailureLatch::fail)
+        .handler(message -> handler.accept(message.body().getBytes()));
+  }
+
+  @Override
+  public void publish(String topic, byte[] body) {
+    network.publish(topic, Buffer.buffer(body)).onFailure(FailureLatch::fail);
+  }
+
+  @Override
+  public void worker(String peer, Runnable counter) {
+    PeerNetwork worker = start(null).network();
+    worker
+        .handle("job", request -> {
+          counter.run();
+          return Future.succeededFuture(request.body());
+        })
+        .await();
+    worker.connect(peer).await();
+  }
+
+  @Override
+  public void job(byte[] body, Consumer<byte[]> answer) {
+    network
+        .request("job", Buffer.buffer(body))
+        .onComplete(reply -> answer.accept(reply.getBytes()), FailureLatch::fail);
+  }
+
+  @Override
+  public void store(String topic, byte[] body, Runnable done) {
+    network.publish(topic, Buffer.buffer(body)).onComplete(id -> done.run(), FailureLatch::fail);
+  }
+
+  @Override
+  public AutoCloseable read(String topic, String name, Consumer<byte[]> handler) {
+    var reader = network
+        .read(topic, name, message -> {
+          handler.accept(message.body().getBytes());
+          return Future.succeededFuture();
+        })
+        .await();
+    return () -> reader.cancel().await();
+  }
+
+  @Override
+  public AutoCloseable replay(String topic, Consumer<byte[]> handler, Runnable caughtUp) {
+    var stream = network
+        .replay(topic)
+        .gapHandler(FailureLatch::fail)
+        .caughtUpHandler(all -> caughtUp.run())
+        .handler(message -> handler.accept(message.body().getBytes()));
+    return () -> stream.cancel().await();
+  }
+
+  @Override
+  public void put(byte[] body, Runnable done) {
+    store("table", body, done);
+  }
+
+  @Override
+  public void watch(Consumer<byte[]> handler, Runnable complete) {
+    network
+        .topic("table", Codec.<byte[]>of(Buffer::buffer, Buffer::getBytes))
+        .latest(body -> Key.of("k" + BodyFormat.number(body)))
+        .onChange(change -> handler.accept(Objects.requireNonNull(change.value())))
+        .complete()
+        .onComplete(all -> complete.run(), FailureLatch::fail);
+  }
+}
