@@ -6,7 +6,6 @@ import io.fencewire.options.QuantityFormatter;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,24 +14,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
-import java.net.ConnectException;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
@@ -62,7 +57,6 @@ final class AdminClient {
   private final @Nullable String node;
   private final @Nullable AdminToken token;
   private final Duration timeout;
-  private final HttpClient http;
 
   /** A null {@code node} means the first node at this address. */
   AdminClient(
@@ -71,11 +65,6 @@ final class AdminClient {
     this.target = target;
     this.node = node;
     this.timeout = timeout;
-    this.http = HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .proxy(HttpClient.Builder.NO_PROXY)
-        .connectTimeout(timeout.compareTo(CONNECT_MAX) < 0 ? timeout : CONNECT_MAX)
-        .build();
   }
 
   /** Encodes a path segment or a query value. In a path, a plus sign is not a space. */
@@ -85,7 +74,7 @@ final class AdminClient {
 
   /** Sends a GET request. */
   JsonObject get(String path) throws IOException {
-    return result(ask(request(path).GET().build(), ANSWER_MAX, ""));
+    return result(ask(request("GET", path), null, ANSWER_MAX));
   }
 
   /**
@@ -125,41 +114,29 @@ final class AdminClient {
 
   /** Gets a response as unparsed text. */
   String text(String path) throws IOException {
-    Answer answer = ask(request(path).GET().build(), TEXT_MAX, "");
-    return answer.status == DONE ? answer.body.toString(UTF_8) : result(answer).encode();
+    Answer answer = ask(request("GET", path), null, TEXT_MAX);
+    return answer.status == DONE ? answer.body : result(answer).encode();
   }
 
   /** Passes each server-sent event to the listener, until the listener returns false. */
   void events(String path, BiPredicate<String, JsonObject> listener) throws IOException {
-    try {
-      HttpResponse<InputStream> response =
-          http.send(request(path).GET().build(), BodyHandlers.ofInputStream());
-      try (BufferedReader lines =
-          new BufferedReader(new InputStreamReader(response.body(), UTF_8))) {
-        if (response.statusCode() != DONE) {
-          String said = lines.lines().limit(100).collect(Collectors.joining());
-          result(new Answer(response.statusCode(), Buffer.buffer(said)));
-        }
-        String kind = "";
-        String line = lines.readLine();
-        boolean isWanted = true;
-        while (line != null && isWanted) {
-          if (line.startsWith("event: ")) {
-            kind = line.substring("event: ".length());
-          } else if (line.startsWith("data: ")) {
-            isWanted = listener.test(kind, event(kind, line.substring("data: ".length())));
-          }
-          line = isWanted ? lines.readLine() : null;
-        }
-        if (isWanted) {
-          throw new IOException(target + " closed the event stream");
+    HttpURLConnection request = request("GET", path);
+    int status = send(request, null);
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(body(request, status), UTF_8))) {
+      if (status != DONE) {
+        result(new Answer(status, lines.lines().limit(100).collect(Collectors.joining())));
+      }
+      String kind = "";
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.startsWith("event: ")) {
+          kind = line.substring("event: ".length());
+        } else if (line.startsWith("data: ")
+            && !listener.test(kind, event(kind, line.substring("data: ".length())))) {
+          return;
         }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
-    } catch (ConnectException | HttpConnectTimeoutException e) {
-      throw new IOException(broken(e, ""), e);
+      throw new IOException(target + " closed the event stream");
     }
   }
 
@@ -183,18 +160,23 @@ final class AdminClient {
   }
 
   private JsonObject command(String method, String path, JsonObject body) throws IOException {
-    HttpRequest request = request(path)
-        .header("Content-Type", "application/json")
-        .method(method, BodyPublishers.ofString(body.encode()))
-        .build();
-    return result(ask(request, ANSWER_MAX, "; the command may or may not have been executed"));
+    return result(ask(request(method, path), body.encode().getBytes(UTF_8), ANSWER_MAX));
   }
 
-  private HttpRequest.Builder request(String path) throws IOException {
+  /** Not the JDK's newer client: that sets up TLS even for HTTP, and delays the exit by 300 ms. */
+  private HttpURLConnection request(String method, String path) throws IOException {
     String which = node == null ? "" : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + authority() + "/api/v1" + path + which));
-    return token == null ? request : request.header("Authorization", token.header());
+    URI uri = URI.create("http://" + authority() + "/api/v1" + path + which);
+    HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    request.setRequestMethod(method);
+    request.setInstanceFollowRedirects(false);
+    request.setConnectTimeout((int) Math.min(timeout.toMillis(), CONNECT_MAX.toMillis()));
+    request.setRequestProperty("Accept", "*/*");
+    request.setRequestProperty("Connection", "close");
+    if (token != null) {
+      request.setRequestProperty("Authorization", token.header());
+    }
+    return request;
   }
 
   /**
@@ -212,54 +194,102 @@ final class AdminClient {
     }
   }
 
-  private Answer ask(HttpRequest request, int max, String doubt) throws IOException {
-    CompletableFuture<Answer> asked = http.sendAsync(request, BodyHandlers.ofInputStream())
-        .thenApplyAsync(response -> read(response, max));
+  /** On a thread of its own, so that the timeout covers the whole exchange. */
+  private Answer ask(HttpURLConnection request, byte @Nullable [] body, int max)
+      throws IOException {
+    request.setReadTimeout((int) timeout.plus(CONNECT_MAX).toMillis()); // ends that thread
+    FutureTask<Answer> asked =
+        new FutureTask<>(() -> read(request, send(request, body), max, doubt(body)));
+    Thread thread = new Thread(asked, "admin-request");
+    thread.setDaemon(true);
+    thread.start();
     try {
       return asked.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new IOException(
-          target + " did not answer within " + QuantityFormatter.text(timeout) + doubt, e);
+          target + " did not answer within " + QuantityFormatter.text(timeout) + doubt(body), e);
     } catch (ExecutionException e) {
-      throw new IOException(broken(e.getCause(), doubt), e);
+      throw e.getCause() instanceof IOException said ? said : noResponse(e, body);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted" + doubt);
-    } finally {
-      asked.cancel(true);
+      throw new InterruptedIOException("interrupted" + doubt(body));
     }
   }
 
-  private static Answer read(HttpResponse<InputStream> response, int max) {
-    try (InputStream body = response.body()) {
+  /** Returns the status of the response. */
+  private int send(HttpURLConnection request, byte @Nullable [] body) throws IOException {
+    if (body != null) {
+      request.setRequestProperty("Content-Type", "application/json");
+      request.setDoOutput(true);
+      request.setFixedLengthStreamingMode(body.length); // else the JDK may send it twice
+    }
+    connect(request);
+    try {
+      if (body != null) {
+        try (OutputStream out = request.getOutputStream()) {
+          out.write(body);
+        }
+      }
+      int status = request.getResponseCode();
+      if (status < 0) {
+        throw new IOException("invalid status line");
+      }
+      return status;
+    } catch (IOException e) {
+      throw noResponse(e, body);
+    }
+  }
+
+  private void connect(HttpURLConnection request) throws IOException {
+    try {
+      request.connect();
+    } catch (SocketTimeoutException e) {
+      throw new IOException("connecting to " + target + " timed out", e);
+    } catch (UnknownHostException e) {
+      throw new IOException("no address is known for " + target, e);
+    } catch (IOException e) {
+      throw new IOException(
+          "nobody listens at " + target + "; a node opens its admin port only with"
+              + " admin.enabled = true (FENCEWIRE_ADMIN_ENABLED=true), and --admin says where it is",
+          e);
+    }
+  }
+
+  private static InputStream body(HttpURLConnection request, int status) throws IOException {
+    return status < HttpURLConnection.HTTP_BAD_REQUEST
+        ? request.getInputStream()
+        : Objects.requireNonNullElse(request.getErrorStream(), InputStream.nullInputStream());
+  }
+
+  private Answer read(HttpURLConnection request, int status, int max, String doubt)
+      throws IOException {
+    try (InputStream body = body(request, status)) {
       byte[] bytes = body.readNBytes(max + 1);
       if (bytes.length > max) {
         throw new IOException("the response exceeds the limit of " + max + " bytes");
       }
-      return new Answer(response.statusCode(), Buffer.buffer(bytes));
+      if (status == DONE && bytes.length < request.getContentLengthLong()) {
+        throw new IOException("it ended after " + bytes.length + " bytes");
+      }
+      return new Answer(status, new String(bytes, UTF_8));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new IOException("reading the response of " + target + " failed: " + why(e) + doubt, e);
     }
   }
 
-  private String broken(@Nullable Throwable cause, String doubt) {
-    if (cause instanceof HttpConnectTimeoutException) {
-      return "connecting to " + target + " timed out";
-    }
-    if (cause instanceof ConnectException
-        && cause.getCause() instanceof UnresolvedAddressException) {
-      return "no address is known for " + target;
-    }
-    if (cause instanceof ConnectException) {
-      return "nobody listens at " + target + "; a node opens its admin port only with"
-          + " admin.enabled = true (FENCEWIRE_ADMIN_ENABLED=true), and --admin says where it is";
-    }
-    Throwable inner = cause instanceof UncheckedIOException ? cause.getCause() : cause;
-    String why = inner == null ? "" : TerminalFormat.line(String.valueOf(inner.getMessage()));
-    return cause instanceof UncheckedIOException
-        ? "reading the response of " + target + " failed: " + why + doubt
-        : target + " sent no HTTP response (" + why
-            + "); --admin takes a node's admin.port, not the port" + " for its peers" + doubt;
+  private IOException noResponse(Exception cause, byte @Nullable [] body) {
+    return new IOException(
+        target + " sent no HTTP response (" + why(cause)
+            + "); --admin takes a node's admin.port, not the port for its peers" + doubt(body),
+        cause);
+  }
+
+  private static String why(Exception problem) {
+    return TerminalFormat.line(String.valueOf(problem.getMessage()));
+  }
+
+  private static String doubt(byte @Nullable [] body) {
+    return body == null ? "" : "; the command may or may not have been executed";
   }
 
   private JsonObject result(Answer answer) throws IOException {
@@ -286,10 +316,10 @@ final class AdminClient {
     throw new IOException(said);
   }
 
-  private record Answer(int status, Buffer body) {
+  private record Answer(int status, String body) {
     private @Nullable JsonObject json() {
       try {
-        return body.toJsonObject();
+        return new JsonObject(body);
       } catch (DecodeException | ClassCastException noObject) {
         return null;
       }

@@ -60,8 +60,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
     customSynopsis = {"fencewire COMMAND [ARGUMENTS]", "       fencewire [OPTIONS] [VERTICLE]"},
     commandListHeading = "%nCommands ('fencewire COMMAND --help' describes one):%n",
     parameterListHeading = "%nTo start a node:%n",
-    versionProvider = CommandParser.Version.class,
-    subcommands = {
+    versionProvider = CommandParser.Version.class)
+public final class CommandParser implements Callable<Integer> {
+  private static final List<Class<?>> COMMANDS = List.of(
       PublishCommand.class,
       SubscribeCommand.class,
       RequestCommand.class,
@@ -82,11 +83,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RoleCommand.class,
       ConfigCommand.class,
       KeygenCommand.class,
-      DevnetCommand.class,
-      AutoComplete.GenerateCompletion.class,
-      CommandLine.HelpCommand.class
-    })
-public final class CommandParser implements Callable<Integer> {
+      DevnetCommand.class);
+
   /** Looks like an option, but is not a known one. */
   private static final Pattern MISTYPED =
       Pattern.compile("--[A-Za-z][A-Za-z-]*(=.*)?", Pattern.DOTALL);
@@ -145,7 +143,7 @@ public final class CommandParser implements Callable<Integer> {
       Surroundings around,
       ToIntFunction<Launch> launcher,
       Consumer<Object> listener) {
-    return commandLine(around, launcher)
+    return commandLine(around, launcher, args)
         .setExecutionStrategy(parsed -> execute(parsed, around, listener))
         .setOut(TerminalInfo.writer(System.out, around.properties()))
         .setErr(TerminalInfo.writer(System.err, around.properties()))
@@ -158,18 +156,33 @@ public final class CommandParser implements Callable<Integer> {
     return launcher.applyAsInt(LaunchCheck.check(parsed, around));
   }
 
-  /** Builds the parser. It reports a usage error in one line. */
-  static CommandLine commandLine(Surroundings around, ToIntFunction<Launch> launcher) {
+  /**
+   * Builds the parser. It reports a usage error in one line. If the arguments begin with one of our
+   * commands, it has only that one: building all takes longer than most commands do.
+   */
+  static CommandLine commandLine(
+      Surroundings around, ToIntFunction<Launch> launcher, String... args) {
     CommandLine line = new CommandLine(
         new CommandParser(around, launcher),
         new CommandFactory(around, CommandLine.defaultFactory()));
+    Class<?> named = args.length == 0 ? null : commandNamed(args[0]);
+    if (named != null) {
+      line.addSubcommand(named);
+    } else {
+      COMMANDS.forEach(line::addSubcommand);
+      line.addSubcommand(AutoComplete.GenerateCompletion.class);
+      line.addSubcommand(CommandLine.HelpCommand.class);
+      launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
+      listCommandsFirst(line.getCommandSpec().usageMessage());
+    }
     ArgumentConverters.register(line);
-    launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
-    listCommandsFirst(line.getCommandSpec().usageMessage());
-    for (String speaking : List.of("publish", "request")) {
-      Objects.requireNonNull(line.getSubcommands().get(speaking))
-          .setPosixClusteredShortOptionsAllowed(false)
-          .setUnmatchedOptionsArePositionalParams(true); // "-5 degrees" is a text
+    for (String name : List.of("publish", "request")) {
+      CommandLine speaking = line.getSubcommands().get(name);
+      if (speaking != null) {
+        speaking
+            .setPosixClusteredShortOptionsAllowed(false)
+            .setUnmatchedOptionsArePositionalParams(true); // "-5 degrees" is a text
+      }
     }
     return line.setOptionsCaseInsensitive(true)
         .setExpandAtFiles(false) // "@alice" is one, too
@@ -177,6 +190,13 @@ public final class CommandParser implements Callable<Integer> {
         .setExecutionStrategy(parsed -> execute(parsed, around, command -> {}))
         .setParameterExceptionHandler(CommandParser::usageError)
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
+  }
+
+  private static @Nullable Class<?> commandNamed(String name) {
+    return COMMANDS.stream()
+        .filter(type -> type.getAnnotation(Command.class).name().equals(name))
+        .findFirst()
+        .orElse(null);
   }
 
   private static void listCommandsFirst(UsageMessageSpec usage) {

@@ -1,10 +1,10 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.NodeVerticle;
+import static io.fencewire.app.cli.ProgramRunner.say;
+
 import io.fencewire.app.launcher.BusSecurityCheck;
 import io.fencewire.app.launcher.ClusterSetup;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
-import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.app.launcher.OutputBuffer;
 import io.fencewire.app.launcher.SignalHandler;
 import io.fencewire.app.launcher.VertxFileSettings;
@@ -12,7 +12,6 @@ import io.fencewire.app.launcher.VertxMetricsSetup;
 import io.fencewire.bus.BusCodec;
 import io.fencewire.bus.ShutdownWaitTracker;
 import io.fencewire.options.ConfigurationException;
-import io.fencewire.options.InvitationMasker;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Deployable;
@@ -23,64 +22,27 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.launcher.application.HookContext;
 import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
-import io.vertx.launcher.application.impl.Utils;
 import java.net.BindException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ExitCode;
 
-/**
- * The program's entry point. It runs a subcommand, or validates all input and starts the Vert.x
- * launcher with a node as the main verticle.
- */
-public abstract class ProgramLauncher extends VertxApplication implements VertxApplicationHooks {
+/** Starts the Vert.x launcher for a checked command line, by default with a node. */
+final class ProgramLauncher extends VertxApplication implements VertxApplicationHooks {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramLauncher.class);
-
-  /** No exit code: the node runs, and the process ends by a signal. */
-  private static final int RUNS = -1;
 
   private final Launch launch;
   private final OutputBuffer log;
   private int failure = ExitCode.SOFTWARE;
   private volatile @Nullable Vertx vertx;
 
-  /** A checked command line, which the main class hands back to the constructor. */
-  protected static final class Arguments {
-    private final Launch launch;
-    private final OutputBuffer log;
-
-    private Arguments(Launch launch, OutputBuffer log) {
-      this.launch = launch;
-      this.log = log;
-    }
-  }
-
-  /** Vert.x reads the manifest whose main class is the class of this object. */
-  protected ProgramLauncher(Arguments arguments) {
-    super(arguments.launch.rest().toArray(String[]::new), null, false, false);
-    this.launch = arguments.launch;
-    this.log = arguments.log;
-  }
-
-  /** Runs the program. The manifest that names this main class may name the main verticle. */
-  protected static void run(
-      Class<?> mainClass, Function<Arguments, ProgramLauncher> factory, String[] args) {
-    OutputBuffer log = OutputBuffer.ofErrors();
-    OutputBuffer output = OutputBuffer.ofOutput();
-    Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle(mainClass));
-    OutputFailureHandler handler = new OutputFailureHandler(output, ProgramLauncher::say);
-    int code = CommandParser.run(
-        args, around, launch -> factory.apply(new Arguments(launch, log)).start(), handler::watch);
-    if (code != RUNS) {
-      output.drain();
-      handler.exit(code);
-    }
+  ProgramLauncher(Launch launch, OutputBuffer log) {
+    super(launch.rest().toArray(String[]::new), null, false, false);
+    this.launch = launch;
+    this.log = log;
   }
 
   @Override
@@ -169,12 +131,13 @@ public abstract class ProgramLauncher extends VertxApplication implements VertxA
     context.vertx().close();
   }
 
-  private int start() {
+  /** Returns the exit code, or {@link ProgramRunner#RUNS}. */
+  int start() {
     SignalHandler.install(() -> {
       Vertx started = vertx;
       return started != null && ShutdownWaitTracker.isAnyRunning(started);
     });
-    return launch() == 0 ? RUNS : failure;
+    return launch() == 0 ? ProgramRunner.RUNS : failure;
   }
 
   private static String listening(ListenAddress address, Throwable problem) {
@@ -186,24 +149,5 @@ public abstract class ProgramLauncher extends VertxApplication implements VertxA
       return "it took too long";
     }
     return Objects.requireNonNullElse(problem.getMessage(), problem.toString());
-  }
-
-  private static void say(String line) {
-    TerminalInfo.writer(System.err, properties())
-        .println("fencewire: " + InvitationMasker.mask(line).replaceAll("\\R", " "));
-  }
-
-  /** The manifest's, so that an application may put its own verticle into a jar of its own. */
-  private static String mainVerticle(Class<?> mainClass) {
-    String named = Utils.computeVerticleName(mainClass, null);
-    return Objects.requireNonNullElse(named, NodeVerticle.class.getName());
-  }
-
-  private static Map<String, String> properties() {
-    Map<String, String> properties = new HashMap<>();
-    System.getProperties()
-        .stringPropertyNames()
-        .forEach(name -> properties.put(name, System.getProperty(name, "")));
-    return properties;
   }
 }

@@ -153,9 +153,7 @@ public final class LaunchCheck {
         rest.add(name + "=" + option.getValue());
       }
     }
-    if (line.hasMatchedPositional(0)) {
-      rest.add(verticle);
-    }
+    rest.add(verticle); // the launcher would not find the manifest of our main class
     return rest;
   }
 

@@ -10,7 +10,6 @@ import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -21,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * buffer are dropped, counted, and reported in the log when reading resumes.
  */
 public final class OutputBuffer extends OutputStream {
-  private static final Logger LOG = LoggerFactory.getLogger(OutputBuffer.class);
-
   /** The buffer limit for the log. */
   static final int LOG_MAX = 1 << 20;
 
@@ -178,7 +175,8 @@ public final class OutputBuffer extends OutputStream {
         byte[] next = next();
         long missing = onWritten(next, tryWrite(next));
         if (missing > 0) {
-          LOG.atWarn()
+          LoggerFactory.getLogger(OutputBuffer.class) // late: most commands never log
+              .atWarn()
               .addKeyValue("event", "unread")
               .addKeyValue("lines", missing)
               .log("lines missing before this one, because nobody has read {}: {}", name, missing);

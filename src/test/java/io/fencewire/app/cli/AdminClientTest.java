@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +70,36 @@ class AdminClientTest {
     } finally {
       server.stop(0);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"publish a b", "log io.fencewire debug"})
+  void aCommandWithoutAnAnswerIsNotSentAgain(String line) throws IOException {
+    AtomicInteger requests = new AtomicInteger();
+    HttpServer server = HttpServer.create(FREE, 1);
+    server.createContext("/", exchange -> {
+      requests.incrementAndGet();
+      exchange.getRequestBody().readAllBytes();
+      exchange.close();
+    });
+    server.start();
+    try {
+      assertThat(failure(server.getAddress().getPort(), line.split(" ", -1)))
+          .contains("the command may or may not have been executed");
+      assertThat(requests).hasValue(1);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void aCommandThatIsRefusedAsksForAToken() throws IOException {
+    assertThat(answering(401, 2, "{}", "publish", "a", "b")).contains("needs a token");
+  }
+
+  @Test
+  void anAnswerThatBreaksOffIsAFailure() throws IOException {
+    assertThat(answering(200, 9, "{}", "publish", "a", "b")).contains("reading the response of");
   }
 
   @Test

@@ -23,7 +23,7 @@ record CommandRun(int code, String out, String err) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     var around = new Surroundings(environment, properties, NodeVerticle.class.getName());
-    int code = CommandParser.commandLine(around, launch -> -1)
+    int code = CommandParser.commandLine(around, launch -> -1, args)
         .setErr(new PrintWriter(err))
         .setOut(new PrintWriter(out))
         .execute(args);
