@@ -1,10 +1,11 @@
 package io.fencewire.protocol.identity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -13,17 +14,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.HexFormat;
-import org.bouncycastle.asn1.ASN1EncodableVector;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.DERBitString;
-import org.bouncycastle.asn1.DERSequence;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.asn1.x509.TBSCertificate;
-import org.bouncycastle.asn1.x509.Time;
-import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 
 /**
  * An identity as a self-signed X.509 certificate for its Ed25519 key. It certifies nothing. It only
@@ -34,25 +24,37 @@ final class KeyCertificate {
   private static final byte[] KEY_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
   private static final String ED25519 = "1.3.101.112";
-  private static final AlgorithmIdentifier ALGORITHM =
-      new AlgorithmIdentifier(new ASN1ObjectIdentifier(ED25519));
+
+  // Parts in DER. An ASN.1 library would load 75 classes for them, at every start.
+  private static final byte[] VERSION_AND_SERIAL = HexFormat.of().parseHex("a003020102020101");
+  private static final byte[] ALGORITHM = HexFormat.of().parseHex("300506032b6570");
+  private static final byte[] COMMON_NAME = HexFormat.of().parseHex("0603550403");
+
+  private static final int BIT_STRING = 0x03;
+  private static final int UTF8_STRING = 0x0c;
+  private static final int UTC_TIME = 0x17;
+  private static final int GENERALIZED_TIME = 0x18;
+  private static final int SEQUENCE = 0x30;
+  private static final int SET = 0x31;
+
+  /** A key has no dates, and a certificate must have two: from 1970 until the end of 9999. */
+  private static final byte[] VALIDITY = der(
+      SEQUENCE,
+      der(UTC_TIME, "700101000000Z".getBytes(UTF_8)),
+      der(GENERALIZED_TIME, "99991231235959Z".getBytes(UTF_8)));
 
   private KeyCertificate() {}
 
   /** A new one, with the identity as its subject's and issuer's common name. */
-  static X509Certificate make(SigningIdentity identity, Instant from, Instant until)
-      throws CertificateException {
-    V3TBSCertificateGenerator draft = new V3TBSCertificateGenerator();
-    X500Name name = new X500Name("CN=" + identity.peerId());
-    draft.setSerialNumber(new ASN1Integer(BigInteger.ONE));
-    draft.setSignature(ALGORITHM);
-    draft.setIssuer(name);
-    draft.setSubject(name);
-    draft.setStartDate(new Time(Date.from(from)));
-    draft.setEndDate(new Time(Date.from(until)));
-    draft.setSubjectPublicKeyInfo(
-        new SubjectPublicKeyInfo(ALGORITHM, identity.peerId().toBytes()));
-    return signed(draft.generateTBSCertificate(), identity);
+  static X509Certificate make(SigningIdentity identity) throws CertificateException {
+    PeerId peer = identity.peerId();
+    byte[] text = der(UTF8_STRING, peer.toString().getBytes(UTF_8));
+    byte[] name = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, text)));
+    byte[] draft = der(
+        SEQUENCE, VERSION_AND_SERIAL, ALGORITHM, name, VALIDITY, name, KEY_PREFIX, peer.toBytes());
+    byte[] signature = der(BIT_STRING, new byte[1], identity.sign(draft).toArray());
+    return (X509Certificate) CertificateFactory.getInstance("X.509")
+        .generateCertificate(new ByteArrayInputStream(der(SEQUENCE, draft, ALGORITHM, signature)));
   }
 
   /**
@@ -96,18 +98,19 @@ final class KeyCertificate {
     return PeerId.of(Arrays.copyOfRange(encoded, prefix, encoded.length));
   }
 
-  private static X509Certificate signed(TBSCertificate draft, SigningIdentity identity)
-      throws CertificateException {
-    try {
-      ASN1EncodableVector parts = new ASN1EncodableVector();
-      parts.add(draft);
-      parts.add(ALGORITHM);
-      parts.add(new DERBitString(identity.sign(draft.getEncoded("DER")).toArray()));
-      byte[] encoded = new DERSequence(parts).getEncoded("DER");
-      return (X509Certificate) CertificateFactory.getInstance("X.509")
-          .generateCertificate(new ByteArrayInputStream(encoded));
-    } catch (IOException e) {
-      throw new CertificateException("failed to encode the node's certificate", e);
+  /** A DER value of less than 64 KiB. */
+  private static byte[] der(int tag, byte[]... parts) {
+    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+    ByteBuffer out = ByteBuffer.allocate(4 + length).put((byte) tag);
+    if (length > 0xff) {
+      out.put((byte) 0x82).put((byte) (length >> 8));
+    } else if (length > 0x7f) {
+      out.put((byte) 0x81);
     }
+    out.put((byte) length);
+    for (byte[] part : parts) {
+      out.put(part);
+    }
+    return Arrays.copyOf(out.array(), out.position());
   }
 }

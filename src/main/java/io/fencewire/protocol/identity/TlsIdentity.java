@@ -10,7 +10,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
-import java.time.Instant;
 import java.time.InstantSource;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -31,13 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
-
-  /**
-   * A key has no date, and a certificate must have two: these are never the reason for anything.
-   */
-  private static final Instant FROM = Instant.EPOCH;
-
-  private static final Instant UNTIL = Instant.parse("9999-12-31T23:59:59Z");
 
   private final SSLContext context;
 
@@ -105,7 +97,7 @@ public final class TlsIdentity {
     private final PrivateKey key;
 
     private OwnKey(Ed25519Identity identity) throws GeneralSecurityException {
-      certificate = KeyCertificate.make(identity, FROM, UNTIL);
+      certificate = KeyCertificate.make(identity);
       key = KeyFactory.getInstance("Ed25519")
           .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, identity.seed()));
     }

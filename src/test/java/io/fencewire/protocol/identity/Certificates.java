@@ -38,7 +38,11 @@ public final class Certificates {
 
   /** What a node presents. */
   public static X509Certificate good(Ed25519Identity identity) {
-    return valid(identity, Instant.EPOCH, END_OF_TIME);
+    try {
+      return KeyCertificate.make(identity);
+    } catch (CertificateException e) {
+      throw new AssertionError(e);
+    }
   }
 
   /** One that ended yesterday. */
@@ -48,11 +52,14 @@ public final class Certificates {
 
   /** One that is good between two points of time. */
   static X509Certificate valid(Ed25519Identity identity, Instant from, Instant until) {
-    try {
-      return KeyCertificate.make(identity, from, until);
-    } catch (CertificateException e) {
-      throw new AssertionError(e);
-    }
+    V3TBSCertificateGenerator draft = draft(ed25519(identity.peerId()));
+    X500Name name = new X500Name("CN=" + identity.peerId());
+    draft.setSerialNumber(new ASN1Integer(1));
+    draft.setIssuer(name);
+    draft.setSubject(name);
+    draft.setStartDate(new Time(Date.from(from)));
+    draft.setEndDate(new Time(Date.from(until)));
+    return parsed(encoded(draft, text -> identity.sign(text).toArray()));
   }
 
   /** A good one whose signature has one bit turned. */
@@ -68,7 +75,7 @@ public final class Certificates {
   public static X509Certificate keyless(Ed25519Identity identity) {
     SubjectPublicKeyInfo nothing = new SubjectPublicKeyInfo(ED25519, new byte[0]);
     return new Disguised(
-        good(identity), encoded(nothing, text -> identity.sign(text).toArray()));
+        good(identity), encoded(draft(nothing), text -> identity.sign(text).toArray()));
   }
 
   /** One over a key, signed by somebody else. */
@@ -108,15 +115,19 @@ public final class Certificates {
   }
 
   private static X509Certificate of(SubjectPublicKeyInfo key, UnaryOperator<byte[]> signer) {
+    return parsed(encoded(draft(key), signer));
+  }
+
+  private static X509Certificate parsed(byte[] encoded) {
     try {
       return (X509Certificate) CertificateFactory.getInstance("X.509")
-          .generateCertificate(new ByteArrayInputStream(encoded(key, signer)));
+          .generateCertificate(new ByteArrayInputStream(encoded));
     } catch (CertificateException e) {
       throw new AssertionError(e);
     }
   }
 
-  private static byte[] encoded(SubjectPublicKeyInfo key, UnaryOperator<byte[]> signer) {
+  private static V3TBSCertificateGenerator draft(SubjectPublicKeyInfo key) {
     V3TBSCertificateGenerator draft = new V3TBSCertificateGenerator();
     draft.setSerialNumber(new ASN1Integer(7));
     draft.setSignature(ED25519);
@@ -125,6 +136,10 @@ public final class Certificates {
     draft.setStartDate(new Time(Date.from(Instant.EPOCH)));
     draft.setEndDate(new Time(Date.from(END_OF_TIME)));
     draft.setSubjectPublicKeyInfo(key);
+    return draft;
+  }
+
+  private static byte[] encoded(V3TBSCertificateGenerator draft, UnaryOperator<byte[]> signer) {
     TBSCertificate text = draft.generateTBSCertificate();
     try {
       ASN1EncodableVector parts = new ASN1EncodableVector();

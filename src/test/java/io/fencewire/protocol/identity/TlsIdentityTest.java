@@ -63,6 +63,14 @@ class TlsIdentityTest {
   }
 
   @Test
+  void aCertificateHasTheBytesThatBouncyCastleWrites() throws CertificateException {
+    Instant end = Instant.parse("9999-12-31T23:59:59Z");
+
+    assertThat(Certificates.good(ALICE).getEncoded())
+        .isEqualTo(Certificates.valid(ALICE, Instant.EPOCH, end).getEncoded());
+  }
+
+  @Test
   void aCertificateIsGoodFromItsFirstMomentToItsLast() throws CertificateException {
     Instant second = NOW.plusSeconds(1);
 
