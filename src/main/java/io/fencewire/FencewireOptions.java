@@ -3,6 +3,7 @@ package io.fencewire;
 import io.fencewire.api.Discovery;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
+import io.fencewire.server.net.HandshakeWarmUp;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +28,7 @@ public final class FencewireOptions {
 
   /** Creates the default options. */
   public FencewireOptions() {
+    HandshakeWarmUp.begin(); // the earliest sign that a node will start
     drawn = drawName();
     keys = new JsonObject()
         .put("node", drawn)

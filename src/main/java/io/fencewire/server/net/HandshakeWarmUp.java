@@ -1,6 +1,7 @@
 package io.fencewire.server.net;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.TlsIdentity;
 import io.netty.buffer.ByteBuf;
@@ -10,6 +11,9 @@ import io.netty.handler.ssl.SslHandler;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.Key;
+import java.time.InstantSource;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -25,8 +29,6 @@ public final class HandshakeWarmUp {
   /** After so many, one takes a third of a millisecond at the most. */
   private static final int SIGNATURES = 20;
 
-  private static final int HANDSHAKES = 2;
-
   /**
    * After so many records the JVM switches to its fast AES-GCM code. Until then a full record takes
    * 25 times as long, and without a warm-up that lasts for 80 MiB.
@@ -36,7 +38,32 @@ public final class HandshakeWarmUp {
   private static final int RECORD_BYTES = 1024;
   private static final AtomicBoolean RECORDS_DONE = new AtomicBoolean();
 
+  private static final AtomicBoolean IS_BEGUN = new AtomicBoolean();
+
+  /** The JVM's first handshake, with a key that is used for nothing else. */
+  private static final FutureTask<PeerId> FIRST = new FutureTask<>(() -> of(TlsIdentity.of(
+      Ed25519Identity.fromSeed(new byte[Ed25519Identity.SEED_SIZE]), InstantSource.system())));
+
   private HandshakeWarmUp() {}
+
+  /** Begins the JVM's first handshake on another thread, while the caller prepares a node. */
+  public static void begin() {
+    if (!IS_BEGUN.getAndSet(true)) {
+      Thread thread = new Thread(FIRST, "fencewire-warm-up");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  /** Returns when this JVM has done a handshake. If the first failed, this identity tries again. */
+  static void finish(TlsIdentity identity) throws SSLException, InterruptedException {
+    FIRST.run(); // does nothing if it has begun
+    try {
+      FIRST.get();
+    } catch (ExecutionException failed) {
+      of(identity);
+    }
+  }
 
   /** Signs and verifies, as the challenge handshake does. */
   public static void of(SigningIdentity identity) {
@@ -46,15 +73,6 @@ public final class HandshakeWarmUp {
         throw new IllegalStateException(identity + " can't verify what it has signed");
       }
     }
-  }
-
-  /** Runs TLS handshakes with itself, in memory. Returns the authenticated identity. */
-  public static PeerId of(TlsIdentity identity) throws SSLException {
-    PeerId proven = shakeHands(identity);
-    for (int i = 1; i < HANDSHAKES; i++) {
-      proven = shakeHands(identity);
-    }
-    return proven;
   }
 
   /** Warms up record encryption. Runs once per JVM, for a tenth of a second. */
@@ -76,7 +94,8 @@ public final class HandshakeWarmUp {
     }
   }
 
-  private static PeerId shakeHands(TlsIdentity identity) throws SSLException {
+  /** Runs a TLS handshake with itself, in memory. Returns the authenticated identity. */
+  public static PeerId of(TlsIdentity identity) throws SSLException {
     SslHandler dialer = new SslHandler(identity.initiator());
     SslHandler listener = new SslHandler(identity.responder());
     EmbeddedChannel near = new EmbeddedChannel(dialer);

@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class TlsLayer {
   private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
 
+  /** The warm-up of record encryption waits so long, to leave the processors to the start. */
+  private static final long RECORDS_DELAY_MILLIS = 1_000;
+
   private final SslHandler handler;
   private @Nullable PeerId peer;
 
@@ -230,10 +233,10 @@ public final class TlsLayer {
         .call(() -> {
           TlsIdentity tls = TlsIdentity.of(key, InstantSource.system());
           HandshakeWarmUp.of(identity);
-          HandshakeWarmUp.of(tls);
+          HandshakeWarmUp.finish(tls);
           return new Factory(workers, tls, flush);
         })
-        .onSuccess(ready -> {
+        .onSuccess(ready -> context.owner().setTimer(RECORDS_DELAY_MILLIS, due -> {
           context
               .executeBlocking(
                   () -> {
@@ -242,7 +245,7 @@ public final class TlsLayer {
                   },
                   false)
               .onFailure(problem -> LOG.debug("the TLS warm-up failed", problem));
-        });
+        }));
   }
 
   /** The peer's authenticated identity. No plaintext is delivered before it is known. */
