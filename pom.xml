@@ -416,6 +416,8 @@
               <compilerArgs combine.children="append">
                 <!-- The Javadoc of all packages, of which only a few are published. -->
                 <arg>-Xdoclint:all,-missing</arg>
+                <!-- Else the JVM generates classes for each string concatenation, at every start. -->
+                <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -1131,6 +1133,7 @@
                   <compilerArgs combine.children="append">
                     <arg>-Xplugin:ErrorProne ${strict.checks} -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR</arg>
                     <arg>-Xdoclint:all,-missing</arg>
+                    <arg>-XDstringConcat=inline</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -66,7 +66,9 @@ public final class InvisibleCharacters {
     if (QUOTED.matcher(text).matches()) {
       return "quotes around it";
     }
-    return Normalizer.isNormalized(text, Normalizer.Form.NFC)
+    // ASCII is always normalized, and the normalizer is slow to load.
+    return text.chars().allMatch(unit -> unit <= '~')
+            || Normalizer.isNormalized(text, Normalizer.Form.NFC)
         ? ""
         : first(text, codePoint -> Character.getType(codePoint) == Character.NON_SPACING_MARK);
   }

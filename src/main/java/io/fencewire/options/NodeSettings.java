@@ -115,7 +115,9 @@ public final class NodeSettings {
   private static NodeSettings of(Map<String, String> environment, OptionKey<?>... keys) {
     Map<String, String> alone = new HashMap<>(environment);
     alone.keySet().retainAll(Arrays.stream(keys).map(OptionKey::variable).toList());
-    return read(new JsonObject(), alone);
+    NodeSettings settings = new NodeSettings();
+    new TreeMap<>(alone).forEach(settings::takeVariable);
+    return settings;
   }
 
   /** The value of a key. */
@@ -214,15 +216,20 @@ public final class NodeSettings {
         .findAny()
         .orElseThrow(() -> wrong(variable, text, "there is no key of this name"));
     // An invitation is ASCII: what was lost around it, such as curly quotes, does not count.
-    if (InvisibleCharacters.areLost(text) && !key.equals(NetworkKeys.INVITATION)) {
+    if (InvisibleCharacters.areLost(text) && !isInvitation(key)) {
       throw new IllegalArgumentException(
           variable + " = " + InvitationMasker.mask(text) + " " + InvisibleCharacters.LOST);
     }
-    if (key.equals(NetworkKeys.INVITATION) && text.isBlank()) {
+    if (isInvitation(key) && text.isBlank()) {
       throw wrong(variable, text, "set it to an invitation; for an open network, unset it");
     }
     given.put(key.name(), text);
     variables.put(key.name(), variable);
+  }
+
+  /** By name: the first call of a record's {@code equals} generates dozens of classes. */
+  private static boolean isInvitation(OptionKey<?> key) {
+    return key.name().equals(NetworkKeys.INVITATION.name());
   }
 
   private <T> T read(OptionKey<T> key) {
@@ -230,7 +237,7 @@ public final class NodeSettings {
     if (raw == null) {
       return key.otherwise().apply(this);
     }
-    if (!key.equals(NetworkKeys.INVITATION) && InvitationMasker.isIn(String.valueOf(raw))) {
+    if (!isInvitation(key) && InvitationMasker.isIn(String.valueOf(raw))) {
       // As a name or a path it would be logged.
       throw wrong(
           key, raw, "this is a secret; an invitation belongs in " + NetworkKeys.INVITATION.name());
@@ -252,7 +259,7 @@ public final class NodeSettings {
   }
 
   private Object shown(OptionKey<?> key) {
-    return key.equals(NetworkKeys.INVITATION) && !get(NetworkKeys.INVITATION).isEmpty()
+    return isInvitation(key) && !get(NetworkKeys.INVITATION).isEmpty()
         ? InvitationMasker.MASK
         : written(key);
   }

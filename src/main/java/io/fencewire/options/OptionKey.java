@@ -10,21 +10,26 @@ import java.util.function.Function;
  * @param name the dotted name, such as {@code peers.inbound}
  * @param kind the type of its values
  * @param otherwise computes the default, which may depend on other keys
- * @param standard the default as documented
+ * @param documented the default as documented
  * @param meaning the description
  */
 record OptionKey<T>(
     String name,
     OptionType<T> kind,
     Function<NodeSettings, T> otherwise,
-    String standard,
+    Object documented,
     String meaning) {
   static final String VARIABLES = "FENCEWIRE_";
 
   /** A key that depends on no other. */
   static <T> OptionKey<T> of(String name, OptionType<T> kind, T otherwise, String meaning) {
-    String standard = String.valueOf(kind.write().apply(otherwise));
+    Object standard = kind.write().apply(otherwise);
     return new OptionKey<>(name, kind, all -> otherwise, standard, meaning);
+  }
+
+  /** The documented default as text. Made late, because a list's text loads the JSON codec. */
+  String standard() {
+    return String.valueOf(documented);
   }
 
   /** The environment variable that stands for it, such as {@code FENCEWIRE_PEERS_INBOUND}. */
