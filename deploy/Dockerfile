@@ -11,12 +11,15 @@
 # launcher accepts the command.
 FROM eclipse-temurin:17-jre
 
-# By number, so that Kubernetes can see that it isn't root.
+COPY target/fencewire.jar /opt/fencewire/fencewire.jar
+
+# The user has a number, so that Kubernetes can see that it isn't root.
+# A short run on loopback writes the class archive, for a quicker start. Its own checks don't count.
 RUN groupadd --gid 10001 fencewire \
  && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /var/lib/fencewire fencewire \
- && install -d -o 10001 -g 10001 -m 700 /var/lib/fencewire
-
-COPY target/fencewire.jar /opt/fencewire/fencewire.jar
+ && install -d -o 10001 -g 10001 -m 700 /var/lib/fencewire \
+ && { java -XX:ArchiveClassesAtExit=/opt/fencewire/fencewire.jsa -Xlog:cds=error -jar /opt/fencewire/fencewire.jar \
+      devnet --nodes=2 --for=1s --transport=tls --admin=0; test -s /opt/fencewire/fencewire.jsa; }
 
 USER 10001:10001
 # Where key and address book are made if nothing else is said.
@@ -26,4 +29,4 @@ EXPOSE 4130
 
 # As process 1 the JVM itself gets SIGTERM, and says goodbye to its peers.
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-jar", "/opt/fencewire/fencewire.jar"]
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa", "-jar", "/opt/fencewire/fencewire.jar"]

@@ -32,6 +32,7 @@ services:
     entrypoint:
       - java
       - -XX:MaxRAMPercentage=60
+      - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
       - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
       - -Dhazelcast.local.localAddress=one
       - -jar
@@ -61,6 +62,7 @@ services:
     entrypoint:
       - java
       - -XX:MaxRAMPercentage=60
+      - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
       - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
       - -Dhazelcast.local.localAddress=two
       - -jar
@@ -90,6 +92,7 @@ services:
     entrypoint:
       - java
       - -XX:MaxRAMPercentage=60
+      - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
       - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
       - -Dhazelcast.local.localAddress=three
       - -jar

@@ -73,6 +73,9 @@ class ContainersTest {
         .contains("<outputFile>${project.build.directory}/fencewire.jar</outputFile>");
     assertThat(instructions.get("USER")).isEqualTo("10001:10001");
     assertThat(instructions.get("RUN")).contains("--uid 10001 --gid 10001");
+    String archive = "=/opt/fencewire/fencewire.jsa";
+    assertThat(instructions.get("RUN")).contains("-XX:ArchiveClassesAtExit" + archive);
+    assertThat(instructions.get("ENTRYPOINT")).contains("-XX:SharedArchiveFile" + archive);
   }
 
   @Test

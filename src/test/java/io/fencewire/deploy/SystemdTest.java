@@ -73,7 +73,7 @@ class SystemdTest {
 
     List<String> command = command(environment);
 
-    assertThat(command.subList(1, command.indexOf("-jar") - 1))
+    assertThat(command.subList(1, command.indexOf("-jar") - 2))
         .containsExactly(options.isEmpty() ? new String[0] : options.split(";"));
   }
 
