@@ -79,6 +79,7 @@ public class Neighbour {
     return switch (order[0]) {
       case "dial" -> await(network.connect(order[1])).peer();
       case "publish" -> publish(Integer.parseInt(order[1]));
+      case "flood" -> flood(Integer.parseInt(order[1]));
       case "write" -> write(Integer.parseInt(order[1]));
       case "unwanted" -> unwanted(Integer.parseInt(order[1]));
       case "replay" -> replay(Integer.parseInt(order[1]));
@@ -115,6 +116,17 @@ public class Neighbour {
   private int publish(int count) throws Exception {
     for (int i = 0; i < count; i++) {
       await(network.publish("numbers", Buffer.buffer().appendInt(i)));
+    }
+    return count;
+  }
+
+  /** The same without waiting for each. */
+  private int flood(int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      Future<?> published = network.publish("numbers", Buffer.buffer().appendInt(i));
+      if (i % 4096 == 0 || i == count - 1) {
+        await(published); // if an earlier one failed, the subscribers miss its number
+      }
     }
     return count;
   }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 public final class Network {
   private static final int MESSAGES = 500;
+  private static final int FLOOD = 300_000;
   private static final int REQUESTS = 50;
   private static final int PIECES = 64;
   private static final int OLD_MESSAGES = 5_000;
@@ -52,6 +53,7 @@ public final class Network {
     Version built = new Version("new", args[2] + ":" + args[3], "released.SecondNeighbour");
     try {
       network.run(first, second, built);
+      network.flood(first, second, built);
       network.history(first, built);
       network.storage(built, second, built);
       network.storage(second, built, built);
@@ -100,6 +102,28 @@ public final class Network {
     for (Member member : members) {
       member.stop();
     }
+  }
+
+  /** Small messages at full speed, from a released node's peer and from an author behind that. */
+  private void flood(Version first, Version second, Version built) throws Exception {
+    Member far = start("flood-far", built);
+    Member near = start("flood-near", built);
+    List<Member> released = List.of(start("flood-first", first), start("flood-second", second));
+    far.must("dial " + near.address, near.identity);
+    for (Member member : released) {
+      member.must("dial " + near.address, near.identity);
+    }
+    for (Member author : List.of(far, near)) {
+      author.must("flood " + FLOOD, FLOOD);
+      for (Member member : released) {
+        member.must("ask " + near.identity + " " + REQUESTS, REQUESTS);
+        member.hears(author, FLOOD);
+      }
+    }
+    for (Member member : List.of(far, near, released.get(0), released.get(1))) {
+      member.stop();
+    }
+    System.out.println("both releases have heard two floods of " + FLOOD + " small messages");
   }
 
   /**
@@ -352,14 +376,18 @@ public final class Network {
 
     /** Waits until it has heard all that this one has published. */
     void hears(Member author) throws Exception {
+      hears(author, MESSAGES);
+    }
+
+    void hears(Member author, int count) throws Exception {
       long end = System.nanoTime() + PATIENCE_NANOS;
       String heard;
       do {
         orders.println("heard " + author.identity);
         heard = answer("done");
         Thread.sleep(50);
-      } while (!heard.equals("" + MESSAGES) && System.nanoTime() < end);
-      same(name + ", messages of " + author.name, MESSAGES, heard);
+      } while (!heard.equals("" + count) && System.nanoTime() < end);
+      same(name + ", messages of " + author.name, count, heard);
     }
 
     void stop() throws Exception {
