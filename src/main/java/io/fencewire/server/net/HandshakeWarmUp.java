@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,9 +34,9 @@ public final class HandshakeWarmUp {
    * After so many records the JVM switches to its fast AES-GCM code. Until then a full record takes
    * 25 times as long, and without a warm-up that lasts for 80 MiB.
    */
-  private static final int RECORDS = 8_000;
+  private static final int RECORDS = 16_000;
 
-  private static final int RECORD_BYTES = 1024;
+  private static final int RECORD_BYTES = 16 * 1024;
   private static final AtomicBoolean RECORDS_DONE = new AtomicBoolean();
 
   private static final AtomicBoolean IS_BEGUN = new AtomicBoolean();
@@ -83,11 +84,22 @@ public final class HandshakeWarmUp {
     try {
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       Key key = new SecretKeySpec(new byte[16], "AES");
-      byte[] record = new byte[RECORD_BYTES];
+      int capacity = RECORD_BYTES + 64;
+      List<ByteBuffer> buffers =
+          List.of(ByteBuffer.allocate(capacity), ByteBuffer.allocateDirect(capacity));
       for (int i = 0; i < RECORDS; i++) {
-        byte[] nonce = ByteBuffer.allocate(12).putInt(i).array();
-        cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(128, nonce));
-        cipher.doFinal(record);
+        // The compiler drops its code at a kind of record that it has not seen.
+        ByteBuffer record =
+            buffers.get(i % 2).clear().limit(i % 128 < 2 ? RECORD_BYTES - i % 3 : 32 + i % 101);
+        GCMParameterSpec nonce =
+            new GCMParameterSpec(128, ByteBuffer.allocate(12).putInt(i).array());
+        ByteBuffer sealed = record.duplicate().clear();
+        cipher.init(Cipher.ENCRYPT_MODE, key, nonce);
+        cipher.updateAAD(new byte[5]);
+        cipher.doFinal(record, sealed);
+        cipher.init(Cipher.DECRYPT_MODE, key, nonce);
+        cipher.updateAAD(new byte[5]);
+        cipher.doFinal(sealed.flip(), record.clear());
       }
     } catch (GeneralSecurityException problem) {
       throw new IllegalStateException("this Java platform has no AES-GCM", problem);
