@@ -98,29 +98,6 @@ public final class VertxInternals {
     return ((VertxInternal) vertx).createEventLoopContext();
   }
 
-  /** The number of event loops. */
-  public static int loopCount(Vertx vertx) {
-    return loopList(vertx).size();
-  }
-
-  /** The index of a context's event loop; -1 if it is none of its Vert.x. */
-  public static int loopIndex(Context context) {
-    return loopList(context.owner()).indexOf(((ContextInternal) context).nettyEventLoop());
-  }
-
-  /** A context of the same verticle, on the event loop with this index. The index wraps around. */
-  public static Context onLoop(Context context, int index) {
-    List<EventLoop> loops = loopList(context.owner());
-    return ((ContextInternal) context)
-        .toBuilder().withEventLoop(loops.get(index % loops.size())).build();
-  }
-
-  private static List<EventLoop> loopList(Vertx vertx) {
-    List<EventLoop> loops = new ArrayList<>();
-    eventLoops(vertx).forEach(loop -> loops.add((EventLoop) loop));
-    return loops;
-  }
-
   /**
    * False if an address certainly has no consumer in this JVM. Vert.x has no call for that, and a failed
    * request costs a reply consumer, a timer and an exception.

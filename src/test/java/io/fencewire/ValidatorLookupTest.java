@@ -23,51 +23,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which threads and bus requests a message needs. */
-class EventLoopTest {
+/** A message needs no bus request unless its topic has a validator. */
+class ValidatorLookupTest {
   private static final Buffer BODY = Buffer.buffer("milk");
 
-  private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(4));
+  private final Vertx vertx = Vertx.vertx();
 
   @AfterEach
   void stop() {
     await(vertx.close());
-  }
-
-  /** The threads on which a node's four roles get their messages. */
-  private Set<Thread> threadsOf(FencewireOptions options) {
-    String name = "node" + System.identityHashCode(options);
-    Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    Node node = await(Fencewire.start(vertx, options.setName(name)));
-    vertx.eventBus().addInboundInterceptor(delivery -> {
-      boolean isProbe = delivery.body() instanceof RoleQuestion.AskStats
-          || delivery.body() instanceof ServerCommand.AskStats;
-      if (isProbe && delivery.message().address().contains(name)) {
-        threads.add(Thread.currentThread());
-      }
-      delivery.next();
-    });
-    PartClient parts = new PartClient(new NodeBus(vertx, node.name()));
-    PartClient.ROLES.forEach(role -> await(parts.role(role)));
-    await(parts.servers(new ServerCommand.AskStats(), ServerStats.class));
-    return threads;
-  }
-
-  @Test
-  void theFirstNodeSharesItsCallersLoopAndFurtherNodesSpread() {
-    Promise<Thread> caller = Promise.promise();
-    vertx.runOnContext(turn -> caller.complete(Thread.currentThread()));
-
-    List<Set<Thread>> nodes =
-        Stream.generate(() -> threadsOf(new FencewireOptions())).limit(4).toList();
-
-    assertThat(nodes.get(0)).containsExactly(await(caller.future()));
-    assertThat(nodes).allMatch(threads -> threads.size() == 1).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void eachFurtherServerHasALoopOfItsOwn() {
-    assertThat(threadsOf(new FencewireOptions().set("server.loops", 4))).hasSize(4);
   }
 
   @Test
