@@ -614,9 +614,7 @@ final class PeerSelector {
   /** How many addresses are known, in the book and by name. */
   int dialable() {
     return book.size()
-        + (int) bootstrap.stream()
-            .filter(address -> !rules.isOwn(address) && !book.has(address))
-            .count()
+        + (int) bootstrap.stream().filter(address -> !rules.isOwn(address)).count()
         + options.trusted().size();
   }
 

@@ -35,7 +35,6 @@ final class SimReplicationPort implements ReplicationPort {
   BiFunction<SyncRequest, SyncReply, @Nullable SyncReply> answers = (request, reply) -> reply;
 
   boolean isDialing;
-  boolean isSettled;
   boolean searchFails;
   int searches;
   int diskReads;
@@ -93,8 +92,7 @@ final class SimReplicationPort implements ReplicationPort {
         .accept(() -> result.accept(
             searchFails
                 ? null
-                : new SearchResult(
-                    List.of(), node.wires().findAny().isPresent(), isDialing, isSettled)));
+                : new SearchResult(List.of(), node.wires().findAny().isPresent(), isDialing)));
   }
 
   @Override

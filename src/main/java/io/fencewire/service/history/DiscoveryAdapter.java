@@ -12,7 +12,6 @@ import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
-import io.fencewire.peer.Direction;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
@@ -164,14 +163,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
           }
           return live.size() > TopologyProbeCodec.PEERS_MAX
               ? Future.succeededFuture(Topology.OPEN)
-              : probeAll(live, timeoutMillis, replicas)
-                  .compose(topology -> topology == Topology.CLOSED
-                          && all.stream()
-                              .allMatch(one -> one.connection().direction() == Direction.OUTBOUND)
-                      ? dialable()
-                          .map(count -> count > live.size() ? topology : Topology.SETTLED)
-                          .otherwise(topology)
-                      : Future.succeededFuture(topology));
+              : probeAll(live, timeoutMillis, replicas);
         })
         .otherwise(
             problem -> connections.isEmpty() && millis.getAsLong() - startedAt > STARTUP_MILLIS
@@ -205,14 +197,10 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   }
 
   private Future<Topology> withoutPeers() {
-    return dialable().map(count -> count > 0 ? Topology.DIALING : Topology.ALONE);
-  }
-
-  /** How many addresses the refresher knows. */
-  private Future<Long> dialable() {
     return bus.askNear(
             bus.addresses().role(Role.REFRESH), new AskStats(), TIMEOUT_MILLIS, RoleStats.class)
-        .map(stats -> stats.gauges().getOrDefault("dialable", Long.MAX_VALUE));
+        .map(stats ->
+            stats.gauges().getOrDefault("dialable", 1L) > 0 ? Topology.DIALING : Topology.ALONE);
   }
 
   @Override

@@ -57,8 +57,6 @@ public final class ReplicaDiscovery {
     DIALING,
     /** No peer has a peer that this node lacks. */
     CLOSED,
-    /** The same, and this node has dialled them all, and has no other address. */
-    SETTLED,
     /** There may be nodes behind the peers. */
     OPEN,
     /** The peers could not be listed yet. */
@@ -335,20 +333,15 @@ public final class ReplicaDiscovery {
   }
 
   private void succeed(Search current) {
-    boolean isClosed = topology == Topology.CLOSED || topology == Topology.SETTLED;
     current.peers.addAll(offeredSince(current.since));
-    if (current.waiters.isEmpty() && isClosed) {
+    if (current.waiters.isEmpty() && topology == Topology.CLOSED) {
       current.peers.forEach(
           port::found); // one may be connected on demand, and so be no gossip link
     }
-    boolean hasPeers = topology == Topology.OPEN || isClosed;
+    boolean hasPeers = topology == Topology.OPEN || topology == Topology.CLOSED;
     finish(
         current,
-        new SearchResult(
-            List.copyOf(current.peers),
-            hasPeers,
-            topology == Topology.DIALING,
-            topology == Topology.SETTLED));
+        new SearchResult(List.copyOf(current.peers), hasPeers, topology == Topology.DIALING));
   }
 
   private void finish(Search current, SyncMessage result) {
