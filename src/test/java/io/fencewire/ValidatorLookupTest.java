@@ -5,21 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.bus.BusAddresses;
-import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
-import io.fencewire.bus.message.RoleQuestion;
-import io.fencewire.bus.message.ServerAnswer.ServerStats;
-import io.fencewire.bus.message.ServerCommand;
-import io.fencewire.monitor.PartClient;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
