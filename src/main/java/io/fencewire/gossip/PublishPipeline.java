@@ -11,7 +11,6 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -153,10 +152,13 @@ final class PublishPipeline {
 
   /** Writes queued publishes into our logs, as capacity and the rate limit allow. */
   void turn(int instances, long now) {
-    Iterator<String> topics = writing.iterator();
-    while (topics.hasNext() && !policy.isJoining() && !own.isOver(now) && !signing.isFull()) {
-      if (writeAll(topics.next(), instances, now)) {
-        topics.remove();
+    for (int left = writing.size();
+        left > 0 && !policy.isJoining() && !own.isOver(now) && !signing.isFull();
+        left--) {
+      String topic = writing.iterator().next();
+      writing.remove(topic);
+      if (!writeAll(topic, instances, now)) {
+        writing.add(topic); // behind the others, so that a flood starves none
       }
     }
     signing.turn();

@@ -127,4 +127,17 @@ class PublishRateTest {
     assertThat(answer).isEmpty();
     assertThat(author.unheard()).isOne();
   }
+
+  @Test
+  void aFloodOnOneTopicLeavesRoomForAnother() {
+    subscriberBehind(author, world.node());
+    for (int i = 0; i < MESSAGES / 256; i++) {
+      author.publish(TOPIC, Collections.nCopies(256, Bytes.wrap(new byte[10])));
+    }
+
+    List<Published> other = author.publish("prices", "milk");
+
+    world.run(100);
+    assertThat(other).hasSize(1);
+  }
 }
