@@ -111,7 +111,7 @@ public final class ServerClient {
       ServerId server, PeerId peer, String topic, long call, Bytes body, long nanos) {
     Kind<Replied> kind = new Kind<>(
         Replied.class,
-        nanos / 1_000_000 + ANSWER_MILLIS,
+        Math.max(0, nanos) / 1_000_000 + ANSWER_MILLIS,
         (outcome, reading) -> new Replied(failure(outcome), Bytes.EMPTY, reading));
     return command(
         server,

@@ -8,6 +8,7 @@ import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerAnswer.Replied;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
@@ -187,6 +188,19 @@ class ServerClientTest {
     Future<Answer> close = on(() -> client.close(TOKEN, CloseReason.REQUESTED));
     NodeBus.answer(next(), new Answer(Outcome.WRITTEN, 500_000));
     assertThat(await(() -> close).outcome()).isEqualTo(Outcome.WRITTEN);
+  }
+
+  @Test
+  void aRequestThatIsLongOverdueStillGetsItsReply() throws Exception {
+    serve();
+    hear(500_000);
+    PeerId peer = PeerId.of(new byte[PeerId.SIZE]);
+
+    Future<Replied> late =
+        on(() -> client.ask(SERVER, peer, "late", 1, Bytes.EMPTY, -60_000_000_000L));
+    NodeBus.answer(next(), new Replied(Failure.TIMEOUT, Bytes.EMPTY, 500_000));
+
+    assertThat(await(() -> late).failure()).isEqualTo(Failure.TIMEOUT);
   }
 
   @Test
