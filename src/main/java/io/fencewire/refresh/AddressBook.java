@@ -1,6 +1,7 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -333,5 +334,10 @@ final class AddressBook {
     private static long ageSeconds(long at, long now) {
       return Math.max(0, Math.min(KnownAddress.SECONDS_MAX, (now - at) / SECOND_NANOS));
     }
+  }
+
+  /** Whether it has this address. */
+  boolean has(DialTarget address) {
+    return address instanceof ListenAddress listen && entries.containsKey(listen);
   }
 }

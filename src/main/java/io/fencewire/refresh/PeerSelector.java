@@ -614,7 +614,9 @@ final class PeerSelector {
   /** How many addresses are known, in the book and by name. */
   int dialable() {
     return book.size()
-        + (int) bootstrap.stream().filter(address -> !rules.isOwn(address)).count()
+        + (int) bootstrap.stream()
+            .filter(address -> !rules.isOwn(address) && !book.has(address))
+            .count()
         + options.trusted().size();
   }
 

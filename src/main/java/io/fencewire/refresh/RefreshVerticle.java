@@ -85,6 +85,7 @@ public final class RefreshVerticle extends VerticleBase {
 
   private NextTick nextTick = NextTick.NONE;
   private long discoveredAt;
+  private int discoveries; // in flight
   private Runnable stopWatchingPolicy = () -> {};
 
   /** How the next tick comes about. */
@@ -156,7 +157,10 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private Future<Void> begin() {
-    return announcer.begin().<Void>mapEmpty().onSuccess(registered -> armTick(NextTick.LATER));
+    return announcer.begin().<Void>mapEmpty().onSuccess(registered -> {
+      armTick(NextTick.LATER);
+      discover(nanoTime.getAsLong());
+    });
   }
 
   @Override
@@ -293,8 +297,10 @@ public final class RefreshVerticle extends VerticleBase {
       return;
     }
     discoveredAt = now;
+    discoveries++;
     discovery
         .get()
+        .onComplete(ended -> discoveries--)
         .onSuccess(found -> {
           selector.discovered(found);
           tickSoon();
@@ -336,7 +342,7 @@ public final class RefreshVerticle extends VerticleBase {
         "book", (long) selector.book().size(),
         "servers", (long) servers.size(),
         "dialable", (long) selector.dialable(),
-        "dialing", (long) selector.dialing());
+        "dialing", (long) selector.dialing() + discoveries);
     return new RoleStats(gauges, Map.copyOf(counters));
   }
 

@@ -757,4 +757,23 @@ class ReplicationTest {
 
     assertHas(reader, 1, 600);
   }
+
+  @Test
+  void aNodeThatExpectsNoFurtherPeerIsCaughtUpWithoutWaitingForOne() {
+    store(author, 10, "");
+    Node settled = world.node(MIB);
+    Node early = world.node(MIB);
+    settled.sync.isSettled = true;
+    early.sync.isSettled = true;
+    early.sync.isDialing = true;
+    Reader beforeItsDial = early.subscribe(TOPIC, true);
+    Stream.of(settled, early, shop).forEach(node -> connect(author, node));
+    Reader reader = settled.subscribe(TOPIC, true);
+    Reader expecting = shop.subscribe(TOPIC, true);
+
+    world.run(700);
+
+    assertThat(reader.caughtUpAt).isEqualTo(10);
+    assertThat(List.of(beforeItsDial.caughtUpAt, expecting.caughtUpAt)).containsOnly(-1);
+  }
 }

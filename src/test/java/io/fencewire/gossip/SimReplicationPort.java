@@ -35,6 +35,7 @@ final class SimReplicationPort implements ReplicationPort {
   BiFunction<SyncRequest, SyncReply, @Nullable SyncReply> answers = (request, reply) -> reply;
 
   boolean isDialing;
+  boolean isSettled;
   boolean searchFails;
   int searches;
   int diskReads;
@@ -92,7 +93,8 @@ final class SimReplicationPort implements ReplicationPort {
         .accept(() -> result.accept(
             searchFails
                 ? null
-                : new SearchResult(List.of(), node.wires().findAny().isPresent(), isDialing)));
+                : new SearchResult(
+                    List.of(), node.wires().findAny().isPresent(), isDialing, isSettled)));
   }
 
   @Override

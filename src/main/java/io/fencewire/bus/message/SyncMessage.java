@@ -279,9 +279,15 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param hasPeers false if there was no peer to ask
    * @param isDialing whether a node without peers knows an address to dial
+   * @param isSettled whether no further peer is to be expected
    */
-  record SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing)
-      implements SyncMessage {}
+  record SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing, boolean isSettled)
+      implements SyncMessage {
+    /** A result after which more peers may come. */
+    public SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing) {
+      this(replicas, hasPeers, isDialing, false);
+    }
+  }
 
   /** A topic has got its first cursor, or lost its last. Not answered. */
   record TopicUse(String topic, boolean isUsed) implements SyncMessage {}

@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
+import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
@@ -12,6 +13,7 @@ import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
@@ -20,6 +22,7 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.service.history.PendingPeersClient.PendingPeers;
 import io.fencewire.service.history.ReplicaDiscovery.Topology;
 import io.fencewire.service.history.TopologyProbeCodec.ProbeReply;
 import io.vertx.core.Context;
@@ -50,6 +53,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   private final Context context;
   private final NodeBus bus;
   private final PeerNetwork peers;
+  private final PendingPeersClient pendingPeers;
   private final LongSupplier millis;
   private final long startedAt;
   private final ReplicaDiscovery discovery;
@@ -72,6 +76,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     this.timer = new SingleTimer(context.owner());
     this.bus = bus;
     this.peers = peers;
+    this.pendingPeers = new PendingPeersClient(bus);
     this.millis = millis;
     this.startedAt = millis.getAsLong();
     this.discovery = new ReplicaDiscovery(this, millis, random);
@@ -125,15 +130,19 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
             return Future.succeededFuture(Buffer.buffer());
           }
           watchers.put(request.from(), known);
-          return peers.peers().map(all -> {
-            boolean hasOthers = all.stream()
-                .filter(one -> one.state() != ConnectionState.CLOSING)
-                .map(one -> one.connection().peer())
-                .anyMatch(peer ->
-                    !peer.equals(request.from()) && !known.contains(TopologyProbeCodec.hash(peer)));
-            return Buffer.buffer(
-                TopologyProbeCodec.encodeReply(new ProbeReply(hasOthers, isReplica)));
-          });
+          return pendingPeers
+              .ask()
+              .compose(pending -> peers.peers().map(all -> {
+                boolean hasOthers = all.stream()
+                    .filter(one -> one.state() != ConnectionState.CLOSING)
+                    .map(one -> one.connection().peer())
+                    .anyMatch(peer -> !peer.equals(request.from())
+                        && !known.contains(TopologyProbeCodec.hash(peer)));
+                boolean isJoining =
+                    pending.isJoining() || millis.getAsLong() - startedAt <= STARTUP_MILLIS;
+                return Buffer.buffer(TopologyProbeCodec.encodeReply(
+                    new ProbeReply(hasOthers, isReplica, isJoining)));
+              }));
         });
   }
 
@@ -148,28 +157,40 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   @Override
   public void probe(long timeoutMillis, BiConsumer<Topology, List<PeerId>> result) {
     List<PeerId> replicas = new ArrayList<>();
-    peers
-        .peers()
-        .compose(all -> {
-          List<PeerId> live = all.stream()
-              .filter(one -> one.state() == ConnectionState.LIVE)
-              .map(one -> one.connection().peer())
-              .distinct()
-              .toList();
-          if (live.isEmpty()) {
-            return all.stream().anyMatch(one -> one.state() == ConnectionState.PREPARING)
-                ? Future.succeededFuture(Topology.UNKNOWN)
-                : withoutPeers();
-          }
-          return live.size() > TopologyProbeCodec.PEERS_MAX
-              ? Future.succeededFuture(Topology.OPEN)
-              : probeAll(live, timeoutMillis, replicas);
-        })
+    pendingPeers
+        .ask()
+        .compose(pending ->
+            peers.peers().compose(all -> topology(all, pending, timeoutMillis, replicas)))
         .otherwise(
             problem -> connections.isEmpty() && millis.getAsLong() - startedAt > STARTUP_MILLIS
                 ? Topology.DIALING
                 : Topology.UNKNOWN)
         .onSuccess(topology -> bus.run(context, () -> result.accept(topology, replicas)));
+  }
+
+  private Future<Topology> topology(
+      List<PeerStatus> all, PendingPeers pending, long timeoutMillis, List<PeerId> replicas) {
+    List<PeerId> live = all.stream()
+        .filter(one -> one.state() == ConnectionState.LIVE)
+        .map(one -> one.connection().peer())
+        .distinct()
+        .toList();
+    if (live.isEmpty()) {
+      return all.stream().anyMatch(one -> one.state() == ConnectionState.PREPARING)
+          ? Future.succeededFuture(Topology.UNKNOWN)
+          : withoutPeers();
+    }
+    if (live.size() > TopologyProbeCodec.PEERS_MAX) {
+      return Future.succeededFuture(Topology.OPEN);
+    }
+    // A node that is dialled can't know who else is about to dial it.
+    boolean expectsPeers = pending.isJoining()
+        || pending.addresses() > live.size()
+        || all.stream()
+            .anyMatch(one -> one.state() == ConnectionState.PREPARING
+                || one.connection().direction() != Direction.OUTBOUND);
+    return probeAll(live, timeoutMillis, replicas)
+        .map(topology -> topology == Topology.SETTLED && expectsPeers ? Topology.CLOSED : topology);
   }
 
   /**
@@ -182,17 +203,17 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
                 .compose(body ->
                     FutureLoops.decode(() -> TopologyProbeCodec.decodeReply(body.getBytes())))
                 .otherwise(problem ->
-                    new ProbeReply(!SyncException.is(problem, Failure.UNSUPPORTED), false))
+                    new ProbeReply(!SyncException.is(problem, Failure.UNSUPPORTED), false, false))
                 .compose(reply -> {
                   if (reply.isReplica()) {
                     replicas.add(peer);
                   }
                   return reply.hasOtherPeers()
                       ? Future.failedFuture("it has other peers")
-                      : Future.succeededFuture();
+                      : Future.succeededFuture(reply.isJoining());
                 }))
             .toList())
-        .map(Topology.CLOSED)
+        .map(joining -> joining.list().contains(true) ? Topology.CLOSED : Topology.SETTLED)
         .otherwise(Topology.OPEN);
   }
 

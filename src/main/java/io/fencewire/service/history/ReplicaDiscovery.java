@@ -57,6 +57,8 @@ public final class ReplicaDiscovery {
     DIALING,
     /** No peer has a peer that this node lacks. */
     CLOSED,
+    /** The same, and neither this node nor a peer is about to get another. */
+    SETTLED,
     /** There may be nodes behind the peers. */
     OPEN,
     /** The peers could not be listed yet. */
@@ -333,15 +335,20 @@ public final class ReplicaDiscovery {
   }
 
   private void succeed(Search current) {
+    boolean isClosed = topology == Topology.CLOSED || topology == Topology.SETTLED;
     current.peers.addAll(offeredSince(current.since));
-    if (current.waiters.isEmpty() && topology == Topology.CLOSED) {
+    if (current.waiters.isEmpty() && isClosed) {
       current.peers.forEach(
           port::found); // one may be connected on demand, and so be no gossip link
     }
-    boolean hasPeers = topology == Topology.OPEN || topology == Topology.CLOSED;
+    boolean hasPeers = topology == Topology.OPEN || isClosed;
     finish(
         current,
-        new SearchResult(List.copyOf(current.peers), hasPeers, topology == Topology.DIALING));
+        new SearchResult(
+            List.copyOf(current.peers),
+            hasPeers,
+            topology == Topology.DIALING,
+            topology == Topology.SETTLED));
   }
 
   private void finish(Search current, SyncMessage result) {

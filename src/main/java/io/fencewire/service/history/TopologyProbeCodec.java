@@ -21,8 +21,12 @@ final class TopologyProbeCodec {
 
   private TopologyProbeCodec() {}
 
-  /** The reply to a probe. */
-  record ProbeReply(boolean hasOtherPeers, boolean isReplica) {}
+  /**
+   * The reply to a probe.
+   *
+   * @param isJoining whether it is about to get another peer
+   */
+  record ProbeReply(boolean hasOtherPeers, boolean isReplica, boolean isJoining) {}
 
   /** Stands for a peer without naming it. */
   static Bytes hash(PeerId peer) {
@@ -49,14 +53,15 @@ final class TopologyProbeCodec {
   }
 
   static byte[] encodeReply(ProbeReply reply) {
-    return new ByteWriter(2)
+    return new ByteWriter(3)
         .u8(reply.hasOtherPeers ? 1 : 0)
         .u8(reply.isReplica ? 1 : 0)
+        .u8(reply.isJoining ? 1 : 0)
         .toArray();
   }
 
   static ProbeReply decodeReply(byte[] body) throws WireException {
     ByteReader in = new ByteReader(body, 0, body.length);
-    return new ProbeReply(in.flag("other peers"), in.flag("replica"));
+    return new ProbeReply(in.flag("other peers"), in.flag("replica"), in.flag("joining"));
   }
 }

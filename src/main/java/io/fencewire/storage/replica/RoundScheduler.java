@@ -42,6 +42,7 @@ final class RoundScheduler {
   private @Nullable SyncRound searchingRound;
   private long linkChanges;
   private boolean isSearching;
+  private long searchedAt;
   private long retryAt;
   private int failures;
 
@@ -64,6 +65,7 @@ final class RoundScheduler {
         || round.wasDoneBefore(clock.now() - VALID_MILLIS)) {
       round = waiting.computeIfAbsent(purpose, SyncRound::new);
       round.topics.add(topic);
+      round.hadPeers &= replicas.hasLinks();
       latest.put(key, round);
       if (discovery != null && !discovery.hasPeers() && purpose == SyncRound.Purpose.START) {
         discovery = null; // the node may have learned an address since
@@ -123,8 +125,13 @@ final class RoundScheduler {
     replicas.changed();
   }
 
+  /** An application that asks before it has a peer may be about to dial several. */
   private boolean awaitsPeers(SyncRound round) {
-    return awaitsPeers(round.purpose);
+    boolean isSettled = discovery != null
+        && discovery.isSettled()
+        && round.hadPeers
+        && searchedAt >= replicas.lastLinkAt();
+    return !isSettled && awaitsPeers(round.purpose);
   }
 
   /** Whether a round of this purpose would wait for the first peers. */
@@ -161,6 +168,7 @@ final class RoundScheduler {
     waiting.values().forEach(round -> topics.addAll(unsearched(round)));
     if (discovery == null || !topics.isEmpty()) {
       isSearching = true;
+      searchedAt = clock.now();
       long changes = linkChanges;
       port.search(new FindReplicas(List.copyOf(topics)), result -> {
         isSearching = false;

@@ -45,6 +45,9 @@ final class SyncRound {
   /** It covers what was seen before this tick. Until it has begun, that is everything. */
   long begunTick = Long.MAX_VALUE;
 
+  /** Whether the node had a peer each time that it was asked for. */
+  boolean hadPeers = true;
+
   private long listingTick;
   private long doneAt = Long.MAX_VALUE;
   private boolean isPartial;
