@@ -16,13 +16,16 @@ public final class Fencewire {
 
   /**
    * Starts a node. If a verticle calls this, the node stops when that verticle is undeployed.
+   * The node shares the caller's event loop, unless another loop has fewer nodes. So code that blocks
+   * that loop stops the node.
    *
    * @return completes when the node listens; a failed start releases all its resources
    */
   public static Future<Node> start(Vertx vertx, FencewireOptions options) {
     try {
       given(vertx, "vertx");
-      NodeVerticle verticle = new NodeVerticle(given(options, "options"));
+      NodeVerticle verticle =
+          new NodeVerticle(given(options, "options")).beside(vertx.getOrCreateContext());
       return vertx
           .deployVerticle(verticle)
           .map(id -> new Node(vertx, verticle.name(), verticle, id));

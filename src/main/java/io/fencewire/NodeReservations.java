@@ -1,8 +1,10 @@
 package io.fencewire;
 
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import java.util.ArrayList;
@@ -56,6 +58,20 @@ final class NodeReservations {
         "identity " + identity,
         "the identity " + identity.brief() + " is that of %s in this"
             + " Vert.x; give each node a key of its own, with another file in 'key' or none");
+  }
+
+  /** Chooses an event loop: that of this context, unless another one has fewer nodes. */
+  int eventLoop(Context preferred) {
+    int count = VertxInternals.loopCount(preferred.owner());
+    int first = Math.max(0, VertxInternals.loopIndex(preferred));
+    for (int i = 0; ; i++) {
+      int index = (first + i) % count;
+      String slot = "loop " + index + " slot " + i / count;
+      if (taken.putIfAbsent(slot, node) == null) {
+        own.add(slot);
+        return index;
+      }
+    }
   }
 
   void release() {

@@ -79,6 +79,7 @@ public final class NodeVerticle extends VerticleBase {
   private final boolean mayRename;
   private @Nullable SigningIdentity identity;
   private long startNumber;
+  private @Nullable Context caller;
   private LongConsumer startSaver = number -> {};
   private @Nullable NodeReservations reservations;
   private @Nullable Closeable keyLock;
@@ -107,6 +108,12 @@ public final class NodeVerticle extends VerticleBase {
     this.startNumber = StartCounter.byClock(System.currentTimeMillis());
     this.discovery = () -> Future.succeededFuture(List.of());
     this.mayRename = false;
+  }
+
+  /** Has the node share the event loop of this context, unless another node does. */
+  NodeVerticle beside(Context application) {
+    caller = application;
+    return this;
   }
 
   /** An embedded node. */
@@ -414,34 +421,12 @@ public final class NodeVerticle extends VerticleBase {
     parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
     jobs = JobRegistry.acquire(vertx, node);
     jobs.setLimit(chosen.drain());
-    return vertx.deployVerticle(new Layer(parts));
-  }
-
-  /**
-   * A part of the node, with its dependants deployed as children. Vert.x undeploys children first.
-   * So the servers shut down while gossip can still send, and no part calls one that has stopped.
-   */
-  private static final class Layer implements Deployable {
-    private final Deployable part;
-    private final ArrayDeque<Deployable> above;
-
-    private Layer(ArrayDeque<Deployable> parts) {
-      this.part = parts.remove();
-      this.above = parts;
-    }
-
-    @Override
-    public Future<?> deploy(Context context) throws Exception {
-      return part.deploy(context)
-          .compose(done -> above.isEmpty()
-              ? Future.succeededFuture()
-              : context.owner().deployVerticle(new Layer(above)));
-    }
-
-    @Override
-    public Future<?> undeploy(Context context) throws Exception {
-      return part.undeploy(context);
-    }
+    int loop =
+        Objects.requireNonNull(reservations).eventLoop(Objects.requireNonNullElse(caller, context));
+    // Each further server has the next event loop.
+    return vertx.deployVerticle(new NodeLayer(
+        parts,
+        part -> loop + (part instanceof PeerServerVerticle server ? servers.indexOf(server) : 0)));
   }
 
   private Future<List<DialTarget>> discover() {

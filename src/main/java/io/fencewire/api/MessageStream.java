@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
@@ -384,6 +385,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     draining = true;
     try {
       while (!waiting.isEmpty() && handler != null && demand > 0 && !over) {
+        if (EventLoopBudget.isSpent(context)) {
+          deferDrain();
+          break;
+        }
         Object next = waiting.remove();
         if (next == ALL) {
           catchUp();
@@ -403,6 +408,17 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       draining = false;
     }
     feed.grantCredit();
+  }
+
+  /** A slow handler must not keep the node from its sockets. */
+  private void deferDrain() {
+    if (!isDrainScheduled) {
+      isDrainScheduled = true;
+      EventLoopBudget.run(context, () -> {
+        isDrainScheduled = false;
+        drain();
+      });
+    }
   }
 
   private void catchUp() {

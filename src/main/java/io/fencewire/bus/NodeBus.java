@@ -539,8 +539,9 @@ public final class NodeBus {
   public <T> Future<T> call(Supplier<Future<T>> call) {
     try {
       mustRun(vertx);
-      Promise<T> answer = VertxInternals.promise(vertx.getOrCreateContext());
-      begin(call).onComplete(answer);
+      Context caller = vertx.getOrCreateContext();
+      Promise<T> answer = VertxInternals.promise(caller);
+      begin(call).onComplete(result -> EventLoopBudget.run(caller, () -> answer.handle(result)));
       return answer.future();
     } catch (RejectedExecutionException closed) {
       return Future.failedFuture(closed(closed));

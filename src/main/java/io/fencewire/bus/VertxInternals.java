@@ -1,6 +1,7 @@
 package io.fencewire.bus;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -16,6 +17,8 @@ import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +96,33 @@ public final class VertxInternals {
   /** A context that belongs to no verticle, and so outlives the caller's. */
   public static Context createEventLoopContext(Vertx vertx) {
     return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  static @Nullable EventLoop eventLoop(Context context) {
+    return ((ContextInternal) context).nettyEventLoop();
+  }
+
+  /** The number of event loops. */
+  public static int loopCount(Vertx vertx) {
+    return loopList(vertx).size();
+  }
+
+  /** The index of a context's event loop; -1 if it is none of its Vert.x. */
+  public static int loopIndex(Context context) {
+    return loopList(context.owner()).indexOf(((ContextInternal) context).nettyEventLoop());
+  }
+
+  /** A context of the same verticle, on the event loop with this index. The index wraps around. */
+  public static Context onLoop(Context context, int index) {
+    List<EventLoop> loops = loopList(context.owner());
+    return ((ContextInternal) context)
+        .toBuilder().withEventLoop(loops.get(index % loops.size())).build();
+  }
+
+  private static List<EventLoop> loopList(Vertx vertx) {
+    List<EventLoop> loops = new ArrayList<>();
+    eventLoops(vertx).forEach(loop -> loops.add((EventLoop) loop));
+    return loops;
   }
 
   /**

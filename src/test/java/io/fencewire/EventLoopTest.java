@@ -1,0 +1,178 @@
+package io.fencewire;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.BusAddresses;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.bus.message.ServerAnswer.ServerStats;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.monitor.PartClient;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which threads and bus requests a message needs. */
+class EventLoopTest {
+  private static final Buffer BODY = Buffer.buffer("milk");
+
+  private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(4));
+
+  @AfterEach
+  void stop() {
+    await(vertx.close());
+  }
+
+  /** The threads on which a node's four roles get their messages. */
+  private Set<Thread> threadsOf(FencewireOptions options) {
+    String name = "node" + System.identityHashCode(options);
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    Node node = await(Fencewire.start(vertx, options.setName(name)));
+    vertx.eventBus().addInboundInterceptor(delivery -> {
+      boolean isProbe = delivery.body() instanceof RoleQuestion.AskStats
+          || delivery.body() instanceof ServerCommand.AskStats;
+      if (isProbe && delivery.message().address().contains(name)) {
+        threads.add(Thread.currentThread());
+      }
+      delivery.next();
+    });
+    PartClient parts = new PartClient(new NodeBus(vertx, node.name()));
+    PartClient.ROLES.forEach(role -> await(parts.role(role)));
+    await(parts.servers(new ServerCommand.AskStats(), ServerStats.class));
+    return threads;
+  }
+
+  @Test
+  void theFirstNodeSharesItsCallersLoopAndFurtherNodesSpread() {
+    Promise<Thread> caller = Promise.promise();
+    vertx.runOnContext(turn -> caller.complete(Thread.currentThread()));
+
+    List<Set<Thread>> nodes =
+        Stream.generate(() -> threadsOf(new FencewireOptions())).limit(4).toList();
+
+    assertThat(nodes.get(0)).containsExactly(await(caller.future()));
+    assertThat(nodes).allMatch(threads -> threads.size() == 1).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void eachFurtherServerHasALoopOfItsOwn() {
+    assertThat(threadsOf(new FencewireOptions().set("server.loops", 4))).hasSize(4);
+  }
+
+  @Test
+  void onlyAValidatorThatExistsIsAsked() {
+    Node node = await(Fencewire.start(vertx));
+    List<String> asked = new CopyOnWriteArrayList<>();
+    vertx.eventBus().addOutboundInterceptor(delivery -> {
+      if (delivery.body() instanceof Judge question) {
+        asked.add(question.topic());
+      }
+      delivery.next();
+    });
+
+    await(node.network().publish("news", BODY));
+    assertThat(asked).isEmpty();
+
+    vertx
+        .eventBus()
+        .consumer(
+            new BusAddresses(node.name()).jsonValidator("news"), message -> message.fail(0, "no"));
+    assertThatThrownBy(() -> await(node.network().publish("news", BODY)))
+        .hasMessageContaining("failed validation");
+  }
+
+  /** A node on the test's event loop, and a peer on another. */
+  private record Pair(Node busy, Node caller) {
+    Future<Buffer> request() {
+      return caller.network().request(busy.identity(), "echo", BODY);
+    }
+  }
+
+  private Pair startPair() {
+    Node busy = await(Fencewire.start(vertx));
+    Node caller = await(Fencewire.start(vertx));
+    await(busy.network().handle("echo", request -> Future.succeededFuture(request.body())));
+    await(caller.network().connect(busy.address()));
+    return new Pair(busy, caller);
+  }
+
+  @Test
+  void anEndlessChainOfPublishesLetsTheNodeReadItsSockets() {
+    Pair pair = startPair();
+    AtomicInteger published = new AtomicInteger();
+    AtomicInteger polls = new AtomicInteger();
+    Promise<Void> ended = Promise.promise();
+    vertx.runOnContext(turn -> {
+      countPolls(polls, ended.future());
+      publishInTurn(pair.busy().network(), published, ended);
+    });
+
+    await(ended.future());
+
+    // Each publish takes a tenth of the budget.
+    assertThat(polls).hasValueGreaterThan(published.get() / 20);
+    assertThat(await(pair.request())).isEqualTo(BODY);
+  }
+
+  private static void publishInTurn(PeerNetwork network, AtomicInteger count, Promise<Void> ended) {
+    work(200_000);
+    if (count.incrementAndGet() == 1_000) {
+      ended.complete();
+    } else {
+      network
+          .publish("orders", BODY)
+          .onComplete(id -> publishInTurn(network, count, ended), ended::fail);
+    }
+  }
+
+  /** Netty takes a scheduled task only after a poll. */
+  private void countPolls(AtomicInteger polls, Future<?> until) {
+    if (!until.isComplete()) {
+      polls.incrementAndGet();
+      vertx.setTimer(1, fired -> countPolls(polls, until));
+    }
+  }
+
+  @Test
+  void aSlowSubscriberLetsTheNodeAnswerRequests() {
+    Pair pair = startPair();
+    PeerNetwork network = pair.busy().network();
+    await(Future.all(
+        Stream.generate(() -> network.publish("orders", BODY)).limit(5_000).toList()));
+    List<Long> handled = new CopyOnWriteArrayList<>();
+    Promise<Integer> handledAtReply = Promise.promise();
+    Promise<Void> caughtUp = Promise.promise();
+
+    network.replay("orders").caughtUpHandler(caughtUp::complete).handler(order -> {
+      handled.add(order.id().number());
+      if (handled.size() == 1) {
+        pair.request().map(reply -> handled.size()).onComplete(handledAtReply);
+      }
+      work(handledAtReply.future().isComplete() ? 0 : 3_000_000);
+    });
+
+    assertThat(await(handledAtReply.future())).isLessThan(200);
+    await(caughtUp.future());
+    assertThat(handled).hasSize(5_000).isSorted();
+  }
+
+  private static void work(long nanos) {
+    for (long begun = System.nanoTime(); System.nanoTime() - begun < nanos; ) {
+      Thread.onSpinWait();
+    }
+  }
+}
