@@ -10,7 +10,7 @@ record ComparisonSettings(
         jar,
         tools,
         Integer.parseInt(variable("ROUNDS", "3")),
-        Integer.parseInt(variable("WARM", "12")),
+        Integer.parseInt(variable("WARM", "60")),
         variable("ONLY", ""),
         variable("PATCH", ""),
         variable("FLAGS", ""));

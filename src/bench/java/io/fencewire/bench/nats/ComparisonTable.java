@@ -15,7 +15,7 @@ final class ComparisonTable {
   }
 
   void print(RowSchedule schedule, RowResults results) {
-    String label = schedule.row().label() + (schedule.isLate() ? "*" : "");
+    String label = schedule.row().label();
     for (int line = 0; line < results.lines().size(); line++) {
       RowFigure figure = results.lines().get(line);
       double ratio = results.ratio(line);
@@ -50,7 +50,7 @@ final class ComparisonTable {
     System.out.printf(
         Locale.ROOT,
         "%nMedians. A ratio above 1: Fencewire is so many times better than NATS."
-            + " *: shortened for time. %.0f s, load %s.%n",
+            + " %.0f s, load %s.%n",
         seconds,
         load);
     System.out.printf(

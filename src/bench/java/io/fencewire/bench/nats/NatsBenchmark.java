@@ -39,7 +39,7 @@ public final class NatsBenchmark {
     }
     List<ComparisonRow> rows =
         named.stream().map(label -> all.get(labels.indexOf(label))).toList();
-    benchmark.run(rows.isEmpty() ? all : rows, rows.isEmpty());
+    benchmark.run(rows.isEmpty() ? all : rows);
     System.exit(benchmark.table.hasFailures() ? 1 : 0);
   }
 
@@ -48,12 +48,11 @@ public final class NatsBenchmark {
     System.exit(2);
   }
 
-  private void run(List<ComparisonRow> rows, boolean mayShorten)
+  private void run(List<ComparisonRow> rows)
       throws IOException, InterruptedException {
     table.printHead();
     for (ComparisonRow row : rows) {
-      boolean isLate = mayShorten && elapsedSeconds() > row.dueSeconds();
-      runRow(new RowSchedule(row, settings, row == rows.get(0), isLate));
+      runRow(new RowSchedule(row, settings));
     }
     for (ContenderProcesses side : contenders) {
       side.stop();
@@ -75,7 +74,7 @@ public final class NatsBenchmark {
         current = side.kind();
         side.start(row);
         RowEntrant entrant = new RowEntrant(row, side);
-        entrant.warm(schedule.warmSeconds(current));
+        entrant.warm(schedule.warmSeconds());
         entrants.add(entrant);
       }
       for (int round = 0; round < schedule.rounds(); round++) {

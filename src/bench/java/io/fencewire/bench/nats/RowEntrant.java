@@ -6,6 +6,7 @@ import java.util.List;
 /** One contender in one row: its warm-up, its rounds, and the checks at the end. */
 final class RowEntrant {
   private static final int MAX_WARM_ROUNDS = 200;
+  private static final int QUIET_ROUNDS = 3;
 
   private final ComparisonRow row;
   private final ContenderProcesses side;
@@ -43,15 +44,17 @@ final class RowEntrant {
     return side.kind();
   }
 
-  /** Traffic is warm before the limit if the compilers take less than a tenth of what the work takes. */
+  /** Traffic is warm before the limit if the compilers take less than a tenth of what the work takes, several times in a row. */
   void warm(double limitSeconds) throws IOException, InterruptedException {
     long begun = System.nanoTime();
+    int quietRounds = 0;
     for (int i = 0; (System.nanoTime() - begun) / 1e9 < limitSeconds && i < MAX_WARM_ROUNDS; i++) {
       var before = side.cpu();
       round.run();
       var after = side.cpu();
       double jit = after.jitMicros() - before.jitMicros();
-      if (row.isTraffic() && i > 0 && jit < (after.workMicros() - before.workMicros()) / 10) {
+      quietRounds = jit < (after.workMicros() - before.workMicros()) / 10 ? quietRounds + 1 : 0;
+      if (row.isTraffic() && quietRounds == QUIET_ROUNDS) {
         break;
       }
     }
