@@ -48,8 +48,7 @@ public final class NatsBenchmark {
     System.exit(2);
   }
 
-  private void run(List<ComparisonRow> rows)
-      throws IOException, InterruptedException {
+  private void run(List<ComparisonRow> rows) throws IOException, InterruptedException {
     table.printHead();
     for (ComparisonRow row : rows) {
       runRow(new RowSchedule(row, settings));

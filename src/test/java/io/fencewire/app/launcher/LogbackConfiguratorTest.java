@@ -1,16 +1,15 @@
-package io.fencewire.house;
+package io.fencewire.app.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.Configurator.ExecutionStatus;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.joran.spi.JoranException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
 
 /** How the runnable jar logs. */
-class LogbackTest {
+class LogbackConfiguratorTest {
   private final LoggerContext context = new LoggerContext();
 
   @AfterEach
@@ -30,33 +29,46 @@ class LogbackTest {
   }
 
   @Test
-  void oursIsHeardFromInfoOnAndLibrariesFromWarnOn() throws JoranException {
+  void oursIsHeardFromInfoOnAndLibrariesFromWarnOn() {
     configure(Map.of());
     assertThat(context.getLogger("io.fencewire.server").getEffectiveLevel()).isEqualTo(Level.INFO);
     assertThat(context.getLogger("io.vertx.core").getEffectiveLevel()).isEqualTo(Level.WARN);
   }
 
   @Test
-  void whoStartsAClusterIsNotAdvisedToOpenTheJdk() throws JoranException {
+  void whoStartsAClusterIsNotAdvisedToOpenTheJdk() {
     configure(Map.of());
     Logger adviser = context.getLogger("com.hazelcast.instance.impl.HazelcastInstanceFactory");
     assertThat(adviser.isWarnEnabled()).isFalse();
   }
 
   @Test
-  void bothLevelsCanBeSetFromOutside() throws JoranException {
+  void bothLevelsCanBeSetFromOutside() {
     configure(Map.of("fencewire.log", "TRACE", "fencewire.log.libraries", "ERROR"));
     assertThat(context.getLogger("io.fencewire.server").getEffectiveLevel()).isEqualTo(Level.TRACE);
     assertThat(context.getLogger("io.vertx.core").getEffectiveLevel()).isEqualTo(Level.ERROR);
   }
 
   @Test
-  void itGoesToStandardError() throws JoranException {
+  void aUsersOwnFileReplacesIt() {
+    System.setProperty("logback.configurationFile", "mine.xml");
+    try {
+      assertThat(new LogbackConfigurator().configure(context))
+          .isEqualTo(ExecutionStatus.INVOKE_NEXT_IF_ANY);
+    } finally {
+      System.clearProperty("logback.configurationFile");
+    }
+    assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders())
+        .isExhausted();
+  }
+
+  @Test
+  void itGoesToStandardError() {
     assertThat(configure(Map.of()).getTarget()).isEqualTo("System.err");
   }
 
   @Test
-  void anEventIsOneLineWhateverItHolds() throws JoranException {
+  void anEventIsOneLineWhateverItHolds() {
     String plain = line("peer {} left", null, "a");
     assertThat(plain).endsWith(" INFO  [main] io.fencewire.server peer a left\n");
     assertThat(line("peer {} left", null, "a\r\n2026 ERROR forged\u001b[2J\n"))
@@ -65,17 +77,17 @@ class LogbackTest {
   }
 
   @Test
-  void aStackTraceStaysInTheLineOfItsEvent() throws JoranException {
+  void aStackTraceStaysInTheLineOfItsEvent() {
     Exception cause = new IllegalStateException("inner\nsecond line");
     assertThat(line("failed", new IllegalArgumentException("outer", cause)))
-        .contains("failed | java.lang.IllegalArgumentException: outer | at io.fencewire.house.")
+        .contains("failed | java.lang.IllegalArgumentException: outer | at io.fencewire.app.")
         .contains(" | Caused by: java.lang.IllegalStateException: inner | second line | at ")
         .containsOnlyOnce("\n")
         .endsWith("\n");
   }
 
   @Test
-  void asJsonAnEventIsAnObjectOnOneLineWithItsFields() throws JoranException {
+  void asJsonAnEventIsAnObjectOnOneLineWithItsFields() {
     LoggingEvent event = event("peer {} left", null, "a\r\n\u001b[2J\u2028\"");
     event.setKeyValuePairs(List.of(new KeyValuePair("token", "7@9f3a\n")));
     event.setThrowableProxy(new ThrowableProxy(new IllegalStateException("outer\nline")));
@@ -91,8 +103,7 @@ class LogbackTest {
     assertThat(json.getJsonObject("throwable").getString("message")).isEqualTo("outer\nline");
   }
 
-  private String line(String message, @Nullable Throwable thrown, Object... arguments)
-      throws JoranException {
+  private String line(String message, @Nullable Throwable thrown, Object... arguments) {
     ConsoleAppender<ILoggingEvent> appender = configure(Map.of());
     return encoded(appender, event(message, thrown, arguments));
   }
@@ -108,14 +119,10 @@ class LogbackTest {
     return new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
   }
 
-  private ConsoleAppender<ILoggingEvent> configure(Map<String, String> properties)
-      throws JoranException {
+  private ConsoleAppender<ILoggingEvent> configure(Map<String, String> properties) {
     context.reset();
     properties.forEach(context::putProperty);
-    JoranConfigurator configurator = new JoranConfigurator();
-    configurator.setContext(context);
-    configurator.doConfigure(
-        SourceFiles.ROOT.resolve("src/main/runnable/logback.xml").toFile());
+    LogbackConfigurator.setDefaults(context);
     return (ConsoleAppender<ILoggingEvent>)
         context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().next();
   }
