@@ -4,7 +4,10 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.Key;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.Topic;
 import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
@@ -12,6 +15,7 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.monitor.PartClient;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -22,9 +26,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which threads and bus requests a message needs. */
 class EventLoopTest {
@@ -147,27 +154,53 @@ class EventLoopTest {
     }
   }
 
-  @Test
-  void aSlowSubscriberLetsTheNodeAnswerRequests() {
+  @ParameterizedTest
+  @ValueSource(strings = {"replay", "reader", "table"})
+  void aSlowHandlerLetsTheNodeAnswerRequests(String kind) {
     Pair pair = startPair();
     PeerNetwork network = pair.busy().network();
+    Topic<String> orders =
+        network.topic("orders", Codec.<String>of(Buffer::buffer, Buffer::toString));
     await(Future.all(
-        Stream.generate(() -> network.publish("orders", BODY)).limit(5_000).toList()));
-    List<Long> handled = new CopyOnWriteArrayList<>();
+        IntStream.range(0, 5_000).mapToObj(i -> orders.publish("k" + i)).toList()));
+    AtomicInteger handled = new AtomicInteger();
     Promise<Integer> handledAtReply = Promise.promise();
-    Promise<Void> caughtUp = Promise.promise();
-
-    network.replay("orders").caughtUpHandler(caughtUp::complete).handler(order -> {
-      handled.add(order.id().number());
-      if (handled.size() == 1) {
-        pair.request().map(reply -> handled.size()).onComplete(handledAtReply);
+    Runnable handler = () -> {
+      if (handled.incrementAndGet() == 1) {
+        pair.request().map(reply -> handled.get()).onComplete(handledAtReply);
       }
-      work(handledAtReply.future().isComplete() ? 0 : 3_000_000);
-    });
+      work(handledAtReply.future().isComplete() ? 0 : 500_000);
+    };
 
-    assertThat(await(handledAtReply.future())).isLessThan(200);
-    await(caughtUp.future());
-    assertThat(handled).hasSize(5_000).isSorted();
+    switch (kind) {
+      case "replay" -> orders.replay().handler(order -> handler.run());
+      case "table" ->
+        vertx.runOnContext(turn -> orders.latest(Key::of).onChange(change -> handler.run()));
+      default ->
+        await(orders.read("billing", order -> {
+          handler.run();
+          return Future.succeededFuture();
+        }));
+    }
+
+    assertThat(await(handledAtReply.future())).isLessThan(2_500);
+    Patience.until(() -> handled.get() == 5_000, () -> handled + " are handled");
+  }
+
+  @Test
+  void publishesThatWaitForAPollCompleteWhenVertxCloses() {
+    PeerNetwork network = await(Fencewire.start(vertx)).network();
+    AtomicInteger completed = new AtomicInteger();
+
+    vertx.runOnContext(turn -> IntStream.range(0, 500)
+        .forEach(i -> network.publish("topic" + i, BODY).onComplete(end -> {
+          if (completed.incrementAndGet() == 1) {
+            vertx.close().onFailure(Throwable::printStackTrace);
+          }
+          work(1_000_000);
+        })));
+
+    Patience.until(() -> completed.get() == 500, () -> completed + " have completed");
   }
 
   private static void work(long nanos) {

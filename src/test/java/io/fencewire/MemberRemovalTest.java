@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,7 +117,8 @@ class MemberRemovalTest {
     net.connect(back, net.hub);
 
     net.until(() -> values(prices), List.of("milk=1", "tea=3"), "the prices are restored");
-    net.until(() -> invalidated, stolen, "the void messages are named");
+    net.until(() -> Set.copyOf(invalidated), Set.copyOf(stolen), "the void messages are named");
+    assertThat(invalidated).doesNotHaveDuplicates();
     assertThat(replay(back, "prices")).containsExactly("tea=3", "milk=1");
     List<String> late = new CopyOnWriteArrayList<>();
     paused.handler(message -> late.add(message.body().toString())).resume();

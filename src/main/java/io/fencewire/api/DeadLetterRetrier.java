@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.EndRetry;
@@ -110,7 +111,7 @@ final class DeadLetterRetrier {
           context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
         }
         isBusy = false;
-        context.runOnContext(turn -> poll());
+        context.runOnContext(turn -> EventLoopBudget.run(context, this::poll));
       });
       if (failure != null && failure.reason() == Letter.Reason.FAILED) {
         handler.reportFailure(context, end.cause());

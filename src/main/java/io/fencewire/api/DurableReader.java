@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -100,6 +101,7 @@ final class DurableReader<T> {
     private boolean isBusy;
     private long busySince;
     private boolean isBackingOff;
+    private boolean isDeferred;
 
     // The offsets to rewind to, by log, if later messages were dropped.
     private @Nullable Map<LogId, Position> missed;
@@ -169,6 +171,10 @@ final class DurableReader<T> {
         && !author.isBackingOff
         && !author.waiting.isEmpty()
         && !reserved.contains(peer)) {
+      if (EventLoopBudget.isSpent(context)) {
+        defer(peer, author);
+        break;
+      }
       Item item = author.waiting.element();
       if (stream.isVoid(item.source)) {
         dropAll(author);
@@ -196,6 +202,16 @@ final class DurableReader<T> {
     if (isPaused && held < HELD_MAX / 2) {
       isPaused = false;
       stream.resume();
+    }
+  }
+
+  private void defer(PeerId peer, AuthorQueue author) {
+    if (!author.isDeferred) {
+      author.isDeferred = true;
+      EventLoopBudget.run(context, () -> {
+        author.isDeferred = false;
+        handle(peer, author);
+      });
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.HistoryMessage.AskKept;
@@ -142,8 +143,8 @@ final class PublishClient {
     List<Bytes> bodies = messages.stream().map(PendingMessage::body).toList();
     Future<Published> written = sendToGossip(topic, bodies);
     writing.add(written);
-    written
-        .onComplete(end -> writing.remove(written))
+    written.onComplete(end -> writing.remove(written));
+    EventLoopBudget.within(context, written)
         .onSuccess(published -> complete(messages, published))
         .onFailure(problem -> messages.forEach(message -> message.result.fail(problem)));
     return written; // the next batch need not wait for the fsync

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
@@ -23,6 +24,7 @@ final class TableSubscription {
   private final Consumer<Delivery.Part> handler;
   private final ArrayDeque<Delivery.Part> waiting = new ArrayDeque<>();
   private boolean isDraining;
+  private boolean isDeferred;
   private volatile boolean over;
 
   /** Subscribes. To be called on the context. */
@@ -62,12 +64,20 @@ final class TableSubscription {
 
   private void take(List<Delivery.Part> parts) {
     waiting.addAll(parts);
-    if (isDraining) {
+    drain();
+  }
+
+  private void drain() {
+    if (isDraining || isDeferred) {
       return;
     }
     isDraining = true;
     try {
       while (!over && !waiting.isEmpty()) {
+        if (EventLoopBudget.isSpent(context)) {
+          isDeferred = true;
+          break;
+        }
         Delivery.Part part = waiting.remove();
         feed.took(part.batch() == null ? 0 : part.batch().size());
         handler.accept(part);
@@ -76,6 +86,12 @@ final class TableSubscription {
       isDraining = false;
     }
     feed.grantCredit();
+    if (isDeferred) {
+      EventLoopBudget.run(context, () -> {
+        isDeferred = false;
+        drain();
+      });
+    }
   }
 
   /** Subscribes again, with the present state. */

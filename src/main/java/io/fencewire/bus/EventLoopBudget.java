@@ -3,23 +3,32 @@ package io.fencewire.bus;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how long applications keep an event loop from its sockets and timers. Netty runs tasks until
- * none is left, for up to a second. An application that publishes again as soon as a publish completes
- * always leaves one. So its callbacks wait for the next poll, once the budget is spent.
+ * Limits how long an application's handlers keep an event loop from its sockets and timers. Netty runs
+ * tasks until none is left, for up to a second. An application that publishes again as soon as a publish
+ * completes always leaves one. So once the budget is spent, handlers wait for the next poll.
+ *
+ * <p>The queue has no limit of its own. Defer only work that holds a credit or a slot until it has run.
  */
 public final class EventLoopBudget {
   private static final long BUDGET_NANOS = 2_000_000;
+
+  /** Deferred work gets as much time as it has waited, so that it has half of a busy loop. */
+  private static final long BUDGET_NANOS_MAX = 100_000_000;
+
   private static final FastThreadLocal<@Nullable EventLoopBudget> OF_THREAD =
       new FastThreadLocal<>();
 
   private final SingleThreadEventLoop loop;
   private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
   private boolean isCounting;
-  private long since;
+  private long spentAt;
+  private long waitingSince;
 
   private EventLoopBudget(SingleThreadEventLoop loop) {
     this.loop = loop;
@@ -35,18 +44,24 @@ public final class EventLoopBudget {
   public static void run(Context context, Runnable task) {
     EventLoopBudget budget = find(context);
     if (budget != null && (budget.isSpent() || !budget.deferred.isEmpty())) {
-      budget.deferred.add(() -> VertxInternals.dispatch(context, null, now -> task.run()));
+      budget.defer(() -> VertxInternals.dispatch(context, null, now -> task.run()));
     } else {
       task.run();
     }
+  }
+
+  /** The same result, passed on by {@link #run}. */
+  public static <T> Future<T> within(Context context, Future<T> result) {
+    Promise<T> passed = Promise.promise();
+    result.onComplete(end -> run(context, () -> passed.handle(end)));
+    return passed.future();
   }
 
   private static @Nullable EventLoopBudget find(Context context) {
     if (!Context.isOnEventLoopThread()
         || !(VertxInternals.eventLoop(context) instanceof SingleThreadEventLoop loop)
         || !loop.inEventLoop()
-        || !context.isEventLoopContext()
-        || loop.isShuttingDown()) {
+        || !context.isEventLoopContext()) {
       return null;
     }
     EventLoopBudget budget = OF_THREAD.get();
@@ -57,14 +72,31 @@ public final class EventLoopBudget {
     return budget;
   }
 
+  /** A loop that shuts down polls no more, so nothing may wait. */
   private boolean isSpent() {
+    if (loop.isShuttingDown()) {
+      return false;
+    }
     long now = System.nanoTime();
     if (!isCounting) {
+      begin(now, BUDGET_NANOS);
+    }
+    return now - spentAt > 0;
+  }
+
+  private void begin(long now, long nanos) {
+    spentAt = now + nanos;
+    if (!isCounting && !loop.isShuttingDown()) {
       isCounting = true;
-      since = now;
       loop.executeAfterEventLoopIteration(this::beforePoll);
     }
-    return now - since > BUDGET_NANOS;
+  }
+
+  private void defer(Runnable task) {
+    if (deferred.isEmpty()) {
+      waitingSince = System.nanoTime();
+    }
+    deferred.add(task);
   }
 
   private void beforePoll() {
@@ -75,9 +107,11 @@ public final class EventLoopBudget {
   }
 
   private void runDeferred() {
-    since = System.nanoTime(); // other work must not use up their turn
+    long now = System.nanoTime();
+    begin(now, Math.max(BUDGET_NANOS, Math.min(BUDGET_NANOS_MAX, now - waitingSince)));
     while (!deferred.isEmpty() && !isSpent()) {
       deferred.remove().run();
     }
+    waitingSince = System.nanoTime();
   }
 }

@@ -539,9 +539,8 @@ public final class NodeBus {
   public <T> Future<T> call(Supplier<Future<T>> call) {
     try {
       mustRun(vertx);
-      Context caller = vertx.getOrCreateContext();
-      Promise<T> answer = VertxInternals.promise(caller);
-      begin(call).onComplete(result -> EventLoopBudget.run(caller, () -> answer.handle(result)));
+      Promise<T> answer = VertxInternals.promise(vertx.getOrCreateContext());
+      begin(call).onComplete(answer);
       return answer.future();
     } catch (RejectedExecutionException closed) {
       return Future.failedFuture(closed(closed));

@@ -776,4 +776,24 @@ class ReplicationTest {
     assertThat(reader.caughtUpAt).isEqualTo(10);
     assertThat(List.of(beforeItsDial.caughtUpAt, expecting.caughtUpAt)).containsOnly(-1);
   }
+
+  @Test
+  void aDialThatBeganAfterTheLastSearchIsAwaited() {
+    store(author, 10, "");
+    Node hub = world.node(MIB);
+    Node node = world.node(MIB);
+    node.sync.isSettled = true;
+    connect(hub, node);
+    Reader first = node.subscribe("other", true);
+    world.run(300);
+    node.sync.isSettled = false;
+
+    Reader second = node.subscribe(TOPIC, true);
+    world.run(300);
+    connect(author, node);
+    world.run(3_000);
+
+    assertThat(first.caughtUpAt).isZero();
+    assertThat(second.caughtUpAt).isEqualTo(10);
+  }
 }

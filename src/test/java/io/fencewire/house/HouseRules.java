@@ -77,6 +77,7 @@ final class HouseRules {
       "io.fencewire.gossip.LingerTimer",
       "io.fencewire.service.history.ReaderRegistry",
       "io.fencewire.service.history.DeadLetterFile",
+      "io.fencewire.bus.EventLoopBudget",
       "io.fencewire.bus.RemoteReaderLease",
       "io.fencewire.storage.journal.OffsetFile",
       "io.fencewire.service.history.TableFile",
@@ -214,7 +215,7 @@ final class HouseRules {
           "service.history",
           "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
               + " ReaderCommands ReaderState ReaderStore ReaderSync StateFileCodec LocalStoreClient"
-              + " SyncClient SyncException SyncServer TableRegistry TableStore"),
+              + " PendingPeersClient SyncClient SyncException SyncServer TableRegistry TableStore"),
       room(
           "service.reach",
           "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),

@@ -118,11 +118,6 @@ final class ReplicaSet {
         && clock.now() < Math.min(firstLinkAt + 3 * GATHER_MILLIS, lastLinkAt + GATHER_MILLIS);
   }
 
-  /** When the newest link began. */
-  long lastLinkAt() {
-    return lastLinkAt;
-  }
-
   /** When the last link ended; 0 if there never was one. */
   long aloneSince() {
     return aloneSince;

@@ -42,7 +42,8 @@ final class RoundScheduler {
   private @Nullable SyncRound searchingRound;
   private long linkChanges;
   private boolean isSearching;
-  private long searchedAt;
+  private long searchedTick;
+  private long changedTick; // of the last change of a link, or the last call for a round
   private long retryAt;
   private int failures;
 
@@ -66,6 +67,7 @@ final class RoundScheduler {
       round = waiting.computeIfAbsent(purpose, SyncRound::new);
       round.topics.add(topic);
       round.hadPeers &= replicas.hasLinks();
+      changedTick = clock.tick();
       latest.put(key, round);
       if (discovery != null && !discovery.hasPeers() && purpose == SyncRound.Purpose.START) {
         discovery = null; // the node may have learned an address since
@@ -77,6 +79,7 @@ final class RoundScheduler {
 
   /** A link has begun or ended. The first and the last make the previous search worthless. */
   void linksChanged(boolean hadLinks) {
+    changedTick = clock.tick();
     if (hadLinks != replicas.hasLinks() || (discovery != null && !discovery.hasPeers())) {
       discovery = null;
       searchedTopics.clear();
@@ -127,11 +130,12 @@ final class RoundScheduler {
 
   /** An application that asks before it has a peer may be about to dial several. */
   private boolean awaitsPeers(SyncRound round) {
-    boolean isSettled = discovery != null
-        && discovery.isSettled()
-        && round.hadPeers
-        && searchedAt >= replicas.lastLinkAt();
+    boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
     return !isSettled && awaitsPeers(round.purpose);
+  }
+
+  private boolean wasSettled() {
+    return discovery != null && discovery.isSettled();
   }
 
   /** Whether a round of this purpose would wait for the first peers. */
@@ -166,13 +170,17 @@ final class RoundScheduler {
     Set<String> topics =
         new LinkedHashSet<>(searchingRound == null ? List.of() : searchingRound.topics);
     waiting.values().forEach(round -> topics.addAll(unsearched(round)));
-    if (discovery == null || !topics.isEmpty()) {
+    // A dial may have begun since. One more probe is quicker than the wait for peers.
+    boolean isStale =
+        wasSettled() && searchedTick < changedTick && replicas.isGathering() && !waiting.isEmpty();
+    if (discovery == null || isStale || !topics.isEmpty()) {
       isSearching = true;
-      searchedAt = clock.now();
+      long tick = clock.tick();
       long changes = linkChanges;
       port.search(new FindReplicas(List.copyOf(topics)), result -> {
         isSearching = false;
         if (changes == linkChanges) {
+          searchedTick = result == null ? searchedTick : tick;
           searched(result, topics);
         }
         replicas.changed();
