@@ -9,7 +9,7 @@ record ComparisonSettings(
     return new ComparisonSettings(
         jar,
         tools,
-        Integer.parseInt(variable("ROUNDS", "3")),
+        Integer.parseInt(variable("ROUNDS", "9")),
         Integer.parseInt(variable("WARM", "60")),
         variable("ONLY", ""),
         variable("PATCH", ""),
