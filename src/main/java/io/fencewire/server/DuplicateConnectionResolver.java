@@ -109,8 +109,8 @@ record DuplicateConnectionResolver(
    * the older one. Then only the order leads both ends to the same connection. But an older one
    * that is being probed may be dead, and wins nothing before it has answered.
    *
-   * <p>An accepted on-demand dial waits for a stronger connection: the other end may have closed
-   * that, and we don't know yet.
+   * <p>An accepted dial waits for a stronger connection if the other end may have closed that, and we
+   * don't know yet. It may on demand, or once a probe of its own can have timed out.
    */
   private boolean isTie(ServerConnection newer, ServerConnection older) {
     if (newer.direction() == Direction.INBOUND
@@ -119,10 +119,11 @@ record DuplicateConnectionResolver(
     }
     boolean isAccepted = isAccepted(newer);
     boolean isStronger = isStronger(newer, older);
+    long window = isAccepted ? yieldNanos() : times.handshake().toNanos();
     return (isAccepted && isStronger)
         || ((isStronger || !isProbed(older))
             && !(isAccepted && onDemand)
-            && newer.provenAt() - older.provenAt() <= times.handshake().toNanos());
+            && newer.provenAt() - older.provenAt() <= window);
   }
 
   private static boolean isAccepted(ServerConnection connection) {

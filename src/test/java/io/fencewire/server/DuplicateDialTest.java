@@ -88,6 +88,24 @@ class DuplicateDialTest {
     assertThat(stronger.only().facts().session()).isEqualTo(taken.facts().session());
   }
 
+  /** The peer's probe of the older one has timed out, and its close is still on its way. */
+  @Test
+  void anAcceptedDialIsNoTieOnceThePeerMayHaveProbedTheOlderOne() {
+    boolean isLower = a.identity().peerId().compareTo(b.identity().peerId()) < 0;
+    ToyServer stronger = isLower ? a : b;
+    ToyServer weaker = isLower ? b : a;
+    ServerConnection givenUp = stronger.dial(weaker);
+    network.advance(Duration.ofMillis(2_500));
+    stronger.socketOf(givenUp).cut = true;
+    stronger.server().socketClosed(givenUp, CloseReason.SOCKET_FAILED, "unheard of", network.now());
+
+    ServerConnection accepted = weaker.dial(stronger);
+    network.advance(Duration.ofSeconds(3));
+
+    assertThat(weaker.live()).containsExactly(accepted.token());
+    assertThat(stronger.only().facts().session()).isEqualTo(accepted.facts().session());
+  }
+
   /** Requests may be under way on it: who asked would be told that a peer is gone who is there. */
   @Test
   void aConnectionThatBothEndsUseStaysWhicheverOfThemIsDialledAMomentLater() {
