@@ -58,6 +58,12 @@ final class DialBackoff {
     return wait == null || now - wait.untilWithoutPeers >= 0;
   }
 
+  /** Whether a dial has failed since the last working connection. */
+  boolean hasFailed(DialTarget address) {
+    Wait wait = waits.get(address);
+    return wait != null && wait.failures > 0;
+  }
+
   /** The remaining cooldown; not positive if it has ended. */
   long cooldownNanos(DialTarget address, long now) {
     Wait wait = waits.get(address);

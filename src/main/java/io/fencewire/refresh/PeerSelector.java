@@ -393,6 +393,9 @@ final class PeerSelector {
     if (chosen.isEmpty() && expected == 0) {
       chosen.addAll(lastResort(now));
     }
+    if (chosen.isEmpty() && peers.dialled() + dials.unseen(peers) == 0) {
+      chosen.addAll(failedBootstrap(now));
+    }
     return chosen.stream().limit(count).toList();
   }
 
@@ -461,6 +464,15 @@ final class PeerSelector {
         .filter(address -> isFree(address) && backoff.isOverWithoutPeers(address, now))
         .forEach(all::add);
     return RandomSample.draw(all, 1, random);
+  }
+
+  /** Inbound peers must not lengthen the backoff: they may be attackers who know no honest node. */
+  private List<DialTarget> failedBootstrap(long now) {
+    List<DialTarget> due = bootstrap.stream()
+        .filter(address -> isFree(address) && !peers.isConnected(address))
+        .filter(address -> backoff.hasFailed(address) && backoff.isOverWithoutPeers(address, now))
+        .toList();
+    return RandomSample.draw(due, 1, random);
   }
 
   private boolean mayDialNow(DialTarget address, long now) {

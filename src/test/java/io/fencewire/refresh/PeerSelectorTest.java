@@ -127,6 +127,21 @@ class PeerSelectorTest {
   }
 
   @Test
+  void inboundPeersDoNotSlowTheRetriesOfAFailedBootstrapPeer() {
+    stage = new Stage(Stage.options(2, List.of(BOOTSTRAP), List.of()), 1);
+    List.of(2, 3, 4).forEach(number -> stage.inbound(number, ListenAddress.NOWHERE));
+    int pause = 0;
+    for (int second = 0; second < 120; second++) {
+      boolean isDialled = stage.tickAfter(1).dials().contains(BOOTSTRAP);
+      pause = isDialled ? 0 : pause + 1;
+      assertThat(pause).as("seconds without a dial, at %d s", second).isLessThan(3);
+      if (isDialled) {
+        stage.refused(BOOTSTRAP, CloseReason.HANDSHAKE_TIMEOUT);
+      }
+    }
+  }
+
+  @Test
   void aBootstrapNameIsAskedAgainWhilePeersAreMissing() {
     HostAddress name = new HostAddress("seeds.example.org", 5001);
     stage = new Stage(Stage.options(3, List.of(name), List.of()), 1);
