@@ -72,11 +72,7 @@ public final class EventLoopBudget {
     return budget;
   }
 
-  /** A loop that shuts down polls no more, so nothing may wait. */
   private boolean isSpent() {
-    if (loop.isShuttingDown()) {
-      return false;
-    }
     long now = System.nanoTime();
     if (!isCounting) {
       begin(now, BUDGET_NANOS);
@@ -84,6 +80,7 @@ public final class EventLoopBudget {
     return now - spentAt > 0;
   }
 
+  /** A loop that shuts down polls no more. So it does not count, and its budget is always new. */
   private void begin(long now, long nanos) {
     spentAt = now + nanos;
     if (!isCounting && !loop.isShuttingDown()) {
