@@ -106,7 +106,9 @@ final class TcpSocketProvider implements SocketProvider {
   public Future<?> close() {
     context.owner().cancelTimer(pollTimer);
     return Future.join(
-            bound == null ? Future.succeededFuture() : bound.close(),
+            bound == null || listener == null
+                ? Future.succeededFuture()
+                : listener.close(bound, context),
             dialer.close(),
             worker.close())
         .onComplete(done -> timers.disarmAll());

@@ -1,8 +1,11 @@
 package io.fencewire.server.net;
 
 import io.fencewire.peer.ListenAddress;
+import io.netty.channel.Channel;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
@@ -10,6 +13,9 @@ import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import java.net.BindException;
 import java.security.SecureRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The listen port that all servers of a node share in one Vert.x instance. Accepted sockets are
@@ -18,6 +24,10 @@ import java.security.SecureRandom;
 public final class PortListener {
   private final String ip;
   private final int port;
+  private final AtomicInteger servers = new AtomicInteger();
+
+  // Vert.x shows the listening channel only as the parent of a socket.
+  private final AtomicReference<@Nullable Channel> channel = new AtomicReference<>();
 
   /**
    * Port 0 takes a free one. Vert.x shares none that was asked for as 0, but it takes a negative
@@ -34,13 +44,37 @@ public final class PortListener {
     NetServer listener =
         vertx.createNetServer(new NetServerOptions().setTcpKeepAlive(true).setTcpNoDelay(true));
     return listener
-        .connectHandler(handler)
+        .connectHandler(socket -> {
+          adopt(NettyChannels.context(socket).channel().parent());
+          handler.handle(socket);
+        })
         .listen(port, ip)
+        .onSuccess(bound -> servers.incrementAndGet())
         .recover(problem -> Future.failedFuture(
             problem instanceof BindException
                 ? new BindException(
                     "can't listen at " + ip + ", port " + port + ": " + problem.getMessage())
                 : problem));
+  }
+
+  private void adopt(Channel listening) {
+    if (channel.getAndSet(listening) != listening) {
+      listening.pipeline().addFirst(new AcceptLimiter());
+    }
+  }
+
+  /**
+   * Closes a server. The last one closes the port first. Vert.x does that last, and Netty warns of each
+   * socket that is accepted in between.
+   */
+  public Future<Void> close(NetServer server, Context context) {
+    Channel listening = channel.get();
+    if (servers.decrementAndGet() > 0 || listening == null) {
+      return server.close();
+    }
+    Promise<Void> closed = Promise.promise();
+    listening.close().addListener(ended -> context.runOnContext(turn -> closed.complete()));
+    return closed.future().compose(ended -> server.close());
   }
 
   /** One end of a socket, without its IPv6 zone, which has only local meaning. */

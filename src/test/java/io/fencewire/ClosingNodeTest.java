@@ -1,0 +1,53 @@
+package io.fencewire;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.peer.ListenAddress;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Peers dial a node while it closes. */
+class ClosingNodeTest {
+  private final Vertx vertx = Vertx.vertx();
+
+  @AfterEach
+  void stop() {
+    await(vertx.close());
+  }
+
+  @Test
+  void aFloodOfDialsNeitherDelaysTheCloseNorCausesWarnings() throws InterruptedException {
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      for (int round = 0; round < 20; round++) {
+        Node node = await(Fencewire.start(vertx, new FencewireOptions().set("server.loops", 2)));
+        CountDownLatch dials = new CountDownLatch(20);
+        CompletableFuture<Void> refused = CompletableFuture.runAsync(
+            () -> dialUntilRefused(ListenAddress.parse(node.address()), dials));
+        assertThat(dials.await(30, TimeUnit.SECONDS)).isTrue();
+
+        await(node.close());
+        refused.join();
+      }
+
+      assertThat(warnings.lines()).noneMatch(line -> line.contains("accepted channel"));
+    }
+  }
+
+  private static void dialUntilRefused(ListenAddress address, CountDownLatch dials) {
+    try {
+      while (true) {
+        new Socket(address.ip(), address.port()).close();
+        dials.countDown();
+      }
+    } catch (IOException closed) {
+      assertThat(dials.getCount()).as("dials that are left at %s", closed).isZero();
+    }
+  }
+}
