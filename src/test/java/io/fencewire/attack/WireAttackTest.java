@@ -41,7 +41,7 @@ class WireAttackTest {
   /** What may be the beginning of something ends with the handshake's 3 s. */
   private static final long DEADLINE_MILLIS = 5_000;
 
-  private static final int BATCH_MAX = 131_468;
+  private static final int BATCH_MAX = 131_564;
   private static final int HELLO_BYTES = 53;
   private static final int RESPONSE_BYTES = 395;
 
