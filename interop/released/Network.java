@@ -36,7 +36,7 @@ public final class Network {
   };
 
   /** A jar, and the application that runs on it. */
-  private record Version(String name, String classPath, String main) {}
+  record Version(String name, String classPath, String main) {}
 
   private final List<Process> processes = new ArrayList<>();
   private final Path folder;
@@ -53,6 +53,8 @@ public final class Network {
     Version built = new Version("new", args[2] + ":" + args[3], "released.SecondNeighbour");
     try {
       network.run(first, second, built);
+      network.upgrade(second, built, "hub", "till1", "billing", "till2");
+      network.upgrade(second, built, "billing", "till1", "till2", "hub");
       network.flood(first, second, built);
       network.history(first, built);
       network.storage(built, second, built);
@@ -102,6 +104,15 @@ public final class Network {
     for (Member member : members) {
       member.stop();
     }
+  }
+
+  private void upgrade(Version released, Version built, String... names) throws Exception {
+    String shop = "released.ShopNeighbour";
+    new RollingUpgrade(this, folder.resolve(names[0] + "-first"))
+        .run(
+            new Version(released.name, released.classPath, shop),
+            new Version(built.name, built.classPath, shop),
+            List.of(names));
   }
 
   /** Small messages at full speed, from a released node's peer and from an author behind that. */
@@ -323,7 +334,7 @@ public final class Network {
     }
   }
 
-  private Member start(String name, Version version, String... keys) throws IOException {
+  Member start(String name, Version version, String... keys) throws IOException {
     Path home = Files.createDirectories(folder.resolve(name));
     List<String> command = new ArrayList<>(List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -340,14 +351,14 @@ public final class Network {
     return new Member(name, process, home.resolve("log"));
   }
 
-  private static void same(String what, Object right, Object there) {
+  static void same(String what, Object right, Object there) {
     if (!String.valueOf(right).equals(String.valueOf(there))) {
       throw new IllegalStateException(what + ": " + there + " instead of " + right);
     }
   }
 
   /** One node, as its process tells of it. */
-  private static final class Member {
+  static final class Member {
     final String name;
     final String identity;
     final String address;
@@ -370,8 +381,12 @@ public final class Network {
 
     /** Gives an order, of which this must come. */
     void must(String order, Object right) throws IOException {
+      same(name + ", " + order, right, ask(order));
+    }
+
+    String ask(String order) throws IOException {
       orders.println(order);
-      same(name + ", " + order, right, answer("done"));
+      return answer("done");
     }
 
     /** Waits until it has heard all that this one has published. */

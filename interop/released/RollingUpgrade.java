@@ -1,0 +1,134 @@
+package released;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import released.Network.Member;
+import released.Network.Version;
+
+/**
+ * Upgrades a hub, two tills and billing node by node, while the tills sell. Only the hub can be dialled.
+ * Billing must book each order in the order of its log, and a newcomer must find all.
+ */
+final class RollingUpgrade {
+  private static final List<String> TILLS = List.of("till1", "till2");
+  private static final int ORDERS_PER_STEP = 500;
+
+  private final Network network;
+  private final Path folder;
+  private final Map<String, Member> members = new HashMap<>();
+  private String hubAddress = "";
+
+  private record Booking(int number, String log) {}
+
+  RollingUpgrade(Network network, Path folder) throws IOException {
+    this.network = network;
+    this.folder = Files.createDirectories(folder);
+  }
+
+  /** Upgrades the nodes in this order. */
+  void run(Version released, Version built, List<String> names) throws Exception {
+    for (String name : List.of("hub", "billing", "till1", "till2")) {
+      start(name, released);
+    }
+    for (String name : names) {
+      awaitMoreOrders("booked");
+      if (TILLS.contains(name)) {
+        members.get(name).must("pause", true);
+      }
+      members.get(name).stop();
+      awaitMoreOrders(name.equals("till1") ? "till2" : "till1");
+      start(name, built);
+    }
+    awaitMoreOrders("booked");
+    int orders = check(built);
+    for (Member member : members.values()) {
+      member.stop();
+    }
+    System.out.println(names + " were upgraded in this order; all " + orders + " orders are booked");
+  }
+
+  private void start(String name, Version version) throws IOException {
+    String home = folder.getFileName() + "-" + name;
+    List<String> keys = new ArrayList<>(List.of("gossip.folder=" + folder.resolve(name + ".messages")));
+    if (!name.equals("hub")) {
+      keys.addAll(List.of("peers.inbound=0", "peers.dialled=1", "peers.bootstrap=" + hubAddress));
+    } else if (!hubAddress.isEmpty()) {
+      keys.add("listen.port=" + hubAddress.substring(hubAddress.lastIndexOf(':') + 1));
+    }
+    Member member = network.start(home, version, keys.toArray(String[]::new));
+    members.put(name, member);
+    if (name.equals("hub")) {
+      hubAddress = member.address;
+    } else if (name.equals("billing")) {
+      member.must("book " + folder.resolve("booked"), true);
+    } else if (TILLS.contains(name)) {
+      member.must("sell " + name + " " + folder.resolve(name), true);
+    }
+  }
+
+  private int check(Version built) throws Exception {
+    List<String> totals = new ArrayList<>();
+    int orders = 0;
+    for (String till : TILLS) {
+      members.get(till).must("pause", true);
+      List<String> sold = lines(till);
+      until("billing has all orders of " + till, () -> bookings(till).stream().map(Booking::number).distinct().count() == sold.size());
+      checkOrder(till);
+      totals.add(till + "=" + sold.size());
+      orders += sold.size();
+    }
+    start("newcomer", built);
+    members.get("newcomer").must("orders", orders);
+    for (Member member : List.of(members.get("billing"), members.get("newcomer"))) {
+      until(member.name + " has " + totals, () -> member.ask("totals").equals(String.join(",", totals)));
+    }
+    return orders;
+  }
+
+  /** The tail of a run may follow the next run. Billing's restart may redeliver one order. */
+  private void checkOrder(String till) throws IOException {
+    Map<String, Integer> last = new HashMap<>();
+    int redelivered = 0;
+    for (Booking booking : bookings(till)) {
+      Integer before = last.put(booking.log, booking.number);
+      if (before != null && (booking.number != before || ++redelivered > 1)) {
+        Network.same("the next booking of " + till, before + 1, booking.number);
+      }
+    }
+  }
+
+  private List<Booking> bookings(String till) throws IOException {
+    return lines("booked").stream()
+        .map(line -> line.split(" "))
+        .filter(words -> words.length == 3 && words[0].equals(till))
+        .map(words -> new Booking(Integer.parseInt(words[1]), words[2]))
+        .toList();
+  }
+
+  private void awaitMoreOrders(String file) throws Exception {
+    int wanted = lines(file).size() + ORDERS_PER_STEP;
+    until(file + " has " + wanted + " orders", () -> lines(file).size() >= wanted);
+  }
+
+  private List<String> lines(String name) throws IOException {
+    Path file = folder.resolve(name);
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  private static void until(String what, Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    while (!condition.call()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException("timed out after 2 min, waiting until " + what);
+      }
+      Thread.sleep(300);
+    }
+  }
+}
