@@ -102,6 +102,15 @@ final class PullScheduler {
     }
   }
 
+  /** Gossip may complete a log long before its turn. Each status update would visit it till then. */
+  void gained(LogIndex log) {
+    if (incomplete.contains(log)
+        && log.listings.stream().allMatch(listing -> lacking(log, listing, 1).isEmpty())) {
+      incomplete.remove(log);
+      replicas.changed();
+    }
+  }
+
   void forget(LogIndex log) {
     incomplete.remove(log);
     deferred.remove(log);

@@ -131,6 +131,7 @@ public final class ReplicationEngine {
 
     @Override
     public void added(LogIndex log, Batch batch) {
+      pulls.gained(log);
       if (store.isOwn(log)) {
         copies.added(log, batch);
       } else {
