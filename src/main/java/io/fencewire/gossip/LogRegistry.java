@@ -11,13 +11,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +36,7 @@ final class LogRegistry {
 
   private final Map<LogId, LogState> all = new HashMap<>();
   private final Map<String, NavigableSet<LogState>> byTopic = new HashMap<>();
-  private final Map<PeerId, Set<LogId>> idle = new LinkedHashMap<>();
-  private int idleCount;
+  private final IdleLogQueue idle = new IdleLogQueue(IdleLogQueue.LARGEST_FIRST);
   private final List<LogState> emptied = new ArrayList<>();
 
   // When the last of each author's evicted logs was active.
@@ -135,11 +131,9 @@ final class LogRegistry {
     if (introducer == null) {
       return;
     }
-    idleCount +=
-        idle.computeIfAbsent(introducer, none -> new LinkedHashSet<>()).add(log.id()) ? 1 : 0;
-    if (idleCount > IDLE_MAX) {
-      Set<LogId> most = Collections.max(idle.values(), (one, other) -> one.size() - other.size());
-      forget(Objects.requireNonNull(all.get(most.iterator().next())));
+    idle.add(introducer, log.id());
+    if (idle.size() > IDLE_MAX) {
+      forget(Objects.requireNonNull(all.get(idle.first())));
     }
   }
 
@@ -154,12 +148,8 @@ final class LogRegistry {
 
   private void becomesActive(LogState log) {
     PeerId introducer = log.introducer();
-    Set<LogId> some = introducer == null ? null : idle.get(introducer);
-    if (some != null && some.remove(log.id())) {
-      idleCount--;
-      if (some.isEmpty()) {
-        idle.remove(introducer);
-      }
+    if (introducer != null) {
+      idle.remove(introducer, log.id());
     }
   }
 }
