@@ -911,6 +911,38 @@
       </build>
     </profile>
 
+    <!--
+      A retail chain on real processes, under faults for two hours:
+      mvn -Psoak -DskipTests verify. docs/TESTING.md explains the properties.
+    -->
+    <profile>
+      <id>soak</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.0</version>
+            <executions>
+              <execution>
+                <id>soak</id>
+                <phase>verify</phase>
+                <goals><goal>java</goal></goals>
+                <configuration>
+                  <mainClass>io.fencewire.soak.SoakRunner</mainClass>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>${project.build.directory}/fencewire.jar</argument>
+                    <argument>${project.build.directory}/soak</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The program in JVMs of its own, and nodes of several: mvn -Pcluster test. -->
     <profile>
       <id>cluster</id>

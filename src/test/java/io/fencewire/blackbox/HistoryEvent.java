@@ -21,18 +21,18 @@ import java.util.List;
  * @param millis since the start of the schedule
  * @param node the node's address
  */
-record HistoryEvent(long millis, String node, String kind, List<String> arguments) {
-  static HistoryEvent parse(String line) {
+public record HistoryEvent(long millis, String node, String kind, List<String> arguments) {
+  public static HistoryEvent parse(String line) {
     List<String> words = List.of(line.split(" ", -1));
     return new HistoryEvent(
         Long.parseLong(words.get(0)), words.get(1), words.get(2), words.subList(3, words.size()));
   }
 
-  String text(int index) {
+  public String text(int index) {
     return arguments.get(index);
   }
 
-  long number(int index) {
+  public long number(int index) {
     return Long.parseLong(text(index));
   }
 

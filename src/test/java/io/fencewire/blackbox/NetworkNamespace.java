@@ -5,8 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A loopback network of its own, in which routing rules drop the packets between two addresses. */
-final class NetworkNamespace implements AutoCloseable {
+/**
+ * A loopback network of its own, in which routing rules drop the packets between two addresses. It
+ * has its own mounts too. Commands start in the root directory.
+ */
+public final class NetworkNamespace implements AutoCloseable {
   // The rule for local addresses comes first by default, and would hide ours. A node whose dial has
   // no route tries again from 127.0.0.1, which would get around a partition.
   private static final String SETUP = "ip link set lo up && ip rule add pref 100 lookup local"
@@ -14,8 +17,8 @@ final class NetworkNamespace implements AutoCloseable {
 
   private final Process holder;
 
-  NetworkNamespace() throws IOException {
-    holder = new ProcessBuilder("unshare", "-rn", "sh", "-c", SETUP)
+  public NetworkNamespace() throws IOException {
+    holder = new ProcessBuilder("unshare", "-rnm", "sh", "-c", SETUP)
         .redirectErrorStream(true)
         .start();
     String answer = holder.inputReader(StandardCharsets.UTF_8).readLine();
@@ -26,23 +29,25 @@ final class NetworkNamespace implements AutoCloseable {
   }
 
   /** The command runs in the namespace, with the pid of the process that is started. */
-  ProcessBuilder command(List<String> words) {
+  public ProcessBuilder command(List<String> words) {
     List<String> all = new ArrayList<>(List.of(
-        "nsenter", "-t", Long.toString(holder.pid()), "-U", "-n", "--preserve-credentials"));
+        "nsenter", "-t", Long.toString(holder.pid()), "-U", "-n", "-m", "--preserve-credentials"));
     all.addAll(words);
     return new ProcessBuilder(all);
   }
 
-  void setDropping(String from, String to, boolean drops) throws IOException, InterruptedException {
+  public void setDropping(String from, String to, boolean drops) throws IOException, InterruptedException {
     run("ip", "rule", drops ? "add" : "del", "pref", "10", "from", from, "to", to, "blackhole");
   }
 
-  void run(String... words) throws IOException, InterruptedException {
+  /** Returns the output. Fails unless the exit code is 0. */
+  public String run(String... words) throws IOException, InterruptedException {
     Process process = command(List.of(words)).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
       throw new IOException(String.join(" ", words) + ": " + output);
     }
+    return output;
   }
 
   @Override

@@ -6,15 +6,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A JVM with {@link NodeProgram}. It runs one node at a time. */
-final class NodeProcess {
+/** A JVM that runs one node at a time, takes commands on stdin and reports on stdout. */
+public final class NodeProcess {
   private final Process process;
   private final Thread recorder;
   private final Semaphore replies = new Semaphore(0);
   private volatile Consumer<String> history = line -> {};
   private volatile boolean isEndExpected;
 
-  NodeProcess(ProcessBuilder command) throws IOException {
+  public NodeProcess(ProcessBuilder command) throws IOException {
     process = command.start();
     recorder = new Thread(this::record);
     recorder.start();
@@ -38,11 +38,11 @@ final class NodeProcess {
     replies.release();
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
-  void recordTo(Consumer<String> lines) {
+  public void recordTo(Consumer<String> lines) {
     history = lines;
   }
 
@@ -53,13 +53,13 @@ final class NodeProcess {
     }
   }
 
-  void send(String command) throws IOException {
+  public void send(String command) throws IOException {
     process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
   }
 
   /** Sends SIGKILL, and returns when all output is recorded. */
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     isEndExpected = true;
     process.toHandle().destroyForcibly(); // Process.destroyForcibly would discard unread output
     recorder.join();

@@ -1,0 +1,226 @@
+package io.fencewire.soak;
+
+import io.fencewire.blackbox.HistoryEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks the chain's history against the guarantees. Unlike the black-box checker, it allows for
+ * retention, a removal and a reader that moves. It reads these events:
+ *
+ * <pre>
+ * order SERIAL                 serials are unique, and rise for each node
+ * ack SERIAL LOG NUMBER        the hub has a copy
+ * book SERIAL LOG NUMBER
+ * gap LOG FROM TO
+ * price SKU SERIAL             the publish has succeeded
+ * table IS_COMPLETE [SKU SERIAL]...
+ * handled SERIAL
+ * reply SERIAL BODY
+ * fault KIND, repaired KIND
+ * removed, healthy, faults-ended, crashed REASON...
+ * </pre>
+ */
+final class ChainChecker {
+  /** A takeover may repeat what was booked so shortly before a kill or a pause, or after its end. */
+  private static final long TAKEOVER_MILLIS = 10_000;
+
+  enum Rule {
+    /** An acknowledged order is neither booked nor in a gap. */
+    LOST_ORDER,
+    /** A gap has an acknowledged order that the hub's retention still covers. */
+    WRONG_GAP,
+    /** An order is first booked after a later one of its till. */
+    OUT_OF_ORDER,
+    /** An order is booked again without a takeover, or a request is handled twice. */
+    DUPLICATE,
+    /** A reply is not that of its request. */
+    WRONG_REPLY,
+    /** An order that a till has published after its removal is acknowledged or booked. */
+    REMOVED_ACCEPTED,
+    /** After the faults a table is wrong, a node is not ready, or a till gets no reply. */
+    NOT_CONVERGED,
+    /** A process has ended by itself, or the run could not go on. */
+    CRASH,
+    /** A resource grows in the second half. */
+    NOT_LEVEL,
+    /** The run lacks traffic or a fault that it must have. */
+    WEAK_RUN
+  }
+
+  record Violation(Rule rule, String detail) {}
+
+  private final List<Violation> violations = new ArrayList<>();
+  private final long retainedOrders;
+
+  // By serial number.
+  private final Map<Long, HistoryEvent> orders = new HashMap<>();
+  private final Map<Long, HistoryEvent> acks = new TreeMap<>();
+  private final Map<Long, HistoryEvent> bookings = new HashMap<>();
+  private final Set<Long> handled = new HashSet<>();
+
+  // By log, till or article.
+  private final Map<String, Long> lastNumbers = new HashMap<>();
+  private final Map<String, Long> lastSerials = new HashMap<>();
+  private final Map<String, Long> removals = new HashMap<>();
+  private final Map<String, Long> prices = new TreeMap<>();
+
+  // Since the end of the faults.
+  private final Map<String, HistoryEvent> tables = new TreeMap<>();
+  private final Set<String> healthy = new HashSet<>();
+  private final Set<String> answered = new HashSet<>();
+
+  private final List<HistoryEvent> gaps = new ArrayList<>();
+
+  /** How many of billing's JVMs are killed or paused, from each time on. */
+  private final NavigableMap<Long, Integer> outages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
+
+  private ChainChecker(long retainedOrders) {
+    this.retainedOrders = retainedOrders;
+  }
+
+  /** The hub keeps at least the last {@code retainedOrders} orders. */
+  static List<Violation> check(
+      List<HistoryEvent> history, List<String> nodes, long retainedOrders) {
+    ChainChecker checker = new ChainChecker(retainedOrders);
+    history.forEach(checker::index);
+    history.forEach(checker::apply);
+    checker.checkAcknowledged();
+    nodes.stream().filter(node -> !checker.removals.containsKey(node)).forEach(checker::checkEnd);
+    return checker.violations;
+  }
+
+  /** Collects facts that may be recorded after the events that depend on them. */
+  private void index(HistoryEvent event) {
+    switch (event.kind()) {
+      case "order" -> orders.put(event.number(0), event);
+      case "ack" -> acks.put(event.number(0), event);
+      case "gap" -> gaps.add(event);
+      case "removed" -> removals.put(event.node(), event.millis());
+      case "price" -> prices.merge(event.text(0), event.number(1), Math::max);
+      case "fault", "repaired" -> {
+        if (event.node().startsWith("billing") && Set.of("kill", "pause").contains(event.text(0))) {
+          int change = event.kind().equals("fault") ? 1 : -1;
+          outages.put(event.millis(), outages.lastEntry().getValue() + change);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void apply(HistoryEvent event) {
+    switch (event.kind()) {
+      case "ack" -> checkRemoval(event);
+      case "book" -> booked(event);
+      case "handled" -> require(handled.add(event.number(0)), Rule.DUPLICATE, event);
+      case "reply" -> {
+        require(event.text(0).equals(event.text(1)), Rule.WRONG_REPLY, event);
+        answered.add(event.node());
+      }
+      case "table" -> tables.put(event.node(), event);
+      case "healthy" -> healthy.add(event.node());
+      case "unhealthy" -> healthy.remove(event.node());
+      case "faults-ended" -> {
+        tables.clear();
+        healthy.clear();
+        answered.clear();
+      }
+      case "crashed" -> require(false, Rule.CRASH, event);
+      default -> {}
+    }
+  }
+
+  private void booked(HistoryEvent event) {
+    checkRemoval(event);
+    long serial = event.number(0);
+    HistoryEvent previous = bookings.put(serial, event);
+    if (previous != null) {
+      require(isNearOutage(previous.millis()), Rule.DUPLICATE, event + ": also " + previous);
+      return;
+    }
+    long number = event.number(2);
+    String author = event.text(1).split("\\W", 2)[0];
+    boolean leadsLog = lastNumbers.merge(event.text(1), number, Math::max) == number;
+    boolean leadsTill = lastSerials.merge(author, serial, Math::max) == serial;
+    // The tail of a run that only the till had may turn up after the next run.
+    require(leadsLog && (leadsTill || !acks.containsKey(serial)), Rule.OUT_OF_ORDER, event);
+  }
+
+  private boolean isNearOutage(long millis) {
+    long from = outages.floorKey(millis - TAKEOVER_MILLIS);
+    return outages.subMap(from, millis + TAKEOVER_MILLIS).values().stream()
+        .anyMatch(count -> count > 0);
+  }
+
+  private void checkRemoval(HistoryEvent event) {
+    HistoryEvent order = orders.get(event.number(0));
+    if (order != null) {
+      long removal = removals.getOrDefault(order.node(), Long.MAX_VALUE);
+      require(order.millis() <= removal, Rule.REMOVED_ACCEPTED, event);
+    }
+  }
+
+  private void checkAcknowledged() {
+    Map<HistoryEvent, HistoryEvent> newestByGap = new HashMap<>();
+    acks.forEach((serial, ack) -> {
+      if (!bookings.containsKey(serial)) {
+        gaps.stream()
+            .filter(gap -> gap.text(0).equals(ack.text(1))
+                && gap.number(1) <= ack.number(2)
+                && ack.number(2) <= gap.number(2))
+            .findFirst()
+            .ifPresentOrElse(
+                gap -> newestByGap.put(gap, orders.getOrDefault(serial, ack)),
+                () -> require(false, Rule.LOST_ORDER, ack));
+      }
+    });
+    newestByGap.forEach((gap, newest) -> {
+      long later = orders.values().stream()
+          .filter(order -> order.millis() <= gap.millis()
+              && acks.getOrDefault(order.number(0), order).millis() > newest.millis())
+          .count();
+      require(later >= retainedOrders, Rule.WRONG_GAP, gap + ": " + later + " later orders");
+    });
+  }
+
+  private void checkEnd(String node) {
+    require(healthy.contains(node), Rule.NOT_CONVERGED, node + " is not ready");
+    if (node.startsWith("till")) {
+      require(answered.contains(node), Rule.NOT_CONVERGED, node + " has no reply");
+    } else if (!node.equals("office")) {
+      return;
+    }
+    Map<String, Long> table = contents(node);
+    Set<String> old = new TreeSet<>(prices.keySet());
+    old.removeIf(sku -> table.getOrDefault(sku, -1L) >= prices.getOrDefault(sku, 0L));
+    require(old.isEmpty(), Rule.NOT_CONVERGED, node + " lacks the prices of " + old);
+    require(table.equals(contents("office")), Rule.NOT_CONVERGED, node + " differs from office");
+    HistoryEvent last = tables.get(node);
+    require(
+        last != null && last.text(0).equals("true"),
+        Rule.NOT_CONVERGED,
+        node + " has no complete table");
+  }
+
+  private Map<String, Long> contents(String node) {
+    Map<String, Long> contents = new HashMap<>();
+    HistoryEvent table = tables.get(node);
+    for (int i = 1; table != null && i < table.arguments().size(); i += 2) {
+      contents.put(table.text(i), table.number(i + 1));
+    }
+    return contents;
+  }
+
+  private void require(boolean holds, Rule rule, Object detail) {
+    if (!holds) {
+      violations.add(new Violation(rule, detail.toString()));
+    }
+  }
+}

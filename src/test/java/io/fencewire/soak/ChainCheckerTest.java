@@ -1,0 +1,88 @@
+package io.fencewire.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.blackbox.HistoryEvent;
+import io.fencewire.soak.ChainChecker.Rule;
+import io.fencewire.soak.ChainChecker.Violation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChainCheckerTest {
+  private static final String HISTORY = """
+      1 till order 1
+      2 till ack 1 t/1 1
+      3 till order 2
+      4 till ack 2 t/1 2
+      5 till order 3
+      6 till ack 3 t/1 3
+      7 billing-a gap t/1 1 1
+      8 billing-a book 2 t/1 2
+      9 billing-a book 3 t/1 3
+      10 billing-a fault kill
+      11 billing-b book 3 t/1 3
+      12 billing-a repaired kill
+      13 stolen removed
+      14 stolen order 50
+      15 office price tea 7
+      20000 till order 4
+      20001 billing-b book 4 t/1 4
+      20002 test faults-ended
+      20003 office handled 9
+      20004 till reply 9 9
+      20005 office table true tea 7
+      20006 till table true tea 7
+      20007 office healthy
+      20008 till healthy
+      """;
+
+  @Test
+  void anExpiredGapAndARepeatAfterAKillAreNoViolations() {
+    assertThat(rules(HISTORY)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      LOST_ORDER,    book 2 t/1 2,             idle
+      LOST_ORDER,    gap t/1 1 1,              gap t/2 1 1
+      WRONG_GAP,     book 2 t/1 2,             gap t/1 2 2
+      DUPLICATE,     fault kill,               fault partition
+      WRONG_REPLY,   reply 9 9,                reply 9 8
+      NOT_CONVERGED, reply 9 9,                unanswered 9
+      NOT_CONVERGED, true tea 7,               true tea 6
+      NOT_CONVERGED, till table true tea 7,    till table true tea 8
+      NOT_CONVERGED, till table true,          till table false
+      NOT_CONVERGED, till healthy,             till unhealthy
+      """)
+  void aChangedEventIsAViolation(Rule rule, String event, String replacement) {
+    assertThat(rules(HISTORY.replace(event, replacement))).containsOnly(rule);
+  }
+
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      OUT_OF_ORDER,     billing-b book 1 t/1 1
+      DUPLICATE,        billing-b book 4 t/1 4
+      DUPLICATE,        office handled 9
+      REMOVED_ACCEPTED, billing-b book 50 s/1 1
+      CRASH,            hub crashed with exit code 3
+      """)
+  void aFurtherEventIsAViolation(Rule rule, String event) {
+    assertThat(rules(HISTORY + "30000 " + event)).containsOnly(rule);
+  }
+
+  @Test
+  void onlyAnUnacknowledgedTailMayFollowTheNextRun() {
+    String late = HISTORY + "30000 billing-b book 6 t/2 1\n30001 billing-b book 5 t/1 5\n";
+    assertThat(rules(late)).isEmpty();
+    assertThat(rules(late + "30002 till ack 5 t/1 5")).containsOnly(Rule.OUT_OF_ORDER);
+  }
+
+  private static List<Rule> rules(String history) {
+    List<HistoryEvent> events = history.lines().map(HistoryEvent::parse).toList();
+    return ChainChecker.check(events, List.of("office", "till", "stolen"), 3).stream()
+        .map(Violation::rule)
+        .toList();
+  }
+}

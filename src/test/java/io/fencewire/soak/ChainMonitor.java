@@ -1,0 +1,57 @@
+package io.fencewire.soak;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Scrapes a node's metrics and health as monitoring does, and samples what its process uses. */
+final class ChainMonitor {
+  private static final Pattern DISK_FAILING =
+      Pattern.compile("^fencewire_gossip_disk_failing\\S* 1", Pattern.MULTILINE);
+
+  private final RetailChain chain;
+  private final HistoryRecorder history;
+
+  ChainMonitor(RetailChain chain, HistoryRecorder history) {
+    this.chain = chain;
+    this.history = history;
+  }
+
+  /** Returns whether the node is ready and has metrics. */
+  boolean scrape(String node) throws InterruptedException {
+    try {
+      String metrics = chain.get(node, "/metrics");
+      if (DISK_FAILING.matcher(metrics).find()) {
+        history.record(node, "disk-failing");
+      }
+      chain.get(node, "/health/ready");
+      boolean hasMetrics = metrics.contains("fencewire_gossip_");
+      history.record(node, hasMetrics ? "healthy" : "unhealthy without metrics");
+      return hasMetrics;
+    } catch (IOException problem) {
+      history.record(node, "unhealthy " + problem.toString().lines().findFirst().orElse(""));
+      return false;
+    }
+  }
+
+  /** A failed sample is left out. {@link LevelRule} fails if too few remain. */
+  void sample(String node) throws InterruptedException {
+    try {
+      history.record(node, "level heap " + chain.heapBytes(node));
+      history.record(node, "level files " + count(node, "fd"));
+      history.record(node, "level threads " + count(node, "task"));
+      history.record(node, "level disk " + chain.diskBytes(node));
+    } catch (IOException | NumberFormatException problem) {
+      history.record(node, "log no sample: " + problem);
+    }
+  }
+
+  private long count(String node, String directory) throws IOException {
+    try (Stream<Path> entries =
+        Files.list(Path.of("/proc", Long.toString(chain.pid(node)), directory))) {
+      return entries.count();
+    }
+  }
+}
