@@ -261,6 +261,7 @@ final class RetailChain {
         "-Xmx" + heap,
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
+        "-XX:MarkSweepDeadRatio=0", // else a full collection leaves garbage
         "-XX:-UsePerfData",
         "-XX:+StartAttachListener",
         "-XX:+ExitOnOutOfMemoryError",

@@ -45,9 +45,9 @@ final class SoakReport {
 
   private void addTraffic(long keepBytes) {
     long booked = events("book").map(event -> event.text(0)).distinct().count();
-    long times = count("ack") * ChainProgram.ORDER_BYTES / keepBytes;
-    text.append("orders: %d acknowledged (%d times the retention), %d booked, %d again, %d gaps%n"
-        .formatted(count("ack"), times, booked, count("book") - booked, count("gap")));
+    long times = booked * ChainProgram.ORDER_BYTES / keepBytes;
+    text.append("orders: %d acknowledged, %d booked (%d times the retention), %d again, %d gaps%n"
+        .formatted(count("ack"), booked, times, count("book") - booked, count("gap")));
     text.append("prices: %d; requests: %d answered, %d failed; scrapes: %d ready, %d not%n"
         .formatted(
             count("price"),
@@ -56,6 +56,7 @@ final class SoakReport {
             count("healthy"),
             count("unhealthy")));
     requireDone(times >= 10, "the traffic is less than ten times the retention");
+    requireDone(count("ack") > booked / 2, "most orders have no acknowledgement");
     requireDone(count("price") > 0, "no price was published");
   }
 
@@ -66,8 +67,12 @@ final class SoakReport {
       text.append(" %d %s,".formatted(count, fault));
       requireDone(count > 0, "no " + fault);
     }
-    text.append(" %d removal%n".formatted(count("removed")));
-    requireDone(count("removed") > 0, "no removal");
+    long voided = history.stream()
+        .dropWhile(event -> !event.kind().equals("removed"))
+        .filter(event -> event.kind().equals("order") && event.node().equals(RetailChain.STOLEN))
+        .count();
+    text.append(" %d removal, and %d orders after it%n".formatted(count("removed"), voided));
+    requireDone(voided > 0, "no order of a removed till");
     requireDone(count("disk-failing") > 0, "monitoring has seen no full disk");
   }
 

@@ -105,13 +105,13 @@ final class SoakSchedule {
       if (age > millis / 3 && members.remove(STOLEN)) {
         removeStolenTill();
       } else {
-        runRound(members, age < millis / 4, millis - age);
+        runRound(members, age < millis / 4);
       }
       runFor(5_000 + random.nextInt(10_000));
     }
   }
 
-  private void runRound(List<String> members, boolean isEarly, long remainingMillis)
+  private void runRound(List<String> members, boolean isEarly)
       throws IOException, InterruptedException {
     Map<String, String> faults = new LinkedHashMap<>();
     for (int count = 1 + random.nextInt(2); count > 0; count--) {
@@ -131,7 +131,7 @@ final class SoakSchedule {
     }
     // Some outlast the grace period of a gap, or the idle timeout. Monitoring must see a full disk.
     int duration = random.nextInt(random.nextInt(6) == 0 ? 80_000 : 15_000);
-    runFor((faults.containsValue("full-disk") ? 12_000 : 1_000) + Math.min(duration, remainingMillis));
+    runFor((faults.containsValue("full-disk") ? 12_000 : 1_000) + Math.min(duration, millis / 10));
     for (Map.Entry<String, String> fault : faults.entrySet()) {
       set(fault.getKey(), fault.getValue(), false);
     }
