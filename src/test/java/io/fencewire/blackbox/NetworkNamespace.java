@@ -36,7 +36,8 @@ public final class NetworkNamespace implements AutoCloseable {
     return new ProcessBuilder(all);
   }
 
-  public void setDropping(String from, String to, boolean drops) throws IOException, InterruptedException {
+  public void setDropping(String from, String to, boolean drops)
+      throws IOException, InterruptedException {
     run("ip", "rule", drops ? "add" : "del", "pref", "10", "from", from, "to", to, "blackhole");
   }
 

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class LevelRuleTest {
   @Test
   void aSteadyGrowthIsNotLevel() {
-    assertThat(LevelRule.isLevel(LongStream.range(100, 124).boxed().toList(), 4)).isFalse();
+    assertThat(LevelRule.isLevel(LongStream.range(100, 124).boxed().toList(), 4))
+        .isFalse();
   }
 
   @Test

@@ -87,7 +87,10 @@ final class RetailChain {
         .orElseThrow();
     fencewire("keygen", "--out", file("billing-a", "key").toString());
     network.run(
-        "cp", "-p", file("billing-a", "key").toString(), file("billing-b", "key").toString());
+        "cp",
+        "-p",
+        file("billing-a", "key").toString(),
+        file("billing-b", "key").toString());
   }
 
   private Map<String, String> invite() {
@@ -115,8 +118,8 @@ final class RetailChain {
 
   private JsonObject configuration(String node, String invitation) {
     JsonObject orders = JsonObject.of("topic", "orders", "keep", orderBytes(keepBytes));
-    JsonObject gossip = JsonObject.of(
-        "folder", disk(node) + "/messages", "keep", keepBytes, "journal", "2MiB");
+    JsonObject gossip =
+        JsonObject.of("folder", disk(node) + "/messages", "keep", keepBytes, "journal", "2MiB");
     JsonObject peers = JsonObject.of("book", file(node, "book.json").toString());
     JsonObject all = JsonObject.of(
         "node", member(node),
@@ -133,11 +136,16 @@ final class RetailChain {
       all.put(
           "admin",
           JsonObject.of(
-              "enabled", true,
-              "exposed", true,
-              "host", host(node),
-              "port", ChainProgram.ADMIN_PORT,
-              "tokenFile", file(node, "token").toString()));
+              "enabled",
+              true,
+              "exposed",
+              true,
+              "host",
+              host(node),
+              "port",
+              ChainProgram.ADMIN_PORT,
+              "tokenFile",
+              file(node, "token").toString()));
     }
     return all;
   }
@@ -219,15 +227,28 @@ final class RetailChain {
   String get(String node, String path) throws IOException, InterruptedException {
     String token = node.equals("hub") ? Files.readString(file(node, "token")).strip() : "none";
     return network.run(
-        "curl", "-sSf", "-m", "5", "--noproxy", "*", "-H", "Authorization: Bearer " + token,
+        "curl",
+        "-sSf",
+        "-m",
+        "5",
+        "--noproxy",
+        "*",
+        "-H",
+        "Authorization: Bearer " + token,
         "http://" + host(node) + ":" + ChainProgram.ADMIN_PORT + path);
   }
 
   /** The live objects after a full collection. */
   long heapBytes(String node) throws IOException, InterruptedException {
     String histogram = network
-        .run("timeout", "10", tool("jcmd"), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC",
-            Long.toString(pid(node)), "GC.class_histogram")
+        .run(
+            "timeout",
+            "10",
+            tool("jcmd"),
+            "-J-XX:TieredStopAtLevel=1",
+            "-J-XX:+UseSerialGC",
+            Long.toString(pid(node)),
+            "GC.class_histogram")
         .strip();
     return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
   }

@@ -30,8 +30,8 @@ final class SoakReport {
     }
     violations.stream()
         .collect(Collectors.groupingBy(Violation::rule, TreeMap::new, Collectors.toList()))
-        .forEach((rule, all) ->
-            text.append("%d %s, first: %.300s%n".formatted(all.size(), rule, all.get(0).detail())));
+        .forEach((rule, all) -> text.append(
+            "%d %s, first: %.300s%n".formatted(all.size(), rule, all.get(0).detail())));
     text.append(isPassed() ? "PASSED\n" : "FAILED\n");
   }
 

@@ -34,9 +34,10 @@ public final class SoakRunner {
     try {
       chain.install();
       new SoakSchedule(chain, history, seed, minutes * 60_000)
-          .run(() -> ChainChecker.check(history.events(), RetailChain.NODES, retainedOrders).stream()
-              .map(Violation::rule)
-              .noneMatch(rule -> rule == Rule.NOT_CONVERGED || rule == Rule.LOST_ORDER));
+          .run(
+              () -> ChainChecker.check(history.events(), RetailChain.NODES, retainedOrders).stream()
+                  .map(Violation::rule)
+                  .noneMatch(rule -> rule == Rule.NOT_CONVERGED || rule == Rule.LOST_ORDER));
     } catch (IOException problem) {
       history.record("test", "crashed " + problem);
     } finally {
