@@ -30,10 +30,10 @@ import java.util.TreeSet;
 
 /** The application of a till, of head office or of billing. {@link ChainChecker} lists its output. */
 public final class ChainProgram {
-  static final int ORDER_BYTES = 8_192;
+  static final int ORDER_BYTES = 16_384;
   static final int ADMIN_PORT = 4180;
   private static final int ARTICLES = 500;
-  private static final int PENDING_MAX = 200;
+  private static final int PENDING_MAX = 100;
 
   private final Vertx vertx;
   private final PeerNetwork network;
@@ -103,11 +103,11 @@ public final class ChainProgram {
   private void runTill(PeerId hub) {
     followPrices();
     PublishOptions copy = new PublishOptions().setReplicas(hub);
-    vertx.setPeriodic(100, timer -> {
+    vertx.setPeriodic(200, timer -> {
       if (isPublishing && pending < PENDING_MAX) {
         order(serial++, copy);
       }
-      if (++ticks % 10 == 0) {
+      if (++ticks % 5 == 0) {
         request(serial++);
       }
     });
