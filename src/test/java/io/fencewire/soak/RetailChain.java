@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -37,6 +39,7 @@ final class RetailChain {
 
   private final NetworkNamespace network = new NetworkNamespace();
   private final Map<String, NodeProcess> processes = new ConcurrentHashMap<>();
+  private final Set<String> cutMembers = new HashSet<>();
   private final Path jar;
   private final Path folder;
   private final long keepBytes;
@@ -198,9 +201,14 @@ final class RetailChain {
 
   /** Cuts a member off from all others. Billing's JVMs still reach each other. */
   void setCut(String node, boolean isCut) throws IOException, InterruptedException {
+    if (!(isCut ? cutMembers.add(member(node)) : cutMembers.remove(member(node)))) {
+      return;
+    }
     for (String own : NODES) {
       for (String other : NODES) {
-        if (member(own).equals(member(node)) && !member(other).equals(member(node))) {
+        // The routes to a member that is cut off itself stay as they are.
+        boolean isOpen = !member(other).equals(member(node)) && !cutMembers.contains(member(other));
+        if (member(own).equals(member(node)) && isOpen) {
           network.setDropping(host(own), host(other), isCut);
           network.setDropping(host(other), host(own), isCut);
         }
