@@ -55,7 +55,7 @@ public final class ChainProgram {
     try {
       run(args);
     } catch (Exception problem) {
-      problem.printStackTrace();
+      record("crashed " + problem);
     }
     Runtime.getRuntime().halt(1);
   }
