@@ -175,6 +175,7 @@ final class SoakSchedule {
       runFor(5_000);
     }
     history.record(STOLEN, "removed");
+    runFor(5_000); // once it is back, it may learn of its removal and refuse to publish
     set(STOLEN, "partition", false);
   }
 
