@@ -19,7 +19,9 @@ final class ReaderRegistration implements Subscription {
   /** If the name is taken for this long, the reader is a standby. */
   private static final long FIRST_TIMEOUT_MILLIS = 200;
 
-  private static final long STANDBY_TIMEOUT_MILLIS = 60_000;
+  /** A cluster lock holds a worker thread, and Vert.x warns of one that is blocked for 60 s. */
+  private static final long STANDBY_TIMEOUT_MILLIS = 30_000;
+
   private static final long RETRY_MILLIS = 100;
   private static final long ERROR_RETRY_MILLIS = 5_000;
 
