@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import released.Network.Member;
 import released.Network.Version;
 
@@ -51,12 +54,14 @@ final class RollingUpgrade {
     for (Member member : members.values()) {
       member.stop();
     }
-    System.out.println(names + " were upgraded in this order; all " + orders + " orders are booked");
+    System.out.println(
+        names + " were upgraded in this order; all " + orders + " orders are booked");
   }
 
   private void start(String name, Version version) throws IOException {
     String home = folder.getFileName() + "-" + name;
-    List<String> keys = new ArrayList<>(List.of("gossip.folder=" + folder.resolve(name + ".messages")));
+    List<String> keys =
+        new ArrayList<>(List.of("gossip.folder=" + folder.resolve(name + ".messages")));
     if (!name.equals("hub")) {
       keys.addAll(List.of("peers.inbound=0", "peers.dialled=1", "peers.bootstrap=" + hubAddress));
     } else if (!hubAddress.isEmpty()) {
@@ -79,7 +84,7 @@ final class RollingUpgrade {
     for (String till : TILLS) {
       members.get(till).must("pause", true);
       List<String> sold = lines(till);
-      until("billing has all orders of " + till, () -> bookings(till).stream().map(Booking::number).distinct().count() == sold.size());
+      Network.same("unbooked orders of " + till, List.of(), awaitBookings(till, sold.size()));
       checkOrder(till);
       totals.add(till + "=" + sold.size());
       orders += sold.size();
@@ -87,9 +92,27 @@ final class RollingUpgrade {
     start("newcomer", built);
     members.get("newcomer").must("orders", orders);
     for (Member member : List.of(members.get("billing"), members.get("newcomer"))) {
-      until(member.name + " has " + totals, () -> member.ask("totals").equals(String.join(",", totals)));
+      until(
+          member.name + " has " + totals,
+          () -> member.ask("totals").equals(String.join(",", totals)));
     }
     return orders;
+  }
+
+  /** Returns the first orders that are unbooked once billing has made no progress for the timeout. */
+  private List<Integer> awaitBookings(String till, int sold) throws Exception {
+    while (true) {
+      List<Booking> booked = bookings(till);
+      Set<Integer> numbers = booked.stream().map(Booking::number).collect(Collectors.toSet());
+      List<Integer> missing = IntStream.range(0, sold)
+          .filter(i -> !numbers.contains(i))
+          .limit(20)
+          .boxed()
+          .toList();
+      if (missing.isEmpty() || !holdsSoon(() -> bookings(till).size() > booked.size())) {
+        return missing;
+      }
+    }
   }
 
   /** The tail of a run may follow the next run. Billing's restart may redeliver one order. */
@@ -123,12 +146,19 @@ final class RollingUpgrade {
   }
 
   private static void until(String what, Callable<Boolean> condition) throws Exception {
+    if (!holdsSoon(condition)) {
+      throw new IllegalStateException("timed out after 2 min, waiting until " + what);
+    }
+  }
+
+  private static boolean holdsSoon(Callable<Boolean> condition) throws Exception {
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (!condition.call()) {
       if (System.nanoTime() - end > 0) {
-        throw new IllegalStateException("timed out after 2 min, waiting until " + what);
+        return false;
       }
       Thread.sleep(300);
     }
+    return true;
   }
 }

@@ -75,7 +75,8 @@ public final class ShopNeighbour extends Neighbour {
     Buffer order = Buffer.buffer(String.format("%-1024s", till + " " + number));
     Future.all(
             network.publish("orders", order),
-            network.publish("totals", JsonObject.of("till", till, "total", number + 1).toBuffer()))
+            network.publish(
+                "totals", JsonObject.of("till", till, "total", number + 1).toBuffer()))
         .onSuccess(published -> append(file, till + " " + number))
         .onComplete(
             published -> vertx.setTimer(2, fired -> sell(till, number + 1, file)), sold::fail);
