@@ -1,7 +1,6 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
-import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.BusRecord;
@@ -97,8 +96,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     if (denial != null) {
       return Future.failedFuture(new PeerException(Failure.NO_HANDLER, denial));
     }
-    return EventLoopBudget.within(
-            vertx.getOrCreateContext(), bus.handle(asked.topic(), () -> asked, Math.max(1, millis)))
+    return bus.withinBudget(bus.handle(asked.topic(), () -> asked, Math.max(1, millis)))
         .map(body -> Buffer.buffer(body.toArray()))
         .recover(problem -> Future.failedFuture(
             NodeBus.isTimeout(problem)

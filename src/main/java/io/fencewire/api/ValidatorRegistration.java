@@ -1,9 +1,6 @@
 package io.fencewire.api;
 
-import static java.util.Objects.requireNonNull;
-
 import io.fencewire.api.PeerNetwork.Subscription;
-import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.GossipCommand.Judged;
@@ -13,7 +10,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,16 +46,12 @@ final class ValidatorRegistration<T> {
             bus.addresses().validator(topic),
             "a validator for '" + topic + "'",
             Judge.class,
-            message -> validateInTurn(message.body())
+            message -> bus.withinBudget(Future.succeededFuture(message.body()))
+                .compose(this::validate)
                 .onSuccess(judgement -> NodeBus.answer(message, new Judged(judgement)))
                 .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage()))))
         .compose(bus::makeKnown)
         .map(consumer -> () -> bus.stop(consumer));
-  }
-
-  private Future<Judgement> validateInTurn(Judge request) {
-    return EventLoopBudget.within(requireNonNull(Vertx.currentContext()), Future.succeededFuture())
-        .compose(turn -> validate(request));
   }
 
   private Future<Judgement> validate(Judge request) {

@@ -86,6 +86,11 @@ public final class NodeBus {
     vertx.getOrCreateContext().runOnContext(over -> task.run());
   }
 
+  /** The same result, once the calling event loop has an {@link EventLoopBudget} for its handlers. */
+  public <T> Future<T> withinBudget(Future<T> result) {
+    return EventLoopBudget.within(vertx.getOrCreateContext(), result);
+  }
+
   /** Whether there may be other JVMs. */
   public boolean isClustered() {
     return vertx.isClustered();
