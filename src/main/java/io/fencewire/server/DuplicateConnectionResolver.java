@@ -143,6 +143,9 @@ record DuplicateConnectionResolver(
   private boolean queue(ServerConnection newer, ServerConnection older, long now) {
     ServerConnection waiting = older.contender();
     if (waiting != null && isStronger(waiting, newer)) {
+      if (mayHaveReplaced(newer, waiting)) {
+        return queue(newer, waiting, now);
+      }
       closer.close(newer, CloseReason.ALREADY_CONNECTING, "another connection is waiting", now);
       return false;
     }
@@ -152,6 +155,24 @@ record DuplicateConnectionResolver(
     older.contender(newer);
     newer.adjustReading(now);
     return true;
+  }
+
+  /** A waiting dial answers no probe, so the peer may have closed it and accepted a later one. */
+  private boolean mayHaveReplaced(ServerConnection newer, ServerConnection waiting) {
+    return isAccepted(newer)
+        && isAccepted(waiting)
+        && newer.provenAt() - waiting.provenAt() > yieldNanos();
+  }
+
+  /** A connection is admitted. The one that waits for it is closed, or has it probed. */
+  void admitted(ServerConnection connection, long now) {
+    ServerConnection weaker = connection.contender();
+    if (weaker != null && mayHaveReplaced(weaker, connection)) {
+      closer.free(connection);
+    } else if (weaker != null) {
+      connection.contender(null);
+      closer.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
+    }
   }
 
   /** The stronger dial has not completed in time: the connection that waits for it proceeds. */

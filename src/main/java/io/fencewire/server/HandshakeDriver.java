@@ -243,11 +243,7 @@ final class HandshakeDriver {
       closer.close(evicted, CloseReason.EVICTED, why, now);
       admission.recordEviction(connection, now);
     }
-    ServerConnection weaker = connection.contender();
-    if (weaker != null) {
-      connection.contender(null);
-      closer.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
-    }
+    duplicates.admitted(connection, now);
     members.admitted(connection);
     write(connection, connection.handshake().welcome());
     promoter.begin(connection, now);

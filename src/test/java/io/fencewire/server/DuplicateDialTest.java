@@ -106,6 +106,34 @@ class DuplicateDialTest {
     assertThat(stronger.only().facts().session()).isEqualTo(accepted.facts().session());
   }
 
+  /** Which of two dials is stronger depends on their nonces, so several pairs try it. */
+  @Test
+  void aDialThatThePeerHasReplacedWhileItWaitedDoesNotTurnAwayItsSuccessor() {
+    for (int number = 1; number < 60; number += 2) {
+      ToyNetwork another = new ToyNetwork();
+      ToyServer dialler = new ToyServer(another, number);
+      ToyServer peer = new ToyServer(
+          another,
+          number + 1,
+          number + 1,
+          options(number + 1).withTime(ServerOptions.Time.PROBE, Duration.ofMillis(1_200)));
+      if (peer.identity().peerId().compareTo(dialler.identity().peerId()) > 0) {
+        continue; // the dials would replace the dead connection without a probe
+      }
+      ServerConnection dead = peer.dial(dialler);
+      another.advance(Duration.ofSeconds(10));
+      peer.socketOf(dead).cut = true;
+      peer.server().socketClosed(dead, CloseReason.SOCKET_FAILED, "unheard of", another.now());
+
+      dialler.dial(peer);
+      ServerConnection successor = dialler.dial(peer);
+      another.advance(Duration.ofSeconds(4));
+
+      assertThat(dialler.live()).as("pair %d", number).containsExactly(successor.token());
+      assertThat(peer.only().facts().session()).isEqualTo(successor.facts().session());
+    }
+  }
+
   /** Requests may be under way on it: who asked would be told that a peer is gone who is there. */
   @Test
   void aConnectionThatBothEndsUseStaysWhicheverOfThemIsDialledAMomentLater() {
