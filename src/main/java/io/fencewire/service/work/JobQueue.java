@@ -319,8 +319,13 @@ final class JobQueue {
         : unreachable();
   }
 
-  private static Choice busy() {
-    return Choice.none(Failure.BUSY, "all nodes that handle this topic are busy");
+  private Choice busy() {
+    return Choice.none(
+        Failure.BUSY,
+        workers.anyReachable()
+            ? "all nodes that handle this topic are busy"
+            : "the last request to a node that handles this topic timed out; it is slow or"
+                + " unreachable");
   }
 
   private static Choice unreachable() {

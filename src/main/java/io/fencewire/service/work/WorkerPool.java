@@ -3,6 +3,7 @@ package io.fencewire.service.work;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,6 +24,9 @@ final class WorkerPool {
 
   /** The half-life of the differences in time spent. */
   private static final double HALF_LIFE = 30 * SECOND;
+
+  /** While no worker is reachable, one is retried this often, however long the outage has been. */
+  private static final double RETRY = 3 * SECOND;
 
   private final Map<PeerId, WorkerState> all = new LinkedHashMap<>();
   private final long epoch;
@@ -47,6 +51,7 @@ final class WorkerPool {
     if (known != null) {
       if (isSure) {
         known.markOffered();
+        retrySoon(now);
       }
       return false;
     }
@@ -134,6 +139,18 @@ final class WorkerPool {
     double took = Math.max(1, now - begun - transitNanos);
     double usual = failure == null ? 0 : average(WorkerState::usual);
     worker.end(time(begun), failure, took, usual, time(now));
+    if (failure != null) {
+      retrySoon(now);
+    }
+  }
+
+  private void retrySoon(long now) {
+    if (!anyReachable()) {
+      all.values().stream()
+          .filter(WorkerState::isMissed)
+          .min(Comparator.comparingDouble(WorkerState::awaySince))
+          .ifPresent(one -> one.retryBy(time(now) + RETRY));
+    }
   }
 
   /** A worker that drains has handed a request back. */

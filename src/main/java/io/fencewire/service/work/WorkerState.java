@@ -60,6 +60,7 @@ final class WorkerState {
   private boolean isAway;
   private boolean isSilent;
   private int failures;
+  private double awaySince;
 
   private double answeredAt = Double.NEGATIVE_INFINITY;
 
@@ -163,6 +164,20 @@ final class WorkerState {
     spent = Math.max(spent, least);
   }
 
+  /** Whether it is backed off, though it has not denied the service. */
+  boolean isMissed() {
+    return isAway && (isSure || (hasAnswered && !hasNoHandler));
+  }
+
+  double awaySince() {
+    return awaySince;
+  }
+
+  /** Ends its backoff by this time. */
+  void retryBy(double time) {
+    backoffUntil = Math.min(backoffUntil, time);
+  }
+
   /** It gets a request. */
   void begin(double time) {
     hasRefused = false;
@@ -260,6 +275,7 @@ final class WorkerState {
 
   /** Backs off. Each consecutive failure doubles the delay; concurrent failures count as one. */
   private void backOff(double time, double shortest, double longest) {
+    awaySince = isAway ? awaySince : time;
     if (!isAway && !isSilent && isRestarting(time)) {
       backoffUntil = time + RETRY_MAX;
       isAway = true;

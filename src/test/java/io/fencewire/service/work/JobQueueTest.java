@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A request fails only for a reason that is true. */
 class JobQueueTest {
@@ -219,5 +221,24 @@ class JobQueueTest {
 
     assertThat(caller.failures()).isEmpty();
     assertThat(caller.choices).hasSize(15);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_CONNECTED", "PEER_GONE", "TIMEOUT", "NO_HANDLER"})
+  void theOnlyWorkerIsUsedSoonAfterALongOutage(Failure failure) {
+    for (int second = 0; second < 600; second++) {
+      caller.request(5);
+      caller.run(1_000);
+      List<JobQueue.Choice> tried = List.copyOf(caller.choices);
+      caller.choices.clear();
+      tried.forEach(one -> caller.jobs.ended(one, failure, 0, caller.now));
+    }
+
+    for (int second = 0; second < 6; second++) {
+      caller.request(5);
+      caller.run(1_000);
+    }
+
+    assertThat(caller.choices).anyMatch(choice -> choice.worker() != null);
   }
 }
