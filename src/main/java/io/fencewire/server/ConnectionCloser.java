@@ -120,7 +120,7 @@ final class ConnectionCloser {
       ServerConnection connection, ServerPort.Ending ending, boolean fromOutside, long now) {
     ConnectionState before = connection.state();
     connection.ending(ending);
-    exchanges.end(connection, ending.reason().name());
+    exchanges.end(connection, ending, now);
     byte[] finalFrame = fromOutside ? null : finalFrame(connection, now);
     if (finalFrame == null) {
       finish(connection);

@@ -5,6 +5,8 @@ import io.fencewire.bus.message.ServerAnswer.Opened;
 import io.fencewire.bus.message.ServerCommand.Ask;
 import io.fencewire.bus.message.ServerCommand.Open;
 import io.fencewire.bus.message.ServerCommand.Say;
+import io.fencewire.peer.CloseOrigin;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
@@ -325,7 +327,14 @@ final class ExchangeRouter {
   }
 
   /** The connection ends. */
-  void end(ServerConnection connection, String why) {
+  void end(ServerConnection connection, ServerPort.Ending ending, long now) {
+    String why = ending.reason().name();
+    if (connection.isOnDemand()
+        && ending.reason() == CloseReason.ROTATION
+        && ending.origin() == CloseOrigin.PEER) {
+      // A tenth less than the shortest idle timeout, for clocks that differ in rate.
+      connection.requests().endUnseen(now - ConnectionPromoter.INTERNAL_IDLE_NANOS / 10 * 9);
+    }
     connection.requests().end(why, connection.queue()::withdraw);
     connection.streams().end().forEach(end -> port.ended(end, why));
   }

@@ -33,6 +33,7 @@ final class ServerConnection {
   private final ServerPort observer;
   private final Direction direction;
   private final boolean isEdge;
+  private final boolean isOnDemand;
   private final ListenAddress remote;
   private final PeerEvictionPolicy.Origin origin;
   private final ConnectionDeadlines deadlines;
@@ -85,6 +86,7 @@ final class ServerConnection {
     this.observer = observer;
     this.direction = direction;
     this.isEdge = options.profile().isEdge();
+    this.isOnDemand = options.areForGuests();
     this.remote = remote;
     this.origin = PeerEvictionPolicy.Origin.of(remote);
     this.streams = new ConnectionStreams(direction == Direction.OUTBOUND);
@@ -370,6 +372,11 @@ final class ServerConnection {
         : ConnectionPromoter.IDLE_NANOS;
     lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);
     exchangedAt = now;
+  }
+
+  /** Whether it ends when it is idle. */
+  boolean isOnDemand() {
+    return isOnDemand;
   }
 
   /** When an on-demand connection ends unless it is used again. */

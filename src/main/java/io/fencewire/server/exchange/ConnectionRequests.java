@@ -82,7 +82,7 @@ public final class ConnectionRequests {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // it is known by its identity
-  private record Asked(byte[] frame, Waiting what) {}
+  private record Asked(byte[] frame, Waiting what, long sentAt) {}
 
   // What we ask.
 
@@ -121,7 +121,7 @@ public final class ConnectionRequests {
     Ask ask = next.ask;
     long timeout = Math.max(1, (ask.deadline() - now) / 1_000_000);
     byte[] frame = Frame.encode(new Request(last, ask.call(), timeout, ask.topic(), ask.body()));
-    asked.put(last, new Asked(frame, next));
+    asked.put(last, new Asked(frame, next, now));
     askedBytes += next.size();
     return frame;
   }
@@ -313,6 +313,17 @@ public final class ConnectionRequests {
   /** How many are open. */
   public int open() {
     return line.size() + asked.size() + handled.size();
+  }
+
+  /**
+   * The peer has closed the connection as idle, so it has seen no request that was sent after this
+   * time. Those are sent again on a new connection.
+   */
+  public void endUnseen(long since) {
+    List<Asked> unseen = new ArrayList<>();
+    asked.values().removeIf(one -> one.sentAt - since >= 0 && unseen.add(one));
+    unseen.forEach(one -> one.what.asker.accept(
+        Answer.failed(Failure.NOT_CONNECTED, "the peer has closed the idle connection")));
   }
 
   /**

@@ -182,4 +182,18 @@ class ConnectionRequestsTest {
   private static Request request(long id, int bytes) {
     return new Request(id, 0, 1, "chess", Bytes.wrap(new byte[bytes]));
   }
+
+  @Test
+  void anIdleCloseProvesOnlyThatThePeerHasNotSeenRecentRequests() {
+    ask(1_000);
+    ask(1_000, 0);
+    requests.next(Integer.MAX_VALUE, 500);
+
+    requests.endUnseen(400);
+    requests.end("ROTATION", frame -> false);
+
+    assertThat(answers)
+        .extracting(Answer::failure)
+        .containsExactly(Failure.NOT_CONNECTED, Failure.PEER_GONE);
+  }
 }
