@@ -197,6 +197,11 @@ final class ReplicationAdapter implements ReplicationPort {
   }
 
   @Override
+  public void mirrorChanged(boolean isMirrored) {
+    bus.tellHere(history, new SyncMessage.MirrorState(isMirrored));
+  }
+
+  @Override
   public void statusChanged(SyncStatus status) {
     bus.publish(bus.addresses().syncStatus(), new NodeStatus(bus.jvm(), status));
   }

@@ -94,7 +94,11 @@ final class SimReplicationPort implements ReplicationPort {
             searchFails
                 ? null
                 : new SearchResult(
-                    List.of(), node.wires().findAny().isPresent(), isDialing, isSettled)));
+                    List.of(),
+                    List.of(),
+                    node.wires().findAny().isPresent(),
+                    isDialing,
+                    isSettled)));
   }
 
   @Override
@@ -146,4 +150,7 @@ final class SimReplicationPort implements ReplicationPort {
   public long wallMillis() {
     return node.wallMillis();
   }
+
+  @Override
+  public void mirrorChanged(boolean isMirrored) {}
 }

@@ -5,6 +5,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
@@ -75,6 +76,12 @@ public sealed interface DirectMessage extends BusRecord {
   record FindProviders(
       Service service, String jvm, String address, boolean network, boolean everywhere, int odds)
       implements DirectMessage {
+    /** Provided by each node with a directory or an open table, unless it is mirrored. */
+    public static final Service REPLICA = new Service(TopicMessage.OF_KEEPERS + "replica", false);
+
+    /** What a mirrored edge node offers in reply to a query for {@link #REPLICA}. */
+    public static final Service MIRRORED = new Service(TopicMessage.OF_KEEPERS + "mirrored", false);
+
     /** The asker knows none, and a few are enough. */
     public static final int FEW = -2;
 

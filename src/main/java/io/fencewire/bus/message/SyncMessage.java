@@ -277,20 +277,29 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * A search that began after the request has finished, and nothing in it was refused.
    *
+   * @param mirrored the known replicas that are mirrored edge nodes, also from earlier searches
    * @param hasPeers false if there was no peer to ask
    * @param isDialing whether a node without peers knows an address to dial
    * @param isSettled whether no further peer is to be expected
    */
-  record SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing, boolean isSettled)
+  record SearchResult(
+      List<PeerId> replicas,
+      List<PeerId> mirrored,
+      boolean hasPeers,
+      boolean isDialing,
+      boolean isSettled)
       implements SyncMessage {
     /** A result after which more peers may come. */
     public SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing) {
-      this(replicas, hasPeers, isDialing, false);
+      this(replicas, List.of(), hasPeers, isDialing, false);
     }
   }
 
   /** A topic has got its first cursor, or lost its last. Not answered. */
   record TopicUse(String topic, boolean isUsed) implements SyncMessage {}
+
+  /** Whether this is an edge node with a peer that stores every topic. Not answered. */
+  record MirrorState(boolean isMirrored) implements SyncMessage {}
 
   /** Reads from the open table that the request names. Answered with a {@link SyncReply}. */
   record ReadTable(PullRequest request) implements SyncMessage {}
@@ -304,7 +313,7 @@ public sealed interface SyncMessage extends BusRecord {
   record ListTopic(String topic) implements SyncMessage {}
 
   /** A replica was found in the background. Not answered. */
-  record ReplicaFound(PeerId peer) implements SyncMessage {}
+  record ReplicaFound(PeerId peer, boolean isMirrored) implements SyncMessage {}
 
   /**
    * A part of a released node's unnamed table, not yet validated. Answered with {@link

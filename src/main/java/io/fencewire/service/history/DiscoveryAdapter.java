@@ -86,10 +86,6 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     return discovery;
   }
 
-  boolean isReplica() {
-    return isReplica;
-  }
-
   void setReplica(boolean value) {
     isReplica = value;
     discovery.setReplica(value);
@@ -234,13 +230,13 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   }
 
   @Override
-  public void announce() {
-    bus.tell(bus.addresses().reach(), new AnnounceService(ReplicaDiscovery.SERVICE));
+  public void announce(Service service) {
+    bus.tell(bus.addresses().reach(), new AnnounceService(service));
   }
 
   @Override
-  public void found(PeerId peer) {
-    bus.tellHere(bus.addresses().role(Role.GOSSIP), new ReplicaFound(peer));
+  public void found(PeerId peer, boolean isMirrored) {
+    bus.tellHere(bus.addresses().role(Role.GOSSIP), new ReplicaFound(peer, isMirrored));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.bus.message.StoreMessage.ListTables;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AskDeliverableEnds;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
@@ -240,6 +241,8 @@ public final class HistoryVerticle extends VerticleBase {
           .onFailure(problem -> message.fail(0, "can't read the tables: " + problem));
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
+    } else if (record instanceof SyncMessage.MirrorState state) {
+      discovery.setMirrored(state.isMirrored());
     } else if (record instanceof Provides offer
         && offer.isSure()
         && !offer.peer().equals(self)) {
@@ -248,9 +251,7 @@ public final class HistoryVerticle extends VerticleBase {
       discovery.overheard(search.service());
     } else if (record instanceof AskService ask) {
       Service service = ask.service();
-      if (service.equals(ReplicaDiscovery.SERVICE)
-          ? adapter.isReplica()
-          : legacyServer.provides(service)) {
+      if (discovery.provides(service) || legacyServer.provides(service)) {
         NodeBus.answer(message, new Taken());
       } else {
         message.fail(NodeBus.ABSENT, "this JVM does not provide the service");

@@ -1,5 +1,8 @@
 package io.fencewire.service.history;
 
+import static io.fencewire.bus.message.DirectMessage.FindProviders.MIRRORED;
+import static io.fencewire.bus.message.DirectMessage.FindProviders.REPLICA;
+
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -8,7 +11,6 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
-import io.fencewire.protocol.wire.TopicMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * also uses the searches of others. Times are in milliseconds.
  */
 public final class ReplicaDiscovery {
-  /** Provided by each node with a directory or an open table. */
-  public static final Service SERVICE = new Service(TopicMessage.OF_KEEPERS + "replica", false);
-
   /** A node that has heard of this many replicas lately does not ask for more. */
   static final int ENOUGH = 2 * FindProviders.REPLICA_OFFERS;
 
@@ -74,10 +74,10 @@ public final class ReplicaDiscovery {
     void search(Service service, int odds, Consumer<Boolean> result);
 
     /** Announces to the network that this node is a replica. */
-    void announce();
+    void announce(Service service);
 
     /** Reports a replica. */
-    void found(PeerId peer);
+    void found(PeerId peer, boolean isMirrored);
 
     /** Replaces the timer for {@link #wake}. {@link Long#MAX_VALUE} cancels it. */
     void wakeAt(long millis);
@@ -88,17 +88,20 @@ public final class ReplicaDiscovery {
   private final RandomGenerator random;
   private final SearchRateLimiter limiter = new SearchRateLimiter();
   private final LegacyDiscovery legacy;
-  private final Map<PeerId, Long> offers = new BoundedMap<>(1_024);
+  private final Map<PeerId, Offer> offers = new BoundedMap<>(1_024);
   private @Nullable Search search;
   private Topology topology = Topology.UNKNOWN;
   private boolean isActive;
   private boolean isReplica;
+  private boolean isMirrored;
   private boolean isAnnounced;
   private long changedAt = LONG_AGO;
   private long overheardAt = LONG_AGO;
   private long startedAt = LONG_AGO;
   private long backgroundAt = NEVER;
   private long period = PERIOD_MIN_MILLIS;
+
+  private record Offer(long at, boolean isMirrored) {}
 
   private enum Step {
     PROBE,
@@ -151,6 +154,21 @@ public final class ReplicaDiscovery {
     }
   }
 
+  /** This edge node has a peer that stores every topic, or has none any more. */
+  public void setMirrored(boolean value) {
+    boolean wasMirrored = isMirrored;
+    isMirrored = value;
+    if (isReplica && wasMirrored && !value) {
+      isAnnounced = false;
+      changed();
+    }
+  }
+
+  /** Whether this node offers the service. */
+  public boolean provides(Service service) {
+    return isReplica && service.equals(isMirrored ? MIRRORED : REPLICA);
+  }
+
   /** This node or one of its peers has a new connection. */
   public void changed() {
     changedAt = clock.getAsLong();
@@ -172,21 +190,24 @@ public final class ReplicaDiscovery {
 
   /** Some node has asked the network. The offers reach this node, too. */
   public void overheard(Service service) {
-    if (service.equals(SERVICE)) {
+    if (service.equals(REPLICA)) {
       overheardAt = clock.getAsLong();
-    } else {
+    } else if (!service.equals(MIRRORED)) {
       legacy.overheard();
     }
   }
 
   /** Another node provides a service. */
   public void offered(PeerId peer, Service service) {
-    if (service.equals(SERVICE) || legacy.offered(service)) {
-      long now = clock.getAsLong();
-      Long previous = offers.remove(peer);
-      offers.put(peer, now);
-      if (isActive && (previous == null || now - previous > JOIN_MILLIS)) {
-        port.found(peer);
+    if (service.equals(REPLICA) || service.equals(MIRRORED) || legacy.offered(service)) {
+      Offer offer = new Offer(clock.getAsLong(), service.equals(MIRRORED));
+      Offer previous = offers.remove(peer);
+      offers.put(peer, offer);
+      if (isActive
+          && (previous == null
+              || previous.isMirrored != offer.isMirrored
+              || offer.at - previous.at > JOIN_MILLIS)) {
+        port.found(peer, offer.isMirrored);
       }
     }
     wake();
@@ -261,7 +282,7 @@ public final class ReplicaDiscovery {
     } else if (result == Topology.OPEN) {
       if (isReplica && !isAnnounced) {
         isAnnounced = true;
-        port.announce();
+        port.announce(isMirrored ? MIRRORED : REPLICA);
       }
       current.step = Step.ASK;
       current.dueAt = clock.getAsLong();
@@ -277,9 +298,7 @@ public final class ReplicaDiscovery {
     boolean isShared =
         isBackground && current.rounds == 0 && overheardAt > Math.max(changedAt, now - period);
     if (isShared
-        || offeredSince(now - (isBackground ? PERIOD_MAX_MILLIS : RECENT_MILLIS))
-                .size()
-            >= ENOUGH) {
+        || countSince(now - (isBackground ? PERIOD_MAX_MILLIS : RECENT_MILLIS)) >= ENOUGH) {
       current.since = Math.min(current.since, now - RECENT_MILLIS);
       current.step = Step.AWAIT_TOPICS;
     } else if (limiter.freeAt(false) > now) {
@@ -288,7 +307,7 @@ public final class ReplicaDiscovery {
       limiter.take(now);
       current.isCutOff = false;
       port.search(
-          SERVICE,
+          REPLICA,
           current.rounds == 0 ? FindProviders.FEW : FindProviders.OTHERS,
           isSure -> searched(current, now, isSure));
     }
@@ -302,7 +321,7 @@ public final class ReplicaDiscovery {
     long since = current.rounds == 0 ? askedAt - JOIN_MILLIS : askedAt;
     if (!isSure || current.isCutOff) {
       retry(current);
-    } else if (offeredSince(since).size() + (isReplica ? 1 : 0) >= FindProviders.REPLICA_OFFERS
+    } else if (countSince(since) + (provides(REPLICA) ? 1 : 0) >= FindProviders.REPLICA_OFFERS
         && ++current.rounds < ROUNDS_MAX) {
       current.dueAt = clock.getAsLong();
       current.since = Math.min(current.since, current.dueAt - RECENT_MILLIS); // these stay silent
@@ -313,9 +332,14 @@ public final class ReplicaDiscovery {
     wake();
   }
 
-  private List<PeerId> offeredSince(long since) {
+  /** Mirrored edge nodes don't count: they silence only each other. */
+  private int countSince(long since) {
+    return offerers(offer -> offer.at >= since && !offer.isMirrored).size();
+  }
+
+  private List<PeerId> offerers(Predicate<Offer> isMeant) {
     return offers.entrySet().stream()
-        .filter(one -> one.getValue() >= since)
+        .filter(one -> isMeant.test(one.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -336,16 +360,17 @@ public final class ReplicaDiscovery {
 
   private void succeed(Search current) {
     boolean isClosed = topology == Topology.CLOSED || topology == Topology.SETTLED;
-    current.peers.addAll(offeredSince(current.since));
+    current.peers.addAll(offerers(offer -> offer.at >= current.since));
     if (current.waiters.isEmpty() && isClosed) {
-      current.peers.forEach(
-          port::found); // one may be connected on demand, and so be no gossip link
+      // One may be connected on demand, and so be no gossip link.
+      current.peers.forEach(peer -> port.found(peer, false));
     }
     boolean hasPeers = topology == Topology.OPEN || isClosed;
     finish(
         current,
         new SearchResult(
             List.copyOf(current.peers),
+            offerers(Offer::isMirrored),
             hasPeers,
             topology == Topology.DIALING,
             topology == Topology.SETTLED));

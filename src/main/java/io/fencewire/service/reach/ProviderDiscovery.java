@@ -128,6 +128,9 @@ final class ProviderDiscovery {
    * @param offer publishes that this node provides the service
    */
   void wanted(ProviderQuery wanted, String queryId, Consumer<Service> offer) {
+    if (wanted.service().equals(FindProviders.REPLICA)) {
+      wanted(new ProviderQuery(FindProviders.MIRRORED, wanted.odds()), queryId, offer);
+    }
     recentQueries.put(wanted, now());
     if (ProviderQuery.isOfHistory(wanted.service()) && wanted.odds() < FindProviders.OTHERS) {
       histories().forEach(one -> bus.tell(one, new SearchOverheard(wanted.service())));

@@ -81,6 +81,7 @@ public final class ReachVerticle extends VerticleBase {
   private ProviderDiscovery providers;
 
   private final Budget warnings = new Budget(1, 1);
+  private final Budget fullWarnings = new Budget(1, 1);
   private long queriesRefused;
   private long errors;
 
@@ -141,7 +142,7 @@ public final class ReachVerticle extends VerticleBase {
         wanted.completion(),
         metrics.completion(),
         network.handle(NeighbourClient.TOPIC, this::answer),
-        network.onStream(PASS, relay::open),
+        network.onStream(PASS, this::relay),
         network.onStream(COME, onDemand::accept));
   }
 
@@ -149,7 +150,7 @@ public final class ReachVerticle extends VerticleBase {
     if (message.body() instanceof Reach reach) {
       (reach.isForSync()
               ? routes.reachForSync(reach.peer(), reach.millis() / 2)
-              : routes.reach(reach.peer()))
+              : routes.reach(reach.peer(), reach.millis() * 3 / 4))
           .onSuccess(reached -> NodeBus.answer(message, reached));
     } else if (message.body() instanceof BypassRelay bypass) {
       routes.bypassRelay(bypass.peer());
@@ -162,6 +163,18 @@ public final class ReachVerticle extends VerticleBase {
           .find(search)
           .onComplete(
               end -> NodeBus.answer(message, new Searched(end.succeeded() && end.result())));
+    }
+  }
+
+  private void relay(PeerStream stream) {
+    relay.open(stream);
+    if (relay.streams() >= RelayService.STREAMS_MAX && !fullWarnings.isOver(now())) {
+      fullWarnings.take(600, now()); // once in ten minutes
+      LOG.warn(
+          "{}: relays {} connections, which is the limit; further ones wait. Add a relay, or make"
+              + " the nodes that many others call dialable",
+          node,
+          RelayService.STREAMS_MAX);
     }
   }
 

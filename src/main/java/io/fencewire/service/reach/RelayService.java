@@ -27,6 +27,9 @@ final class RelayService {
   /** The limit of concurrent circuits from one peer. */
   static final int STREAMS_PER_PEER_MAX = 8;
 
+  /** The reset code of a circuit that a limit has refused. */
+  static final long FULL = 1;
+
   /** How many chunks of a stream are buffered here. */
   private static final int CHUNKS_MAX = 8;
 
@@ -68,7 +71,7 @@ final class RelayService {
         circuits.stream().filter(one -> one.from.peer().equals(from.peer())).count();
     if (rate == 0 || circuits.size() >= STREAMS_MAX || ofThisPeer >= STREAMS_PER_PEER_MAX) {
       refused++;
-      from.reset(0);
+      from.reset(rate == 0 ? 0 : FULL);
     } else {
       begun++;
       Circuit circuit = new Circuit(from);

@@ -1,7 +1,9 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.api.PeerStream;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.DirectMessage.Reached;
@@ -11,6 +13,7 @@ import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -42,6 +45,9 @@ final class RouteFinder {
   private static final long TIE_BREAK_MILLIS = 2_000;
 
   private static final long SLOT_POLL_MILLIS = 250;
+
+  /** Replication retries a full relay less often, so that applications get its free circuits. */
+  private static final long SYNC_RETRY_MILLIS = 1_500;
 
   private static final Set<CloseReason> LATE =
       Set.of(CloseReason.HANDSHAKE_TIMEOUT, CloseReason.SOCKET_CLOSED, CloseReason.SOCKET_FAILED);
@@ -120,10 +126,18 @@ final class RouteFinder {
     private final Promise<Reached> end = Promise.promise();
     private @Nullable RouteLookup lookup;
     private boolean wasRefused;
+    private long retryNanos = Long.MAX_VALUE;
+    private long retryUntil = now();
     private final SingleTimer timer = new SingleTimer(context.owner());
 
     private RunningLookup(PeerId peer) {
       this.peer = peer;
+    }
+
+    private Future<Reached> await(long retryMillis, long waitMillis) {
+      retryNanos = Math.min(retryNanos, retryMillis * 1_000_000);
+      retryUntil += Math.max(0, now() + waitMillis * 1_000_000 - retryUntil);
+      return end.future();
     }
 
     private void begin(List<PeerId> neighbours) {
@@ -201,6 +215,8 @@ final class RouteFinder {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
         if (answer.succeeded() && refusal == null) {
           one.found();
+        } else if (isRelayFull(answer.cause())) {
+          one.relayFull(route, now(), retryNanos, retryUntil);
         } else if (refusal != null && refusal.isLostToAnother()) { // the peer is dialling us too
           context
               .owner()
@@ -226,6 +242,11 @@ final class RouteFinder {
       String hint = wasRefused && !connected ? "; a peer did not forward the lookup, so retry" : "";
       end.tryComplete(new Reached(connected, why + hint)); // a route may have succeeded meanwhile
     }
+  }
+
+  private static boolean isRelayFull(@Nullable Throwable problem) {
+    return problem instanceof PeerException refusal
+        && (refusal.failure() == Failure.BUSY || refusal.code() == RelayService.FULL);
   }
 
   /** Whether the handshake timed out. If it did so at the peer, this end sees a closed socket. */
@@ -254,7 +275,7 @@ final class RouteFinder {
       if (taken < RelayService.STREAMS_PER_PEER_MAX - 1
           || waitMillis <= 0
           || lookups.containsKey(peer)) {
-        return reach(peer);
+        return reach(peer, SYNC_RETRY_MILLIS, waitMillis);
       }
       Promise<Reached> later = Promise.promise();
       context
@@ -266,11 +287,15 @@ final class RouteFinder {
     });
   }
 
-  /** Finds a route to this peer and connects to it. */
-  Future<Reached> reach(PeerId peer) {
+  /** Finds a route to this peer and connects to it. It waits so long for a full relay. */
+  Future<Reached> reach(PeerId peer, long waitMillis) {
+    return reach(peer, SLOT_POLL_MILLIS, waitMillis);
+  }
+
+  private Future<Reached> reach(PeerId peer, long retryMillis, long waitMillis) {
     RunningLookup known = lookups.get(peer);
     if (known != null) {
-      return known.end.future();
+      return known.await(retryMillis, waitMillis);
     }
     if (ask == Ask.OFF || peer.equals(self) || lookups.size() >= LOOKUPS_MAX) {
       refused++;
@@ -288,7 +313,7 @@ final class RouteFinder {
         .all()
         .onSuccess(running::begin)
         .onFailure(problem -> running.end(false, "the node is stopping"));
-    return running.end.future();
+    return running.await(retryMillis, waitMillis);
   }
 
   /** Counts a failed route through a neighbour that claimed to be connected to the peer. */
@@ -307,13 +332,24 @@ final class RouteFinder {
         .openStream(relay, ReachVerticle.PASS)
         .compose(stream -> {
           var unused = stream.write(Buffer.buffer(peer.toBytes())); // else connect fails, too
-          return onDemand.connect(stream, peer);
+          return onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer));
         })
         .onSuccess(answer -> {
           if (answer.refusal() == null) {
             relayFailures.remove(relay);
           }
         });
+  }
+
+  /** The server sees only a closed socket. A write fails with the relay's reset code. */
+  private static Future<ConnectAnswer> orRelayFull(PeerStream stream, ConnectAnswer answer) {
+    return answer.refusal() == null
+        ? Future.succeededFuture(answer)
+        : stream
+            .write(Buffer.buffer())
+            .transform(written -> isRelayFull(written.cause())
+                ? Future.failedFuture(written.cause())
+                : Future.succeededFuture(answer));
   }
 
   /** Dials the route's address, which is that of the peer or of its relay. */

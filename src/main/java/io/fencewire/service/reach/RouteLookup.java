@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * connected to the peer. If none is, it tries a cached route. If that is missing or fails, a
  * neighbour queries the network for the peer's record, which lists routes. The first route is tried
  * immediately, and the next one concurrently after a delay. The first LIVE connection ends the
- * lookup.
+ * lookup. A full relay is retried until the timeout.
  */
 final class RouteLookup {
   /** The delay after which the next route is tried concurrently. */
@@ -47,6 +47,9 @@ final class RouteLookup {
 
   // Routes through a relay that is being tried. A second connection would replace the first.
   private final List<PeerRoute> deferred = new ArrayList<>();
+  private final List<PeerRoute> full = new ArrayList<>();
+  private long retryAt;
+  private long retryUntil;
   private @Nullable PeerRoute remembered;
   private final long answersUntil;
   private long nextRouteAt;
@@ -140,6 +143,14 @@ final class RouteLookup {
     settle(now);
   }
 
+  /** The relay of a route has reached a limit. It is retried after a pause, until a time. */
+  void relayFull(PeerRoute route, long now, long pauseNanos, long until) {
+    full.add(route);
+    retryUntil = until;
+    retryAt = now + Math.min(pauseNanos, Math.max(0, until - now));
+    routeFailed(route, now);
+  }
+
   /** The time of {@link #deadline} has come. */
   void wake(long now) {
     settle(now);
@@ -160,7 +171,15 @@ final class RouteLookup {
         tried.add(route);
         nextRouteAt = now + HEDGE_NANOS + port.allowanceNanos();
         port.tryRoute(route);
-      } else if (!publishers.isEmpty()) {
+      } else if (!full.isEmpty() && now - retryUntil < 0) {
+        routes.addAll(full);
+        full.clear();
+      } else if (!full.isEmpty() && tried.isEmpty()) {
+        end(
+            false,
+            "the relay is full (limit %d relayed connections, %d for one node)"
+                .formatted(RelayService.STREAMS_MAX, RelayService.STREAMS_PER_PEER_MAX));
+      } else if (full.isEmpty() && !publishers.isEmpty()) {
         PeerId next = publishers.remove();
         awaitsRecord = true;
         recordUntil =
@@ -205,6 +224,9 @@ final class RouteLookup {
       }
       if (awaitsRecord) {
         times.add(recordUntil);
+      }
+      if (!full.isEmpty()) {
+        times.add(retryAt);
       }
     }
     return times.build().filter(time -> now - time < 0).max();

@@ -40,7 +40,7 @@ final class GapPolicy {
     }
     SyncRound round = track.round;
     if (round == null || round.wasDoneBefore(now - RoundScheduler.VALID_MILLIS)) {
-      round = node.rounds().after(log.holeTick, SyncRound.Purpose.HOLE, log.topic.name);
+      round = node.rounds().beforeGap(log);
       track.round = round;
       track.roundHoles = log.holes();
     }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
 final class ReplicaSet {
@@ -18,6 +19,9 @@ final class ReplicaSet {
 
   /** The limit of replicas in one round. The others wait for the rotation. */
   static final int PARTNERS_MAX = 16;
+
+  /** Mirrored edge nodes that are listed at a time, or asked about another author's hole. */
+  static final int MIRRORED_MAX = 3;
 
   // Listed ranges in the index: of one replica at least and at most, and of all.
   private static final int RANGES_MIN = 8_192;
@@ -94,12 +98,21 @@ final class ReplicaSet {
 
   /** Whether this is an edge node with a peer that stores every topic. */
   boolean isMirrored() {
-    return gossip.filter() != null
-        && all.stream()
-            .anyMatch(one -> one.isConnected()
-                && one.kind == StoreKind.FOLDER
-                && one.address.jvm().isEmpty()
-                && gossip.filterOf(one.address.peer()) == null);
+    return gossip.filter() != null && fullPeers().anyMatch(one -> one.kind == StoreKind.FOLDER);
+  }
+
+  /** The same, or its first peers have not answered yet. */
+  boolean mayBeMirrored() {
+    return isMirrored()
+        || (gossip.filter() != null
+            && (links == 0 || fullPeers().anyMatch(one -> one.kind == null && one.isTrusted())));
+  }
+
+  private Stream<ReplicaState> fullPeers() {
+    return all.stream()
+        .filter(one -> one.isConnected()
+            && one.address.jvm().isEmpty()
+            && gossip.filterOf(one.address.peer()) == null);
   }
 
   /**
@@ -145,7 +158,9 @@ final class ReplicaSet {
 
   /** Whether the first catalog of a reachable replica is still to come. */
   boolean hasUnlisted() {
-    return all.stream().anyMatch(one -> !one.isListed && !one.isDown() && one.isTrusted());
+    return all.stream()
+        .anyMatch(
+            one -> !one.isListed && !one.isDown() && one.isTrusted() && !one.isBehindMirror());
   }
 
   /** Whether a peer is connected whose memory only gossip can tell. */
@@ -197,8 +212,9 @@ final class ReplicaSet {
   }
 
   /** A search has named a replica, or it has announced itself. */
-  ReplicaState found(ReplicaAddress address, boolean isSearched) {
+  ReplicaState found(ReplicaAddress address, boolean isSearched, boolean isMirrored) {
     ReplicaState replica = obtain(address);
+    replica.isMirrored = isMirrored;
     replica.isFound = true;
     boolean hasSlot = isSearched
         || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
@@ -211,6 +227,29 @@ final class ReplicaSet {
     trim();
     changed();
     return replica;
+  }
+
+  /**
+   * A mirrored edge node has offered itself. Other edge nodes ignore it, or a fleet would connect
+   * pair by pair. The rest list a few at a time, and leave the others to the rotation.
+   */
+  void foundMirrored(ReplicaAddress address, boolean isSearched) {
+    if (gossip.filter() != null) {
+      return;
+    }
+    ReplicaState replica = obtain(address);
+    replica.isFound = true;
+    replica.isMirrored = true;
+    long busy = all.stream()
+        .filter(
+            one -> one.isBehindMirror() && (one.isListing || (one.listAt == 0 && !one.isDown())))
+        .count();
+    if (busy < MIRRORED_MAX) {
+      found(address, isSearched, true);
+    } else {
+      trim();
+      changed();
+    }
   }
 
   private void meet(ReplicaState replica) {

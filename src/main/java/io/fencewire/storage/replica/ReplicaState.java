@@ -114,6 +114,11 @@ final class ReplicaState {
     return primary == null ? links > 0 : primary.isConnected();
   }
 
+  /** Whether it is no peer, and its messages normally come through its own peer's folder. */
+  boolean isBehindMirror() {
+    return isMirrored && !isConnected();
+  }
+
   boolean isDown() {
     return isDown;
   }

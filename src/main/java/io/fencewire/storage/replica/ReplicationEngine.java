@@ -115,7 +115,9 @@ public final class ReplicationEngine {
   private void fetchFrom(ReplicaAddress author) {
     if (store.disk() != null) {
       catalogs.noticed(
-          replicas.isConnected(author) ? replicas.noticed(author) : replicas.found(author, true));
+          replicas.isConnected(author)
+              ? replicas.noticed(author)
+              : replicas.found(author, true, false));
     }
   }
 
@@ -251,8 +253,10 @@ public final class ReplicationEngine {
       needsReplicas |= command.replicas().isEmpty();
       updateActive();
       copies.await(command, reply::accept);
+    } else if (message instanceof ReplicaFound found && found.isMirrored()) {
+      replicas.foundMirrored(new ReplicaAddress(found.peer(), ""), false);
     } else if (message instanceof ReplicaFound found) {
-      replicas.found(new ReplicaAddress(found.peer(), ""), false);
+      replicas.found(new ReplicaAddress(found.peer(), ""), false, false);
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {

@@ -38,6 +38,9 @@ public interface ReplicationPort {
   /** A topic has got its first cursor, or lost its last. */
   void topicUse(TopicUse use);
 
+  /** This edge node has got a peer that stores every topic, or has none any more. */
+  void mirrorChanged(boolean isMirrored);
+
   /** The node's state or replica count has changed. */
   void statusChanged(SyncStatus status);
 

@@ -5,13 +5,17 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs replica searches and rounds. All cursors that wait at the same time share one. */
@@ -47,7 +51,8 @@ final class RoundScheduler {
   private long retryAt;
   private int failures;
 
-  private record RoundKey(SyncRound.Purpose purpose, String topic) {}
+  private record RoundKey(
+      SyncRound.Purpose purpose, String topic, @Nullable PeerId author) {}
 
   RoundScheduler(TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
     this.clock = clock;
@@ -59,17 +64,29 @@ final class RoundScheduler {
 
   /** A round that begins after this tick. It may be finished already. */
   SyncRound after(long tick, SyncRound.Purpose purpose, String topic) {
-    RoundKey key = new RoundKey(purpose, topic);
+    return after(tick, new RoundKey(purpose, topic, null));
+  }
+
+  /** A round that begins after the last change of this log's holes, and asks its author. */
+  SyncRound beforeGap(LogIndex log) {
+    return after(
+        log.holeTick, new RoundKey(SyncRound.Purpose.HOLE, log.topic.name, log.id.author()));
+  }
+
+  private SyncRound after(long tick, RoundKey key) {
     SyncRound round = latest.get(key);
     if (round == null
         || round.begunTick < tick
         || round.wasDoneBefore(clock.now() - VALID_MILLIS)) {
-      round = waiting.computeIfAbsent(purpose, SyncRound::new);
-      round.topics.add(topic);
+      round = waiting.computeIfAbsent(key.purpose, SyncRound::new);
+      round.topics.add(key.topic);
+      if (key.author != null) {
+        round.authors.add(key.author);
+      }
       round.hadPeers &= replicas.hasLinks();
       changedTick = clock.tick();
       latest.put(key, round);
-      if (discovery != null && !discovery.hasPeers() && purpose == SyncRound.Purpose.START) {
+      if (discovery != null && !discovery.hasPeers() && key.purpose == SyncRound.Purpose.START) {
         discovery = null; // the node may have learned an address since
       }
       task.soon();
@@ -196,15 +213,32 @@ final class RoundScheduler {
     failures = 0;
     discovery = result;
     searchedTopics.addAll(topics);
-    List<ReplicaState> found = result.replicas().stream()
-        .map(peer -> replicas.found(new ReplicaAddress(peer, ""), true))
+    Set<PeerId> mirrored = new HashSet<>(result.mirrored());
+    Map<Boolean, List<PeerId>> offers =
+        result.replicas().stream().collect(Collectors.partitioningBy(mirrored::contains));
+    List<PeerId> edges = Objects.requireNonNull(offers.get(true));
+    List<ReplicaState> found = Objects.requireNonNull(offers.get(false)).stream()
+        .map(peer -> found(peer, false))
         .toList();
     SyncRound hole = searchingRound;
-    if (hole != null) {
-      searchingRound = null;
-      hole.members.addAll(found);
-      begin(hole);
+    if (hole == null) {
+      edges.forEach(peer -> replicas.foundMirrored(new ReplicaAddress(peer, ""), true));
+      return;
     }
+    searchingRound = null;
+    hole.members.addAll(found);
+    // The author may have what its peer has evicted. So may an edge node that reads the topic.
+    Stream.concat(
+            result.mirrored().stream()
+                .filter(hole.authors::contains)
+                .limit(ReplicaSet.PARTNERS_MAX),
+            edges.stream().limit(ReplicaSet.MIRRORED_MAX))
+        .forEach(peer -> hole.members.add(found(peer, true)));
+    begin(hole);
+  }
+
+  private ReplicaState found(PeerId peer, boolean isMirrored) {
+    return replicas.found(new ReplicaAddress(peer, ""), true, isMirrored);
   }
 
   private void failed(Set<String> topics) {

@@ -13,6 +13,7 @@ final class StatusMonitor {
   private final TaskScheduler.Task task;
   private SyncStatus toCursors = SyncStatus.ALONE;
   private SyncStatus toNode = SyncStatus.ALONE;
+  private boolean isMirrored;
 
   StatusMonitor(CursorContext node, Collection<StoreCursor> cursors) {
     this.node = node;
@@ -71,6 +72,10 @@ final class StatusMonitor {
   }
 
   private void update() {
+    if (isMirrored != node.replicas().mayBeMirrored()) {
+      isMirrored = !isMirrored;
+      node.port().mirrorChanged(isMirrored);
+    }
     SyncStatus known = ofReplicas();
     if (!known.equals(toCursors)) {
       toCursors = known;

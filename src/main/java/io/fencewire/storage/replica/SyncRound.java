@@ -1,6 +1,8 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.peer.PeerId;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +41,10 @@ final class SyncRound {
 
   final Purpose purpose;
   final Set<String> topics = new LinkedHashSet<>();
+
+  /** The authors of the logs with holes. */
+  final Set<PeerId> authors = new HashSet<>();
+
   final Set<ReplicaState> members = new LinkedHashSet<>();
   private final Set<TaskScheduler.Task> waiters = new LinkedHashSet<>();
 
@@ -80,6 +86,9 @@ final class SyncRound {
     listingTick = tick;
     int far = members.size();
     for (ReplicaState replica : replicas) {
+      if (replica.isBehindMirror()) {
+        continue; // only the search before a gap adds some
+      }
       boolean isUnknown = !replica.isListed || replica.kind == StoreKind.RELEASED;
       boolean isPartner = replica.isDown()
           ? replica.listedTick == 0 && replica.wasUpWithin(UNANSWERED_MILLIS)

@@ -2,6 +2,7 @@ package io.fencewire.service.reach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
@@ -93,12 +94,12 @@ class ReplicaDiscoveryTest {
     }
 
     @Override
-    public void announce() {
-      offer(ReplicaDiscovery.SERVICE);
+    public void announce(Service service) {
+      offer(service);
     }
 
     @Override
-    public void found(PeerId peer) {
+    public void found(PeerId peer, boolean isMirrored) {
       found.add(peer);
     }
 
@@ -195,7 +196,7 @@ class ReplicaDiscoveryTest {
   @Test
   void aLateOfferCountsBeforeAGap() {
     Member slow = new Member(false);
-    after(2_500, slow::announce);
+    after(2_500, () -> slow.announce(FindProviders.REPLICA));
     assertThat(new Member(false).replicas("orders")).containsExactly(slow.id);
   }
 

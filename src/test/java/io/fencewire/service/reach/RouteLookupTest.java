@@ -177,4 +177,23 @@ class RouteLookupTest {
 
     assertThat(events).containsExactly("no route was found");
   }
+
+  @Test
+  void aFullRelayIsRetriedWithoutAskingTheNetworkAndIsNamedAtTheTimeout() {
+    RouteLookup search = search(ANN);
+    long until = now + 1_500;
+    search.answered(ANN, true, now);
+    search.relayFull(THROUGH_ANN, now, 1_000, until);
+    later(search);
+    search.relayFull(THROUGH_ANN, now, 1_000, until);
+    later(search);
+
+    assertThat(now).isEqualTo(until);
+    assertThat(events)
+        .containsExactly(
+            "ask 1",
+            "through 1",
+            "through 1",
+            "the relay is full (limit 64 relayed connections, 8 for one node)");
+  }
 }

@@ -10,16 +10,21 @@ import java.util.function.Supplier;
 
 /** Runs a sample of schedules in a test. -Dsim.times=10 runs ten times as many seeds. */
 final class ScheduleAssertions {
-  private static final int SCHEDULES = 40 * Integer.getInteger("sim.times", 1);
+  private static final int TIMES = Integer.getInteger("sim.times", 1);
 
   private ScheduleAssertions() {}
 
   /** Fails with the seed of the first violation, and prints its trace. */
   static void assertNoViolation(Supplier<Schedule> kind) {
+    assertNoViolation(kind, 40);
+  }
+
+  /** The same for so many schedules. */
+  static void assertNoViolation(Supplier<Schedule> kind, int schedules) {
     Finding finding;
     Silence silence = new Silence();
     try {
-      finding = new Campaign(kind, 2).run(0, SCHEDULES).finding();
+      finding = new Campaign(kind, 2).run(0, (long) schedules * TIMES).finding();
     } finally {
       silence.close();
     }

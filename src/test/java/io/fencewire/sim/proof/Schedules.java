@@ -4,6 +4,7 @@ import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
+import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MemberSchedule;
@@ -22,27 +23,18 @@ import java.util.function.Supplier;
 
 /** The schedules there are, by the names that commands and files use. */
 final class Schedules {
-  private static final Map<String, Supplier<Schedule>> ALL = new TreeMap<>(Map.of(
-      "node",
-      Schedules::node,
-      "crowd",
-      () -> new CrowdSchedule(0),
-      "company",
-      CompanySchedule::new,
-      "replica",
-      ReplicaSchedule::new,
-      "drain",
-      DrainSchedule::new,
-      "reader",
-      ReaderSchedule::new,
-      "copies",
-      CopySchedule::new,
-      "members",
-      MemberSchedule::new,
-      "links",
-      LinkSchedule::new,
-      "loops",
-      LoopsSchedule::new));
+  private static final Map<String, Supplier<Schedule>> ALL = new TreeMap<>(Map.ofEntries(
+      Map.entry("node", Schedules::node),
+      Map.entry("crowd", () -> new CrowdSchedule(0)),
+      Map.entry("company", CompanySchedule::new),
+      Map.entry("replica", ReplicaSchedule::new),
+      Map.entry("drain", DrainSchedule::new),
+      Map.entry("reader", ReaderSchedule::new),
+      Map.entry("copies", CopySchedule::new),
+      Map.entry("members", MemberSchedule::new),
+      Map.entry("links", LinkSchedule::new),
+      Map.entry("fleet", FleetSchedule::new),
+      Map.entry("loops", LoopsSchedule::new)));
 
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final String PREFIX = "fencewire-nodes-";

@@ -1,0 +1,136 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.ReplicaNetwork.MILLI;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+
+import io.fencewire.api.Asking;
+import io.fencewire.api.Latest;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.sim.ReplicaNetwork.Node;
+import io.fencewire.storage.journal.JournalOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Many edge nodes start at once behind one hub, open a table and send a request. The offices that
+ * they need are behind NAT, too. docs/TESTING.md states the rules, F1 to F3.
+ */
+public final class FleetSchedule implements Schedule {
+  private static final int EDGES_MAX = 26;
+  private static final int OFFICES = 3;
+  private static final String TOPIC = "busy";
+  private static final long FLEET_START = 20 * SECOND;
+  private static final long SYNC_NANOS = 25 * SECOND;
+
+  @Override
+  public String name() {
+    return "fleet";
+  }
+
+  @Override
+  public @Nullable Violation run(Choices choices, Trace trace) {
+    World world = new World(choices, trace);
+    ReplicaNetwork network = new ReplicaNetwork(world, 1 + OFFICES + EDGES_MAX, Set.of());
+    network.net.hideFrom(1);
+    add(network, false).start();
+    for (int left = OFFICES; left > 0; left--) {
+      add(network, false).start();
+    }
+    ReplicaHost office = network.hosts.get(1);
+    world.after(5 * SECOND, () -> onApp(office, () -> serve(app(office))));
+    List<Future<Buffer>> replies = new ArrayList<>();
+    for (long left = choices.among(4, 12, EDGES_MAX); left > 0; left--) {
+      ReplicaHost edge = add(network, true);
+      long start = FLEET_START + choices.pick(2_000) * MILLI;
+      boolean isDirect = choices.oneIn(2);
+      world.after(start, edge::start);
+      world.after(start + SECOND, () -> onApp(edge, () -> app(edge).openTable(TOPIC)));
+      world.after(
+          start + SECOND + choices.pick(8_000) * MILLI,
+          () -> onApp(edge, () -> replies.add(request(edge, office, isDirect))));
+    }
+    while (world.violation() == null && world.now() < FLEET_START + SYNC_NANOS) {
+      world.runUntil(world.now() + SECOND);
+      checkApart(world, network.edges());
+    }
+    if (world.violation() == null) {
+      network.edges().forEach(edge -> checkTable(world, edge, office));
+    }
+    replies.stream()
+        .filter(reply -> !reply.succeeded())
+        .findFirst()
+        .ifPresent(reply -> world.fail("F3", "a request has no reply: " + reply));
+    return world.violation();
+  }
+
+  private static ReplicaHost add(ReplicaNetwork network, boolean isEdge) {
+    int number = network.hosts.size();
+    Node node = new Node(
+        "n" + number,
+        new ToyIdentity(number),
+        new SimCluster(network.world, false),
+        new AtomicLong(),
+        new HashMap<>(),
+        isEdge);
+    JournalOptions journal = isEdge && network.world.choices().oneIn(4)
+        ? JournalOptions.NONE
+        : network.journalOptions(true);
+    List<ReplicaHost> hub = List.copyOf(network.hosts.subList(0, Math.min(1, number)));
+    ReplicaHost host = new ReplicaHost(network, node, node.name(), number, hub, journal);
+    network.net.shape(number, ReplicaNetwork.NORMAL_LINK);
+    network.hosts.add(host);
+    return host;
+  }
+
+  private static ReplicaApp app(ReplicaHost host) {
+    return Objects.requireNonNull(host.app());
+  }
+
+  private static void onApp(ReplicaHost host, Runnable action) {
+    app(host).after(0, action);
+  }
+
+  private static void serve(ReplicaApp office) {
+    office.openTable(TOPIC);
+    for (int left = 2 * MessageLedger.KEYS; left > 0; left--) {
+      office.publish(TOPIC);
+    }
+    var unused = office.peers().handle("stock", request -> Future.succeededFuture(request.body()));
+  }
+
+  private static Future<Buffer> request(ReplicaHost edge, ReplicaHost office, boolean isDirect) {
+    PeerNetwork peers = app(edge).peers();
+    Duration timeout = Duration.ofSeconds(12);
+    return isDirect
+        ? peers.request(office.node.identity().peerId(), "stock", Buffer.buffer("?"), timeout)
+        : peers.request("stock", Buffer.buffer("?"), new Asking().setPatience(timeout));
+  }
+
+  private static void checkApart(World world, List<ReplicaHost> edges) {
+    for (ReplicaHost edge : edges) {
+      edges.stream()
+          .filter(other -> edge.isConnectedTo(other.node))
+          .findFirst()
+          .ifPresent(other -> world.fail("F1", edge + " is connected to " + other));
+    }
+  }
+
+  private static void checkTable(World world, ReplicaHost edge, ReplicaHost office) {
+    Latest<Buffer> table = Objects.requireNonNull(app(edge).tables.get(TOPIC));
+    Latest<Buffer> expected = Objects.requireNonNull(app(office).tables.get(TOPIC));
+    if (!table.isComplete()
+        || !table.keys().equals(expected.keys())
+        || !table.keys().stream()
+            .allMatch(key -> Objects.equals(table.get(key), expected.get(key)))) {
+      world.fail("F2", edge + ": the table is incomplete or wrong: " + table.status());
+    }
+  }
+}
