@@ -3,13 +3,18 @@ package io.fencewire.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.ServerCommand.Ask;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.ServerOptions.Purpose;
+import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A connection that is there for requests alone. */
@@ -55,5 +60,27 @@ class GuestTest {
 
     network.advance(Duration.ofSeconds(15));
     assertThat(connection.state()).isEqualTo(ConnectionState.CLOSED);
+  }
+
+  @Test
+  void aRequestThatCrossesTheIdleCloseIsKnownToBeUnprocessed() {
+    ToyServer called = new ToyServer(
+        network,
+        3,
+        3,
+        ServerOptions.at(new ListenAddress("127.0.0.1", 4003)).forGuests(Purpose.VISITS));
+    ServerConnection connection = guest.dial(called);
+    network.advance(Duration.ofSeconds(4));
+    network.pauseFor(Duration.ofSeconds(1));
+    guest.server().tick(network.now());
+    guest.server().wake(connection, network.now());
+    List<Answer> answers = new ArrayList<>();
+    Ask ask =
+        new Ask(guest.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);
+    called.server().exchange(network.now(), all -> all.ask(ask, network.now(), answers::add));
+    network.settle();
+
+    assertThat(connection.ending().reason()).isEqualTo(CloseReason.ROTATION);
+    assertThat(answers).extracting(Answer::failure).containsExactly(Failure.NOT_CONNECTED);
   }
 }
