@@ -51,6 +51,7 @@ final class ReaderClient {
           topic, name, codec, handler, how.gaps(), unreadable, how.retryPolicy());
       return new ReaderRegistration(
               vertx,
+              new ReaderClaimExchange(vertx, bus, topic, name),
               timeoutMillis -> bus.call(
                   () -> ReaderOffsets.of(vertx, bus).open(topic, name, isFromNow, timeoutMillis)),
               (context, bookmark) -> new DurableReader<>(

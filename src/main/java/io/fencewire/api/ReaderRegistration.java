@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a reader's name, runs the reader, and releases the name on cancel or undeploy. A reader whose
- * bookmark is stale is replaced by a new one.
+ * bookmark is stale is replaced by a new one. If two run after a split of the cluster, one becomes a
+ * standby.
  */
 final class ReaderRegistration implements Subscription {
   /** If the name is taken for this long, the reader is a standby. */
@@ -28,6 +29,7 @@ final class ReaderRegistration implements Subscription {
   private final Vertx vertx;
   private final Context context;
   private final Context lockContext;
+  private final ReaderClaimExchange claims;
   private final LongFunction<Future<@Nullable Bookmark>> open;
   private final BiFunction<Context, Bookmark, DurableReader<?>> factory;
   private final UndeployHook hook;
@@ -44,15 +46,17 @@ final class ReaderRegistration implements Subscription {
    */
   ReaderRegistration(
       Vertx vertx,
+      ReaderClaimExchange claims,
       LongFunction<Future<@Nullable Bookmark>> open,
       BiFunction<Context, Bookmark, DurableReader<?>> factory) {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
+    this.claims = claims;
     this.open = open;
     this.factory = factory;
     this.hook = new UndeployHook(context, () -> {
       stop(); // the reader's feeds have their own hooks
-      return release();
+      return release().eventually(claims::close);
     });
     // Not the verticle's context: a lock granted to an undeployed one would never be released.
     this.lockContext = VertxInternals.createEventLoopContext(vertx);
@@ -61,11 +65,18 @@ final class ReaderRegistration implements Subscription {
   /** Succeeds when the reader runs or is a standby. Fails if its offsets can't be opened. */
   Future<Subscription> start() {
     hook.add();
-    lockContext.runOnContext(turn -> acquire(FIRST_TIMEOUT_MILLIS));
+    lockContext.runOnContext(turn -> {
+      claims.start(this::restart);
+      acquire(FIRST_TIMEOUT_MILLIS);
+    });
     return registered.future();
   }
 
   private void acquire(long timeoutMillis) {
+    if (claims.hasRival()) {
+      retry(RETRY_MILLIS);
+      return;
+    }
     open.apply(timeoutMillis).onComplete(opened -> {
       if (opened.succeeded()) {
         Bookmark taken = opened.result();
@@ -77,6 +88,7 @@ final class ReaderRegistration implements Subscription {
         registered.tryComplete(this);
       } else if (registered.tryFail(opened.cause())) {
         hook.remove();
+        claims.close().onFailure(VertxInternals.exceptionReporter(context));
       } else if (retry(ERROR_RETRY_MILLIS)) {
         VertxInternals.reportException(context, opened.cause());
       }
@@ -91,10 +103,12 @@ final class ReaderRegistration implements Subscription {
   }
 
   private synchronized void acquired(Bookmark taken) {
-    if (over) {
+    if (over || claims.hasRival()) {
       taken.close().onFailure(VertxInternals.exceptionReporter(context));
+      retry(RETRY_MILLIS);
     } else {
       bookmark = taken;
+      claims.setRunning(true);
       context.runOnContext(turn -> read(taken));
     }
   }
@@ -112,8 +126,16 @@ final class ReaderRegistration implements Subscription {
     if (over || running == null || bookmark != taken) {
       return;
     }
-    if (!taken.isStale()) {
+    if (taken.isStale()) {
+      restart();
+    } else {
       running.pollRetries();
+    }
+  }
+
+  private synchronized void restart() {
+    DurableReader<?> running = reader;
+    if (over || running == null) {
       return;
     }
     reader = null;
@@ -137,6 +159,7 @@ final class ReaderRegistration implements Subscription {
     reader = null;
     bookmark = null;
     if (held != null) {
+      claims.setRunning(false);
       released = held.close();
     }
     return released;
@@ -146,6 +169,6 @@ final class ReaderRegistration implements Subscription {
   public Future<Void> cancel() {
     DurableReader<?> running = stop();
     Future<Void> ended = running == null ? Future.succeededFuture() : running.cancel();
-    return ended.eventually(this::release).andThen(end -> hook.remove());
+    return ended.eventually(this::release).eventually(claims::close).andThen(end -> hook.remove());
   }
 }

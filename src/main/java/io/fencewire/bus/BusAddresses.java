@@ -83,6 +83,11 @@ public record BusAddresses(String node) {
     return prefix() + "readers." + jvm;
   }
 
+  /** Where the JVMs that run or await one reader publish their claims. */
+  public String readerClaims(String topic, String name) {
+    return prefix() + "claims." + topic.length() + "." + topic + "." + name;
+  }
+
   /** Where the sync status of each JVM is published. */
   public String syncStatus() {
     return prefix() + "sync-status";

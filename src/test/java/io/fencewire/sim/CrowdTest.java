@@ -27,12 +27,14 @@ class CrowdTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredNodesThatKnowOneAddressBecomeOneNetwork() {
     becomeOneNetwork(crowd(100), 10);
   }
 
   /** A team behind one router, or as many processes on one machine. */
   @Test
+  @Tag("slow")
   void nodesWithOneAddressBecomeOneNetworkAsSoon() {
     for (int nodes : new int[] {15, 24, 50}) {
       becomeOneNetwork(crowd(nodes).atOneAddress(), 10);
@@ -41,6 +43,7 @@ class CrowdTest {
 
   /** Each wants eight peers, and there are places for four. */
   @Test
+  @Tag("slow")
   void honestNodesWithTooFewPlacesForAllComeToRest() {
     int nodes = 40;
     Crowd crowd = new Crowd(Swarm.crowd(nodes, 8, 4), new SeededChoices(1), Trace.silent());
@@ -57,6 +60,7 @@ class CrowdTest {
   }
 
   @Test
+  @Tag("slow")
   void halfOfAllNodesNeedNotBeReachable() {
     int nodes = 60;
     Crowd crowd = new Crowd(crowd(nodes), new SeededChoices(1), Trace.silent(), nodes / 2);

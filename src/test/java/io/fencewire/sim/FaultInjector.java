@@ -50,6 +50,14 @@ final class FaultInjector {
     }
   }
 
+  /** A JVM pauses for so long that its cluster gives its locks away. */
+  void split(ReplicaHost host) {
+    if (host.app() != null && !network.isHealed()) {
+      host.freeze(7 * SECOND);
+      world.after(5 * SECOND, host.node.cluster()::dropLocks);
+    }
+  }
+
   void heal() {
     world.note(704, () -> "no more faults");
     network.markHealed();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes with folders, replays, readers and tables. They publish more than memory holds while
- * faults strike, and then have to converge. docs/TESTING.md states the rules, D1 to D5.
+ * faults strike, and then have to converge. docs/TESTING.md states the rules, D1 to D6.
  */
 public final class ReplicaSchedule implements Schedule {
   private static final int FAULT_MILLIS = 40_000;
@@ -57,6 +57,9 @@ public final class ReplicaSchedule implements Schedule {
       onApp(network.anyHost(), app -> {
         app.replay(topic);
         app.openTable(topic);
+        if (network.has(Fault.SEVERAL_JVMS)) {
+          app.publish(topic);
+        }
       });
       await(world, CONVERGE_NANOS, () -> shortfall(network));
       network.hosts.forEach(ReplicaHost::checkAcknowledged);
@@ -84,6 +87,9 @@ public final class ReplicaSchedule implements Schedule {
         }
       });
     }
+    network.hosts.stream()
+        .filter(host -> host.node.cluster().isClustered())
+        .forEach(host -> world.after(anyTime.getAsLong(), () -> faults.split(host)));
     for (int left = choices.pick(6); left > 0; left--) {
       world.after(anyTime.getAsLong(), () -> faults.inject(network.anyHost()));
     }

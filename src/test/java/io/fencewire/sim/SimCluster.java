@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event bus, the members and the locks of one node's JVMs. Some records between JVMs pass through
- * their codec. A dead JVM keeps its consumers and locks until it has left. The cluster never splits.
+ * their codec. A dead JVM keeps its consumers and locks until it has left. The cluster never splits, but a JVM may lose its locks.
  */
 final class SimCluster {
   private static final boolean TRACES_BUS = Boolean.getBoolean("sim.bus");
@@ -81,6 +81,14 @@ final class SimCluster {
     consumers.values().forEach(all -> all.removeIf(one -> one.context.jvm() == jvm));
     for (ArrayDeque<LockRequest> queue : locks.values()) {
       queue.removeIf(one -> one.context.jvm() == jvm);
+      grant(queue);
+    }
+  }
+
+  /** Others get the locks, and their holders are not told. So it is after a split. */
+  void dropLocks() {
+    for (ArrayDeque<LockRequest> queue : locks.values()) {
+      queue.poll();
       grant(queue);
     }
   }

@@ -75,6 +75,9 @@ public sealed interface ReaderMessage extends BusRecord {
   /** Deletes a reader in one JVM. Answered with {@link Done}. */
   record DeleteReader(String topic, String name) implements ReaderMessage {}
 
+  /** Published by a reader in a cluster while it runs, and when it stops. */
+  record ReaderClaim(long id, boolean isRunning) implements ReaderMessage {}
+
   /** An application's command for one reader. It may be answered with {@link Refusal}. */
   record ReaderCall(String topic, String name, ReaderCommand command) implements ReaderMessage {}
 

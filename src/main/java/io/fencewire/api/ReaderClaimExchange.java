@@ -1,0 +1,79 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.ReaderMessage.ReaderClaim;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.MessageConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a {@link ReaderClaimTracker} to the cluster. Without one it is idle. Thread-safe. */
+final class ReaderClaimExchange {
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final String address;
+  private final LongSupplier nanoTime;
+  private final ReaderClaimTracker tracker;
+  private @Nullable MessageConsumer<ReaderClaim> consumer;
+  private long timer;
+  private boolean isRunning;
+  private boolean isClosed;
+
+  ReaderClaimExchange(Vertx vertx, NodeBus bus, String topic, String name) {
+    RuntimeEnvironment environment = RuntimeEnvironment.of(vertx);
+    this.vertx = vertx;
+    this.bus = bus;
+    this.address = bus.addresses().readerClaims(topic, name);
+    this.nanoTime = environment.nanoTime();
+    this.tracker =
+        new ReaderClaimTracker(bus.isClustered() ? environment.random().nextLong() : 0);
+  }
+
+  /** Listens on the calling context. The action runs when another reader has the better claim. */
+  synchronized void start(Runnable onLoss) {
+    if (bus.isClustered() && !isClosed) {
+      consumer = bus.listen(address, ReaderClaim.class, message -> {
+        if (mustStop(message.body())) {
+          onLoss.run();
+        }
+      });
+      timer = vertx.setPeriodic(ReaderClaimTracker.INTERVAL_MILLIS, due -> repeat());
+    }
+  }
+
+  private synchronized boolean mustStop(ReaderClaim claim) {
+    return tracker.received(claim, nanoTime.getAsLong());
+  }
+
+  synchronized boolean hasRival() {
+    return tracker.hasRival(nanoTime.getAsLong());
+  }
+
+  private synchronized void repeat() {
+    if (isRunning) {
+      bus.publish(address, tracker.claim(true));
+    }
+  }
+
+  synchronized void setRunning(boolean value) {
+    if (isRunning != value && consumer != null && !VertxInternals.isClosed(vertx)) {
+      bus.publish(address, tracker.claim(value));
+    }
+    isRunning = value;
+  }
+
+  synchronized Future<Void> close() {
+    setRunning(false);
+    isClosed = true;
+    MessageConsumer<ReaderClaim> listening = consumer;
+    consumer = null;
+    if (listening == null) {
+      return Future.succeededFuture();
+    }
+    vertx.cancelTimer(timer);
+    return bus.stop(listening);
+  }
+}
