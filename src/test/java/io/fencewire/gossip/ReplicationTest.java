@@ -42,6 +42,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -289,6 +290,7 @@ class ReplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredThousandDeadLogsAreListedOnceUnderConstantPublishing() {
     author.turn(() -> {
       for (int run = 1; run <= 100_000; run++) {
@@ -637,6 +639,7 @@ class ReplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void thousandsOfHolesAreNotPulledAgainAfterEachChange() {
     Node till = behindHoles(world.node(MIB).storing(64 * MIB), 4_000);
     till.sync.requests.clear();
@@ -795,5 +798,54 @@ class ReplicationTest {
 
     assertThat(first.caughtUpAt).isZero();
     assertThat(second.caughtUpAt).isEqualTo(10);
+  }
+
+  private Reader table(Node node) {
+    TableState state = new TableState("", List.of(), List.of(), List.of(), List.of(), true, false);
+    return node.replay(one -> one.cursor = new CursorOptions(-1, List.of(), state));
+  }
+
+  /** Has the node list batches that it never delivers. */
+  private static void listTail(Node node, LogId log, long last) {
+    CatalogEntry entry =
+        new CatalogEntry(TOPIC, log, 0, null, 0, List.of(new LogRange(log, 1, last)));
+    node.sync.answers = (request, reply) -> request instanceof CatalogRequest
+        ? new CatalogPage(1, 1, 1, 0, StoreKind.FOLDER, List.of(entry))
+        : request instanceof PullRequest pull && pull.ranges().get(0).from() > 1
+            ? new SyncFailure(FailureKind.TEMPORARY, "it is going down")
+            : reply instanceof PullReply pull
+                ? new PullReply(pull.batches(), List.of(), List.of(), null)
+                : reply;
+  }
+
+  @Test
+  void whatOnlyAFormerJvmHasListedLeavesNoTableIncompleteOnceItHasASuccessor() {
+    Node former = author;
+    listTail(former, store(former, 5, "").get(0).log(), 9);
+    Node staying = world.sibling(former).storing(64 * MIB);
+    Reader table = table(staying);
+    world.run(5_000);
+    world.leave(former);
+    world.run(60_000);
+    assertThat(status(table).missingBatches()).isPositive();
+
+    world.sibling(staying).storing(64 * MIB);
+    world.run(60_000);
+
+    assertThat(status(table).missingBatches()).isZero();
+  }
+
+  @Test
+  void aNewTableDoesNotWaitForOlderMessagesOfOtherAuthors() {
+    store(author, 5, "");
+    world.run(10_000);
+    LogId other = new LogId(shop.id, 1);
+    Node till = world.node(MIB).storing(64 * MIB);
+    connect(till, liar(new LogRange(other, 1, 5), null));
+    connect(till, author);
+    Reader table = table(till);
+    world.run(3_000);
+
+    assertThat(table.texts).hasSize(5);
   }
 }

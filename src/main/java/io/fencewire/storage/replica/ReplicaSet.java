@@ -177,6 +177,11 @@ final class ReplicaSet {
     replica.links++;
     replica.isUnsupported = !canSync;
     replica.mergedTopics.clear();
+    if (!address.jvm().isEmpty()) { // a JVM that restarts has a new address
+      byAddress.values().stream()
+          .filter(one -> !one.address.jvm().isEmpty())
+          .forEach(one -> one.isReplaced = !one.isConnected());
+    }
     meet(replica);
   }
 

@@ -106,6 +106,11 @@ abstract class StoreCursor {
   /** Whether the subscriber has yet to get this batch. */
   abstract boolean needs(LogIndex log, long number);
 
+  /** Whether the subscriber cares for the order between authors. */
+  boolean isOrdered() {
+    return true;
+  }
+
   /** Whether it lacks batches that are listed, but can't be fetched now. */
   boolean lacksUnreachable() {
     return false;
@@ -515,6 +520,7 @@ abstract class StoreCursor {
   private boolean awaitsOlder(StoredBatch head) {
     long elapsed = node.clock().now() - openedAt;
     return !isCaughtUp
+        && isOrdered()
         && elapsed < MERGE_MILLIS
         && head.age() > elapsed
         && !buffer.isHalfFull()

@@ -147,6 +147,12 @@ final class TableCursor extends StoreCursor {
     return number >= 1 && !of(log.id).applied.has(number);
   }
 
+  /** The last writer wins in any order, and a batch that waits may be evicted. */
+  @Override
+  boolean isOrdered() {
+    return false;
+  }
+
   @Override
   boolean lacksUnreachable() {
     return !unreachable.isEmpty() || !unserved.isEmpty();
