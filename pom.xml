@@ -52,8 +52,11 @@
     <program>io/fencewire/app/**,io/fencewire/cli/**,io/fencewire/launcher/**</program>
     <test.forks>3</test.forks>
     <test.sources>${project.basedir}/src/test/java</test.sources>
+    <!-- Tests provoke errors, which would bury the result. Their logs are in target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Tests with these tags have profiles of their own. -->
-    <test.excludedGroups>attack | cluster | process | storm | browser | prometheus</test.excludedGroups>
+    <test.profileGroups>attack | cluster | process | storm | browser | prometheus</test.profileGroups>
+    <test.excludedGroups>slow | ${test.profileGroups}</test.excludedGroups>
     <!-- What needs a library that its profile alone brings. -->
     <test.uncompiled>io/fencewire/browser/**</test.uncompiled>
     <!-- Most code of a test runs for the first time and the last: to compile it well doesn't pay. -->
@@ -704,6 +707,35 @@
   </build>
 
   <profiles>
+    <!-- A test that is named with -Dtest runs, also if it is slow, and its output is shown. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <test.excludedGroups>${test.profileGroups}</test.excludedGroups>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
+    <!-- The tests that take more than a few seconds each: mvn -Pslow test. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.excludedGroups>${test.profileGroups}</test.excludedGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <groups>slow</groups>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The example project, built from the installed artifact on an empty repository, and run. -->
     <profile>
       <id>examples</id>
@@ -969,6 +1001,7 @@
     <profile>
       <id>storm</id>
       <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <test.forks>1</test.forks>
         <test.jit/>
         <test.excludedGroups/>
@@ -993,6 +1026,7 @@
     <profile>
       <id>attack</id>
       <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <test.forks>1</test.forks>
         <test.excludedGroups/>
       </properties>
@@ -1071,6 +1105,7 @@
     <profile>
       <id>fuzz</id>
       <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <test.forks>1</test.forks>
         <fuzz.executions>1000000</fuzz.executions>
         <fuzz.duration>1h</fuzz.duration>

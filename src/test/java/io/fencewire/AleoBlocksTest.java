@@ -19,6 +19,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an application that has the chain adds to a node, over real sockets. */
@@ -57,6 +58,7 @@ class AleoBlocksTest {
 
   /** The heartbeat would not ping for an hour. */
   @Test
+  @Tag("slow")
   void peersAreToldOfANewBlockAtOnceAndOfTheSameOneNotAgain() throws IOException {
     AleoNode node = new AleoNode(vertx, "alpha", SLOW);
     Blocks blocks = node.network().blocks();

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -137,6 +138,7 @@ class AleoNodesTest {
    * extension.
    */
   @Test
+  @Tag("slow")
   void noExtensionIsEverWrittenToASnarkOsNode() throws IOException, InterruptedException {
     for (int i = 0; i < 3; i++) {
       Said said = Said.usual(AleoNetwork.TESTNET).with(33, NodeType.CLIENT);

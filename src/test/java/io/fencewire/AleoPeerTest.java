@@ -28,6 +28,7 @@ import java.net.ServerSocket;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -170,6 +171,7 @@ class AleoPeerTest {
   }
 
   @Test
+  @Tag("slow")
   void anotherNetworkAndAWrongSignatureAreRefusedFromBothEnds() throws IOException {
     byte[] header = TESTNET.genesis().toArray();
     header[279] ^= 1;

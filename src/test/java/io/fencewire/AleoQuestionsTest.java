@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,6 +175,7 @@ class AleoQuestionsTest {
   }
 
   @Test
+  @Tag("slow")
   void aFloodOfRequestsIsBoundedAndHarmsNobody() throws Exception {
     AleoNode node = new AleoNode(vertx, "alpha", new JsonObject());
     Blocks blocks = listen(node.network());

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peers dial a node while it closes. */
@@ -23,6 +24,7 @@ class ClosingNodeTest {
   }
 
   @Test
+  @Tag("slow")
   void aFloodOfDialsNeitherDelaysTheCloseNorCausesWarnings() throws InterruptedException {
     try (LoggedWarnings warnings = new LoggedWarnings()) {
       for (int round = 0; round < 20; round++) {

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,6 +119,7 @@ class EventLoopTest {
   }
 
   @Test
+  @Tag("slow")
   void anEndlessChainOfPublishesLetsTheNodeReadItsSockets() {
     Pair pair = startPair();
     AtomicInteger published = new AtomicInteger();
@@ -156,6 +158,7 @@ class EventLoopTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"replay", "reader", "table"})
+  @Tag("slow")
   void aSlowHandlerLetsTheNodeAnswerRequests(String kind) {
     Pair pair = startPair();
     PeerNetwork network = pair.busy().network();

@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,6 +42,7 @@ class FloodTest {
   private final Queue<Throwable> unhandled = new ConcurrentLinkedQueue<>();
 
   @Test
+  @Tag("slow")
   void messagesAndPingsOfOthersDoNotWaitBehindAFlood() throws Exception {
     vertx.exceptionHandler(unhandled::add);
     Node hub = Ear.await(Fencewire.start(vertx, options()));

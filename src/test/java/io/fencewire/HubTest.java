@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ class HubTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutARuleOrdersEvictThePrices() {
     trade(hub(), hundredPrices());
 
@@ -130,6 +132,7 @@ class HubTest {
   }
 
   @Test
+  @Tag("slow")
   void withARuleANewTillGetsAllPrices() {
     FencewireOptions options =
         hub().set("gossip.retention", "{\"topic\": \"prices\", \"keep\": \"1MiB\"}");
@@ -139,6 +142,7 @@ class HubTest {
   }
 
   @Test
+  @Tag("slow")
   void aTableServesWhatTheLogHasLost() {
     FencewireOptions options = hub().set("gossip.latest", TABLE);
     List<String> prices = hundredPrices();
@@ -171,6 +175,7 @@ class HubTest {
   }
 
   @Test
+  @Tag("slow")
   void aMistypedKeyFieldLosesNothing() {
     trade(hub().set("gossip.latest", TABLE.replace("sku", "SKU")), hundredPrices());
 
@@ -178,6 +183,7 @@ class HubTest {
   }
 
   @Test
+  @Tag("slow")
   void aFullTableLeavesItsReadersIncomplete() {
     FencewireOptions options = hub().set("gossip.latest", TABLE).set("gossip.tables", "1MiB");
     List<String> prices = hundredPrices();

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class MemberRemovalTest {
   }
 
   @Test
+  @Tag("slow")
   void aNeighbourThatIgnoresThePolicyBringsNothingOfTheRemovedMember() {
     Node neighbour = net.join(net.replica("neighbour"), "member");
     Node till = net.connect(net.join(net.options("till"), "member"), neighbour);
@@ -87,6 +89,7 @@ class MemberRemovalTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatWasOffDropsWhatItTookFromTheRemovedMember() {
     Node office = net.join(net.replica("office"), "member");
     Node till = net.join(net.options("till"), "member");
@@ -139,6 +142,7 @@ class MemberRemovalTest {
   }
 
   @Test
+  @Tag("slow")
   void theRootKeyUndoesAThiefWhoRemovedEverybody() throws IOException, WireException {
     Node till = net.start(net.replica("till")
         .set("peers.dialled", 1)
@@ -187,6 +191,7 @@ class MemberRemovalTest {
   }
 
   @Test
+  @Tag("slow")
   void aReplayWaitsAtAStoredMessageUntilItsManifestHasArrived() throws IOException {
     Node till = net.join(net.options("till"), "member");
     publish(till, "orders", "stolen");

@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void aFleetJoinsWithOneInvitationAndPublishesAtOnce() {
     String invitation = await(net.owner.invite("tills", "till"));
 
@@ -92,6 +94,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void aWorkerThatHasLostItsRightGetsNoJob() {
     await(net.owner.setRole(new RoleRights("worker", List.of(), List.of("stock"), List.of())));
     Node worker = net.join(net.options("worker"), "worker");
@@ -118,6 +121,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void anOpenStreamEndsWithItsRight() {
     Node worker = net.join(net.options("worker"), "member");
     await(worker.network().onStream("stock", stream -> stream.exceptionHandler(problem -> {})));
@@ -132,6 +136,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void aQueuedRequestDoesNotLeaveOnceItIsDenied() {
     Node worker = net.join(net.options("worker"), "member");
     AtomicInteger jobs = new AtomicInteger();
@@ -181,6 +186,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodesOwnHandlerNeedsTheRightToo() {
     Node node = net.join(net.options("anna"), "member");
     await(node.network().handle("stock", request -> Future.succeededFuture(BODY)));
@@ -194,6 +200,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void aSuspendedNodeIsToldAndComesBackByItself() {
     Node anna = net.start(net.options("anna")
         .set("peers.dialled", 1)

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class NetworkOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeOfAnInvitationIsNotAddedAgainWithFewerRights() {
     Node till = net.join(net.options("till"), "member");
     publish(till, "orders", "honest");
@@ -119,6 +121,7 @@ class NetworkOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaThatWasPassedOverOnceStopsTheNextRemovalToo() {
     await(net.join(net.replica("office"), "member").close());
     net.join(net.options("a"), "member");
@@ -162,6 +165,7 @@ class NetworkOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void theOnlyReachableMemberIsNotShutOut() {
     assertThatThrownBy(() -> await(net.owner.remove("first")))
         .hasMessageContaining("only 'first' is reachable");
@@ -214,6 +218,7 @@ class NetworkOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSuspendedReplicaStopsARemoval() {
     net.join(net.replica("office"), "member");
     net.join(net.options("till"), "member");
@@ -225,6 +230,7 @@ class NetworkOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aManifestRepeatsNoBatchOfAnEarlierOne() {
     Node till = net.join(net.options("till"), "member");
     for (String order : List.of("first", "second")) {
@@ -239,6 +245,7 @@ class NetworkOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWithoutAFolderWhoseMemoryCanNotBeReadStopsARemoval() {
     Node office = net.join(net.options("office"), "member");
     net.join(net.options("till"), "member");

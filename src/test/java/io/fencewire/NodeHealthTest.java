@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an application learns about its node's health. */
@@ -29,6 +30,7 @@ class NodeHealthTest {
   }
 
   @Test
+  @Tag("slow")
   void aSilentPartIsNamedAndLosesOnlyItsGauges() {
     MeterRegistry registry = new SimpleMeterRegistry();
     new NodeMeterBinder(node).bindTo(registry);

@@ -54,6 +54,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,6 +153,7 @@ class PublicMethodsTest {
   }
 
   @Test
+  @Tag("slow")
   void nullIsRefusedInWords() {
     SoftAssertions all = new SoftAssertions();
     calls().forEach(call -> {
@@ -188,12 +190,14 @@ class PublicMethodsTest {
   }
 
   @Test
+  @Tag("slow")
   void afterTheEndOfTheNodeEverythingSaysSo() {
     await(node.close());
     nothingGoesWrongWithoutAWord();
   }
 
   @Test
+  @Tag("slow")
   void afterTheEndOfVertxEverythingSaysSo() {
     await(vertx.close());
     nothingGoesWrongWithoutAWord();

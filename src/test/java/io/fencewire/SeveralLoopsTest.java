@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node whose sockets belong to two event loops, over real sockets. */
@@ -70,6 +71,7 @@ class SeveralLoopsTest {
   }
 
   @Test
+  @Tag("slow")
   void noneIsConnectedTwiceAlsoIfEachDialsSeveralTimesAtOnce() throws Exception {
     crowd(3);
 

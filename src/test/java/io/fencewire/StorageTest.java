@@ -35,6 +35,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -195,6 +196,7 @@ class StorageTest {
   }
 
   @Test
+  @Tag("slow")
   void eachFailedOperationIsReportedAndLosesNoAcknowledgedMessage() throws Exception {
     Node seed = start(in(folder.resolve("seed")));
     await(publish(seed, "orders", "old"));
@@ -338,6 +340,7 @@ class StorageTest {
   }
 
   @Test
+  @Tag("slow")
   void aSearchDoesNotDependOnTheDisk() {
     Node full = await(start(in(folder), "fsync log"::equals));
     Node asker = start(new FencewireOptions());

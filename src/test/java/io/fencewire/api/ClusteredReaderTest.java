@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class ClusteredReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void itReadsRetriesSeeksAndOutlivesARestartOfTheNode() {
     Vertx alone = Vertx.vertx(); // only a node outside a cluster creates its key
     start(alone);

@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ class ConvergenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aStaleNodeBringsNoRemovedKeyBack(boolean removesAgain) throws IOException {
     Node shop = start("shop");
     Node till = connect(start("till"), shop);
@@ -98,6 +100,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("slow")
   void aNewTableIsIncompleteWhileOnlyStaleTablesHaveItsKeys() throws IOException {
     Node shop = start("shop");
     Latest<String> before = table(shop);
@@ -141,6 +144,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("slow")
   void aLateValueLosesToADroppedTombstoneThatALogStillHas() {
     Node laptop = start("laptop");
     publish(laptop, "tea=1", "milk=1");
@@ -169,6 +173,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("slow")
   void aRangeThatTurnsUpLateIsAppliedByATableAndRememberedByAReader() throws IOException {
     Node shop = start("shop");
     Node archive = connect(start("archive"), shop);
@@ -220,6 +225,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("slow")
   void aTableDoesNotFetchWhatItsNodeForgot() {
     Node shop = start("shop");
     table(shop);
@@ -234,6 +240,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("slow")
   void aReaderFromNowSkipsWhatWasPublishedBeforeItsFirstStart() {
     Node shop = start("shop");
     publish(shop, "old=1", "old=2");

@@ -39,6 +39,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void aTimeoutSaysHowManyCopiesExistAndReplicationGoesOn() {
     Node till = connect(start("till"), using(start("hub")));
     await(till.network().publish("orders", ORDER, new PublishOptions()));
@@ -100,6 +102,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatDoesNotUseTheTopicCountsOnlyIfItIsNamed() {
     Node bystander = start("bystander");
     Node till = connect(start("till"), bystander);
@@ -114,6 +117,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyNamedNodesCountAndOneWithoutAFolderNeverDoes() {
     Node memory = using(startInMemory());
     Node till = connect(connect(start("till"), using(start("hub"))), memory);
@@ -157,6 +161,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void aFlushAbandonsMoreHolesThanOneReplyCanList() {
     Node hub = using(start("hub"));
     await(hub.network()
@@ -176,6 +181,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void aRestartRemembersWhatHasACopyAndWhatHasNone() {
     Node hub = using(start("hub"));
     Node till = connect(start("till"), hub);
@@ -197,6 +203,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void theGaugeFollowsWithoutACallerThatWaits() {
     Node hub = start("hub");
     Node till = connect(startInMemory(), hub);
@@ -221,6 +228,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void evictingAMessageWithoutACopyIsLoggedAndFailsOneFlush() {
     Node till = start("till", "gossip.keep", "1MiB", "gossip.journal", "1MiB");
     for (int i = 0; i < 30; i++) {
@@ -237,6 +245,7 @@ class CopiesTest {
   }
 
   @Test
+  @Tag("slow")
   void closeWaitsUntilAPeerHasEverything() {
     Node server = startInMemory();
     Set<MessageId> received = ConcurrentHashMap.newKeySet();

@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -174,6 +175,7 @@ class DeadLetterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aRetryInItsBackoffContinuesAfterASeekOrARedeploy(boolean seeks) {
     Node node = start("shop");
     MessageId id = publish(node, "bad").get(0);
@@ -266,6 +268,7 @@ class DeadLetterTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 128 * 1024})
+  @Tag("slow")
   void atTheLimitTheReaderStopsAndSaysSoUntilThereIsSpace(int size) {
     Node node = start("shop");
     int limit = size == 4 ? 10_000 : 128;
@@ -286,6 +289,7 @@ class DeadLetterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aMessageThatArrivesAfterItsGapIsADeadLetterOrIsDelivered(boolean deliversLate) {
     Node shop = start("shop");
     Node archive = start("archive");

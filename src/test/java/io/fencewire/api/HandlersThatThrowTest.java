@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
@@ -138,6 +139,7 @@ class HandlersThatThrowTest {
 
   @ParameterizedTest
   @FieldSource("IN_JSON")
+  @Tag("slow")
   void whoSpeaksJsonAndDoesNotAnswerIsReported(String address) throws InterruptedException {
     nodes.vertx.exceptionHandler(reported::add);
     await(nodes

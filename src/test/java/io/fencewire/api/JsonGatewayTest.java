@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +113,7 @@ class JsonGatewayTest {
   }
 
   @Test
+  @Tag("slow")
   void aReaderInJsonGoesOnBehindWhatItHasAnswered() throws Exception {
     for (String order : new String[] {"one", "two", "three"}) {
       ask(command("publish").put("topic", "orders").put("text", order));
@@ -288,6 +290,7 @@ class JsonGatewayTest {
   }
 
   @Test
+  @Tag("slow")
   void aRequestThatComesToNothingSaysWhetherItMayHaveBeenProcessed() {
     JsonObject alone = ask(request("chess"));
     assertThat(alone.getString("failure")).isEqualTo("not_connected");

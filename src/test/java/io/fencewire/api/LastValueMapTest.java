@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which message counts for a key, whatever the order in which they come and the clocks say. */
@@ -156,6 +157,7 @@ class LastValueMapTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredLiveKeysSurviveAMillionPutsAndRemovals() {
     LastValueMap table = new LastValueMap(1 << 20, LastValueMap.LATER, horizon::drop);
     long number = 0;

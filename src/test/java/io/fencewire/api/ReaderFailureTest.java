@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -63,6 +64,7 @@ class ReaderFailureTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aFailureReachesTheExceptionHandlerAndTheMessageIsRetried(Fault fault) {
     AtomicBoolean fails = new AtomicBoolean(true);
     read(new Reading(), order -> fails.getAndSet(false) ? fail(fault) : handle(order));

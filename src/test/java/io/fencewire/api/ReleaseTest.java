@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -182,6 +183,7 @@ class ReleaseTest {
 
   /** The handler has an hour: whoever comes back again and again could fill the memory with it. */
   @Test
+  @Tag("slow")
   void aRequestThatIsNotAnsweredGoesWithItsConnection() {
     ConnectionToken token = connect();
     Promise<Void> asked = Promise.promise();

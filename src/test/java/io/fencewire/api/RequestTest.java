@@ -40,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One peer asks another, through two whole nodes. */
@@ -167,6 +168,7 @@ class RequestTest {
   }
 
   @Test
+  @Tag("slow")
   void whoIsNotConnectedCanNotBeAsked() {
     PeerId nobody = PeerId.of(new byte[PeerId.SIZE]);
     failsWith(Failure.NOT_CONNECTED, alpha.request(nobody, "chess", QUESTION));

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -40,6 +41,7 @@ class BusCodecFuzzTest {
 
   @MethodSource("seeds")
   @FuzzTest
+  @Tag("slow")
   void record(byte[] input) throws Exception {
     Script script = new Script(input);
     boolean raw = script.u8() == RAW;

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node's bus does where Vert.x is clustered. */
@@ -106,6 +107,7 @@ class ClusteredNodeBusTest {
   }
 
   @Test
+  @Tag("slow")
   void whoSubscribesWhileAMemberHangsHearsWhatIsPublishedInHisJvm() {
     NodeOptions options = IdleNode.options(
         "heard",
@@ -127,6 +129,7 @@ class ClusteredNodeBusTest {
   }
 
   @Test
+  @Tag("slow")
   void aValidatorInAnotherJvmJudgesAsSoonAsItIsReportedAsDone() {
     NodeBus bus = new NodeBus(one, "judged");
     Vertx other = cluster.join();
@@ -141,6 +144,7 @@ class ClusteredNodeBusTest {
 
   /** One that speaks JSON is any listener of Vert.x, and tells nobody. */
   @Test
+  @Tag("slow")
   void aValidatorInAnotherJvmThatSpeaksJsonIsFound() {
     NodeBus bus = new NodeBus(one, "judged in JSON");
     Vertx other = cluster.join();

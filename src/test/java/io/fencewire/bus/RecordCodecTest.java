@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,7 @@ class RecordCodecTest {
 
   @ParameterizedTest
   @MethodSource("types")
+  @Tag("slow")
   void aRecordComesBackAsItWas(Class<? extends BusRecord> type) throws WireException {
     for (int seed = 0; seed < ROUNDS; seed++) {
       BusRecord record = new ArbitraryRecords(new SplittableRandom(seed)).next(type);
@@ -55,6 +57,7 @@ class RecordCodecTest {
 
   @ParameterizedTest
   @MethodSource("types")
+  @Tag("slow")
   void aRecordThatIsCutShortAnywhereIsRefused(Class<? extends BusRecord> type) {
     for (int seed = 0; seed < CUT_RECORDS; seed++) {
       BusRecord record = new ArbitraryRecords(new SplittableRandom(seed)).next(type);

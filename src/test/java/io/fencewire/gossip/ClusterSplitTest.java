@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ class ClusterSplitTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aPeerGetsEveryMessageSoonAfterTheSplit(Heal heal) {
     for (int seed = 0; seed < SEEDS; seed++) {
       Scenario scenario = new Scenario(seed, 600 + seed * 50 % 650);
@@ -44,6 +46,7 @@ class ClusterSplitTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void soDoesAPeerThatWasStillCatchingUp(Heal heal) {
     for (int seed = 0; seed < SEEDS; seed++) {
       Scenario scenario = new Scenario(seed, 0);
@@ -65,6 +68,7 @@ class ClusterSplitTest {
 
   @ParameterizedTest
   @CsvSource({"900, SAME_LEASE", "1200, NEW_LEASE", "2500, NEW_LINK"})
+  @Tag("slow")
   void aSubscriberThatOutlivesItsNodeDoesNotWaitForTheBacklog(int history, Heal heal) {
     Scenario scenario = new Scenario(history, 0);
     scenario.join(history);
@@ -76,6 +80,7 @@ class ClusterSplitTest {
   }
 
   @Test
+  @Tag("slow")
   void theNextRunOfAnAuthorDoesNotWaitForTheBacklogOfTheLast() {
     Scenario scenario = new Scenario(1, 0);
     scenario.join(2_500);
@@ -88,6 +93,7 @@ class ClusterSplitTest {
   }
 
   @Test
+  @Tag("slow")
   void aReplayThatStartsWhileTheBacklogIsFetchedIsComplete() {
     for (int millis : new int[] {60, 3_000}) {
       Scenario scenario = new Scenario(millis, 0);

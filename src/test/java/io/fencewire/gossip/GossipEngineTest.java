@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GossipEngineTest {
@@ -160,6 +161,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void whatBelongsToAForgottenLogIsNotHeardAgain() {
     Node small = world.node(1 << 20);
     Wire wire = world.connect(alice, small);
@@ -190,6 +192,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void whatIsSaidAfterAClockWasSetBackIsHeardThoughOlderLogsWereForgotten() {
     Node small = world.node(1 << 20);
     Wire wire = world.connect(alice, small);
@@ -212,6 +215,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void aTopicThatHasRestedIsHeardAtOnceHoweverManyThereAre() {
     Node small = world.node(1 << 20);
     Wire wire = world.connect(alice, small);
@@ -865,6 +869,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void whoSaysThatHeHasMuchAndDoesNotGiveItIsAskedOnce() {
     Node miser = world.node();
     world.misers.add(miser);
@@ -1098,6 +1103,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void howeverMuchPeersWithoutExtensionsSayWeSayNoMoreThanOursBear() {
     world.connect(alice, bob);
     Reader transactions = bob.subscribe("transactions");
@@ -1268,6 +1274,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void twentyAuthorsAreHeardByAllWhileLinksAreCut() {
     GossipWorld crowd = new GossipWorld(5);
     crowd.crowd(50, 8);
@@ -1354,6 +1361,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void longMessagesAreNotWrittenFasterThanPeersAskForThem() {
     world.nanosPerByte = 100;
     Node author = world.node(4 << 20);

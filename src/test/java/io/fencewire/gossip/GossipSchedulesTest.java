@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,6 +13,7 @@ class GossipSchedulesTest {
   private static final long SCHEDULES = 40L * Integer.getInteger("sim.times", 1);
 
   @Test
+  @Tag("slow")
   void noScheduleBreaksThePromise() {
     assertThat(LongStream.range(0, SCHEDULES)
             .mapToObj(seed -> new GossipSchedule(seed).run())

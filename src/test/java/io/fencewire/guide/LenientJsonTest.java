@@ -19,6 +19,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The typed topic of the guide. All other tests run without Jackson's data binding. */
@@ -30,6 +31,7 @@ class LenientJsonTest {
   }
 
   @Test
+  @Tag("slow")
   void unknownFieldsAreIgnored() throws Exception {
     String version = PackageVersion.VERSION.toString();
     Path databind = Path.of(

@@ -18,6 +18,7 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class MembersPageTest {
   }
 
   @Test
+  @Tag("slow")
   void aTillIsInvitedJoinsAndIsPurged(@TempDir Path files) {
     try (PrivateNetworkFixture net = new PrivateNetworkFixture(files)) {
       Vertx vertx = net.vertx;

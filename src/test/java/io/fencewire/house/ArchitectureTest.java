@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Holds the plan of the house: every rule against our classes, and against a class that breaks it.
  */
+@Tag("slow")
 class ArchitectureTest {
   private static final JavaClasses ALL =
       new ClassFileImporter().importPaths("target/classes", "target/test-classes");

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ class TidyTest {
   private Path scratch;
 
   @Test
+  @Tag("slow")
   void everyJavaFileIsTidy() {
     List<Path> files = SourceFiles.endingWith(ROOT, ".java");
     List<String> offences = files.stream()

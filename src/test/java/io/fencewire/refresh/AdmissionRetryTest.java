@@ -7,6 +7,7 @@ import io.fencewire.peer.DialTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How soon a node dials an address again that has not admitted it. */
@@ -14,6 +15,7 @@ class AdmissionRetryTest {
   private static final int SEEDS = 10;
 
   @Test
+  @Tag("slow")
   void aNewNodeRetriesWithin30SecondsAndRarelyAfterTenMinutes() {
     for (int seed = 0; seed < SEEDS; seed++) {
       for (boolean isBootstrap : List.of(true, false)) {

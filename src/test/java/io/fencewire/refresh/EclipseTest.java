@@ -6,6 +6,7 @@ import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ class EclipseTest {
    */
   @ParameterizedTest
   @CsvSource({"24, 32, 4", "24, 250, 4", "0, 250, 40"})
+  @Tag("slow")
   void aStrangerWhoFillsTheBookForDaysIsSeldomAllThatANodeDialsAfterARestart(
       int honestHours, int networks, int most) {
     double ofBook = 0;
@@ -59,6 +61,7 @@ class EclipseTest {
 
   /** He owns a fifth of all networks, and has told most of what is in the book. */
   @Test
+  @Tag("slow")
   void honestPeersAreAlwaysAmongThoseThatANodeHasDialled() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Eclipse world = new Eclipse(seed);

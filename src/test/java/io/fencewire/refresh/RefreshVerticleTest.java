@@ -137,6 +137,7 @@ class RefreshVerticleTest {
   }
 
   @Test
+  @Tag("slow")
   void aPeerThatDroppedUsIsDialledAgain() throws Exception {
     server.live(1);
     ConnectionToken lost = server.live(2);

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,6 +97,7 @@ class FailedWriteTest implements SocketEvents {
   }
 
   @Test
+  @Tag("slow")
   void inputThatNeverEndsIsCutAfterATimeout() throws TimeoutException {
     connect(Transport.PLAIN);
     failAWrite();

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,7 @@ class ListedPeersTest {
   }
 
   @Test
+  @Tag("slow")
   void whoFallsOffTheListIsToldAndABrokenListChangesNothing() throws Exception {
     Files.writeString(file, SEVEN + "\n");
     PeerServerVerticle server = server();
@@ -131,6 +133,7 @@ class ListedPeersTest {
   }
 
   @Test
+  @Tag("slow")
   void aChangeOfTheFileIsNoticedWithoutAnybodyAsking() throws IOException {
     Files.writeString(file, SEVEN + "\n");
     PeerServerVerticle server = server();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,6 +39,7 @@ class SiegeTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1", "12, 3", "100, 25", "100, 100"})
+  @Tag("slow")
   void whoOwnsManyAddressesKeepsHardlyAnybodyOut(int addresses, int networks) {
     for (int i = 0; i < Math.max(60, addresses); i++) {
       int address = i % addresses;

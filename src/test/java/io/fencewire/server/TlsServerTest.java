@@ -40,6 +40,7 @@ import java.util.Locale;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The server over TLS: who gets in, and that nobody who doesn't disturbs those who did. */
@@ -181,6 +182,7 @@ class TlsServerTest {
   }
 
   @Test
+  @Tag("slow")
   void whoSaysNothingTakesPartInTheBoundOfPendingHandshakesAndLosesItInTime() throws IOException {
     try (RawPeer peer = RawPeer.dial(server.listening(), 7)) {
       Future<ServerStats> stats = ask(new ServerCommand.AskStats(), ServerStats.class);
@@ -273,6 +275,7 @@ class TlsServerTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatDialsASilentPortGivesUpAndLeavesNoSocketBehind() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Future<ConnectAnswer> dialled = ask(

@@ -31,6 +31,7 @@ class CloseStormTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void eachEndingHappensOnceAndLeavesNothing(Ending ending) throws IOException {
     happen(ending, 1);
   }

@@ -14,11 +14,13 @@ class CycleStormTest {
   private static final int WARM_UP = 100;
 
   @Test
+  @Tag("slow")
   void aThousandCyclesLeaveNothingBehind() {
     storm(Transport.PLAIN, 1_000);
   }
 
   @Test
+  @Tag("slow")
   void aHundredCyclesOverTlsLeaveNothingBehind() {
     storm(Transport.TLS, 100);
   }

@@ -37,6 +37,7 @@ class ExchangeStormTest {
 
   /** What one handler refers to is as much as to fill the heap with those of some seconds. */
   @Test
+  @Tag("slow")
   void hundredsOfShortStreamsAndRequestsLeaveNothingBehind() throws IOException {
     storm(200, 1_000, 256 * 1024, Duration.ofMillis(200), List.of());
   }

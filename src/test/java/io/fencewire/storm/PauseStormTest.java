@@ -48,6 +48,7 @@ class PauseStormTest {
   }
 
   @Test
+  @Tag("slow")
   void aPauseLongerThanTheSilenceLimitCostsNoConnection() throws IOException {
     storm("3s", 4);
   }

@@ -67,6 +67,7 @@ class WindowStormTest {
   }
 
   @Test
+  @Tag("slow")
   void aThousandWindowsHarmNoConnection() {
     storm(1_000);
   }

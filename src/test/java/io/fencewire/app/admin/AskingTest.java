@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests to peers by HTTP. */
@@ -52,6 +53,7 @@ class AskingTest {
   }
 
   @Test
+  @Tag("slow")
   void theStatusSaysWhatBecameOfARequest() {
     port.connect();
     await(beta.handle("mute", asked -> Promise.<Buffer>promise().future()));

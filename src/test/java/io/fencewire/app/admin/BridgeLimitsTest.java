@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow clients, large messages and long pipelines on the WebSocket. */
@@ -34,6 +35,7 @@ class BridgeLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void aSlowSubscriberGetsAGapAndAnotherOneEveryMessage() {
     BridgeClient slow = node.connect();
     BridgeClient fast = node.connect();
@@ -60,6 +62,7 @@ class BridgeLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientWithManyTopicsMayPause() {
     BridgeClient client = node.connect();
     List<String> addresses = IntStream.range(0, 80)
@@ -81,6 +84,7 @@ class BridgeLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientWhoseRepliesPileUpIsClosedWithAReason() {
     List<Promise<Buffer>> jobs = new CopyOnWriteArrayList<>();
     await(node.network.handle("render", request -> Future.future(jobs::add)));
@@ -101,6 +105,7 @@ class BridgeLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatOnlyWritesIsClosed() {
     node.publish("frames", LARGE);
     BridgeClient client = node.connect();
@@ -114,6 +119,7 @@ class BridgeLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void everyPipelinedCommandIsAnsweredAndRunsInOrder() {
     BridgeClient client = node.connect();
     int count = 10_000;

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a WebSocket client holds ends with its socket, and nothing of other clients does. */
@@ -55,6 +56,7 @@ class BridgeOwnershipTest {
   }
 
   @Test
+  @Tag("slow")
   void clientsComeAndGoBeyondTheLimit() {
     long subscriptions = node.gauge("gossip", "subscriptions");
     for (int i = 0; i < 2 * WebSocketBridge.CLIENTS_MAX; i++) {

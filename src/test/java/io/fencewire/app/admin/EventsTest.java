@@ -6,6 +6,7 @@ import io.fencewire.app.admin.Http.Events;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The event streams of two whole nodes. */
@@ -49,6 +50,7 @@ class EventsTest {
   }
 
   @Test
+  @Tag("slow")
   void theWholePictureComesEverySecondForThoseWhoWantIt() {
     String token = port.connect();
     Events events = http.events("/api/v1/events?figures=true", Map.of());

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In a cluster a role has several instances, each of which counts for itself. */
@@ -43,6 +44,7 @@ class FiguresOfInstancesTest {
 
   /** The page shows the whole node, whichever JVM it comes from; Prometheus adds up by itself. */
   @Test
+  @Tag("slow")
   void eachJvmHasMetricsOfItsOwnAndTheFiguresOfAll() {
     try (TestCluster cluster = new TestCluster()) {
       Http both = start(cluster.join(), Role.ALL);

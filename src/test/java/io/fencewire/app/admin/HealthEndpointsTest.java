@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a probe is told. */
@@ -29,6 +30,7 @@ class HealthEndpointsTest {
   }
 
   @Test
+  @Tag("slow")
   void inAClusterItsMembersAreCountedAndItsStateMustBeSafe() {
     try (TestCluster cluster = new TestCluster()) {
       Vertx first = cluster.join();
@@ -72,6 +74,7 @@ class HealthEndpointsTest {
   }
 
   @Test
+  @Tag("slow")
   void aPartThatStaysSilentIsNamed() {
     Vertx vertx = Vertx.vertx();
     List<Throwable> unhandled = new CopyOnWriteArrayList<>();

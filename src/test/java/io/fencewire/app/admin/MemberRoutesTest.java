@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class MemberRoutesTest {
   }
 
   @Test
+  @Tag("slow")
   void peersHaveNamesAndAnAbsentMemberIsListed() {
     try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
       Node anna = network.join(network.options("anna"), "member");

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What asks the admin port of the release gets the same answers from this one. */
@@ -32,6 +33,7 @@ class ReleasedAnswersTest {
   }
 
   @Test
+  @Tag("slow")
   void everyRouteTakesWhatItTookAndAnswersWithWhatItDid() throws Exception {
     Events events = port.http.events("/api/v1/events?figures=true", Map.of());
     Events messages = port.http.events("/api/v1/topics/prices/messages", Map.of());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that listen to events and don't read, or are too many. */
@@ -29,6 +30,7 @@ class SlowClientTest {
   private final Http http = port.http;
 
   @Test
+  @Tag("slow")
   void oneThatDoesNotReadHoldsNobodyUpAndGetsItAllWhenItReads() throws IOException {
     Http.Events reader = http.events(PATH, Map.of());
     try (Socket slow = listen(PATH, "127.0.0.1")) {

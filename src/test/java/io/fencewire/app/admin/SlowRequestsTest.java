@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +81,7 @@ class SlowRequestsTest {
   }
 
   @Test
+  @Tag("slow")
   void aRequestThatComesByteByByteIsCutOffAndAListenerIsNot() throws IOException {
     int impatient = openImpatient();
     Http.Events events = new Http(port.nodes.vertx, impatient).events("/api/v1/events", Map.of());
@@ -92,6 +94,7 @@ class SlowRequestsTest {
   }
 
   @Test
+  @Tag("slow")
   void whoReadsNoAnswerIsCutOffThoughAnswersWait() throws IOException {
     Socket deaf = connect("127.0.0.1", openImpatient());
     say(deaf, "GET /openapi.json HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1_000));
@@ -111,6 +114,7 @@ class SlowRequestsTest {
   /** Vert.x alone would wait until the client reads, and so would a stop. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void whoReadsNoMoreIsForgottenAndDelaysNoStop(boolean halfClosed) throws IOException {
     AdminVerticle impatient = impatient(Duration.ofSeconds(1));
     String deployed = await(port.nodes.vertx.deployVerticle(impatient));

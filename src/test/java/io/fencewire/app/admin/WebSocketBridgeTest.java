@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a program in another language does: it says JSON on a WebSocket, and hears some. */
@@ -123,6 +124,7 @@ class WebSocketBridgeTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatReadsStaysLongerThanARequestMayTake() throws InterruptedException {
     Duration timeout = Duration.ofSeconds(1);
     admin = open(timeout);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class BadStartTest {
 
   @ParameterizedTest
   @MethodSource("io.fencewire.BadStarts#options")
+  @Tag("slow")
   void anOptionThatIsWrongIsNamed(BadStarts.Start start) {
     String option = start.args().get(0);
     String value = start.args().get(1);

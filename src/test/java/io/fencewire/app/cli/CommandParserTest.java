@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ class CommandParserTest {
         "--input|/no/such/file|--input|/no/such/file|does not exist",
         "--report|/no/such/dir/r.json|--report|/no/such/dir/r.json|directory that exists",
       })
+  @Tag("slow")
   void aBadValueIsNamedInOneLineWithWhatWouldBeRight(
       String option, String value, String name, String named, String right) {
     assertThat(execute("devnet", option, value)).isEqualTo(2);

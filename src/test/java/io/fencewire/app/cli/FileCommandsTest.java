@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -42,6 +43,7 @@ class FileCommandsTest {
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
   @Test
+  @Tag("slow")
   void aFileArrivesWholeAndBothCommandsEnd() throws Exception {
     byte[] bytes = new byte[3_000_001];
     new Random(1).nextBytes(bytes);
@@ -59,6 +61,7 @@ class FileCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void anEmptyFileWithATakenNameGetsAnother() throws Exception {
     Files.writeString(there.resolve("a"), "old");
     Path file = Files.createFile(here.resolve("a"));
@@ -73,6 +76,7 @@ class FileCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void nobodyGetsInWithoutTheCodeAndTheNextTryWorks() throws Exception {
     Path file = Files.writeString(here.resolve("a"), "x");
     CompletableFuture<Integer> receiving = receive();
@@ -89,6 +93,7 @@ class FileCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void whatBreaksOffOrIsNotWhatWasOfferedLeavesNothing() throws Exception {
     CompletableFuture<Integer> receiving = receive();
     String address = address();
@@ -125,6 +130,7 @@ class FileCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void whoReceivesIsToldThatTheFileCannotBeKept() throws Exception {
     Path file = Files.createFile(here.resolve("a")); // there is room for nothing everywhere
     CompletableFuture<Integer> receiving = receive();
@@ -144,6 +150,7 @@ class FileCommandsTest {
   /** Its length is known at its end, and the receiver is told then. */
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
+  @Tag("slow")
   void whatComesThroughAPipeArrivesWhole() throws Exception {
     byte[] bytes = new byte[1_000_001];
     new Random(1).nextBytes(bytes);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +113,7 @@ class InvitationInputTest {
         "network recover --folder INV --root INV",
         "network create INV --bootstrap 127.0.0.1:1"
       })
+  @Tag("slow")
   void anErrorDoesNotQuoteIt(String line) {
     for (String text : List.of(invitation, wrapped("\r\n"))) {
       CommandRun run = CommandRun.of(
@@ -136,6 +138,7 @@ class InvitationInputTest {
         "FENCEWIRE_PEERS_BOOTSTRAP",
         "FENCEWIRE_KEY"
       })
+  @Tag("slow")
   void aWrongVariableIsNamedWithoutItsValue(String variable) {
     for (String text : List.of(invitation, wrapped("\n"), "\ufffd" + invitation)) {
       CommandRun run = CommandRun.of(Map.of(variable, text));

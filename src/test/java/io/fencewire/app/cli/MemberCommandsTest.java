@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class MemberCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void aRemovalNamesWhoAnsweredAndASilentReplicaNeedsForce() {
     Node anna = network.join(network.options("anna"), "member");
     Node archive = network.join(network.replica("archive"), "relay");
@@ -80,6 +82,7 @@ class MemberCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void aRequestJoinsByInvitationOrByAStoredMembership() {
     Path key = folder.resolve("till.key");
     String identity = succeed("keygen --out " + key);

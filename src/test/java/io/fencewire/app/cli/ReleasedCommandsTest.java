@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -42,6 +43,7 @@ class ReleasedCommandsTest {
 
   /** What there was to type is in the list itself. */
   @Test
+  @Tag("slow")
   void whatWasTypedForTheReleaseEndsWithTheSameCode() throws Exception {
     Released released = new Released("exit-codes.txt");
     List<String> now = new ArrayList<>();

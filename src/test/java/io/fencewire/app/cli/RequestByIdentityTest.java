@@ -6,6 +6,7 @@ import io.fencewire.HiddenNodes;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class RequestByIdentityTest {
         "2 | --topic chess --peer {bob} e4           | --peer has no effect beside --topic",
         "2 | --topic chess sum e4                    | only TEXT may follow",
       })
+  @Tag("slow")
   void whatIsWrongIsNamed(int code, String line, String words) {
     CommandRun run = run("request " + line);
     assertThat(run.code()).as(run.toString()).isEqualTo(code);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ class RequestCommandTest {
         "help",
         "\\n"
       })
+  @Tag("slow")
   void aTextIsSentAsItWasTyped(String text) {
     await(beta.handle("@pom.xml", asked -> Future.succeededFuture(asked.body())));
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A small devnet, from its start to its report. */
@@ -18,6 +19,7 @@ class DevnetRunnerTest {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
 
   @Test
+  @Tag("slow")
   void aFewNodesFormANetworkAndItIsSoundAlsoIfSomeCannotBeDialled() throws TimeoutException {
     Vertx vertx = Vertx.vertx();
     try (LoggedWarnings log = new LoggedWarnings()) {

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real event bus with one fake server on it, that answers as the test says. */
@@ -157,6 +158,7 @@ class SendDelayerTest {
   }
 
   @Test
+  @Tag("slow")
   void whatIsNeverAnsweredEndsAsOther() throws TimeoutException {
     SendDelayer late = late(1, HOUR_MILLIS);
     bus.ask("nobody.is.here", ping(), 10_000, BusRecord.class);

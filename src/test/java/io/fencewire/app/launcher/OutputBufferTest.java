@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -150,6 +151,7 @@ class OutputBufferTest {
   }
 
   @Test
+  @Tag("slow")
   void whereNobodyReadsTheEndWaitsOnceAndNotForLong() {
     OutputBuffer backlog = begun();
     say(backlog, "unread\n");

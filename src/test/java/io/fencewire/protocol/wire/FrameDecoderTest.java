@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FrameDecoderTest {
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void whatIsWrittenIsRead(MessageType type) throws WireException {
     for (int seed = 0; seed < 200; seed++) {
       WireMessage message = new RandomMessages(new SplittableRandom(seed)).next(type);

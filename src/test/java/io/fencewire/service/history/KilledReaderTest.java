@@ -26,6 +26,7 @@ class KilledReaderTest {
   private Path folder;
 
   @Test
+  @Tag("slow")
   void everyOrderIsBookedThroughFiveKills() throws Exception {
     survives(5);
   }

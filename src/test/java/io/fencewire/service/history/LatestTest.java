@@ -33,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class LatestTest {
 
   /** An upgraded table knows only the batches that it holds, so it has a hole for each key. */
   @Test
+  @Tag("slow")
   void aTableWithMoreHolesThanACatalogNamesIsCopied() throws Exception {
     int holes = 50_000;
     LogId log = new LogId(PeerId.of(new byte[PeerId.SIZE]), 1);

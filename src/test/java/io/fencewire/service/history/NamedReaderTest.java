@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,6 +148,7 @@ class NamedReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void aMessageThatFailsHoldsUpOnlyItsAuthorWithMegabytesBehindIt() {
     Node node = start(true);
     Node shop = await(Fencewire.start(vertx, new FencewireOptions()));

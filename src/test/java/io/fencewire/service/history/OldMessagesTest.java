@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,6 +155,7 @@ class OldMessagesTest {
   }
 
   @Test
+  @Tag("slow")
   void whatWasFetchedFromOthersIsNotNewerThanWhatCame() {
     Node keeper = keeperOfOldMessages();
     long oldAt = System.nanoTime();
@@ -243,6 +245,7 @@ class OldMessagesTest {
   }
 
   @Test
+  @Tag("slow")
   void theyComeFromANodeThatIsNoPeerWhenNobodyElseHasThem() {
     FencewireOptions small =
         new FencewireOptions().set("gossip.journal", "1MiB").set("peers.dialled", 0);

@@ -20,6 +20,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A named reader moves between the JVMs of a node. */
@@ -48,6 +49,7 @@ class ReaderHandoverTest {
   }
 
   @Test
+  @Tag("slow")
   void aJvmThatJoinsLaterGetsStartsOffsetsGapsAndDeletions() throws IOException {
     try (TestCluster cluster = new TestCluster()) {
       ReaderRegistry first = start(cluster.join(), START);

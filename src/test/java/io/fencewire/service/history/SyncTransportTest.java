@@ -61,6 +61,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sync requests between real servers, with a script in place of each store. */
@@ -152,6 +153,7 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void theGaugesOfCursorsAreLeftOutIfGossipDoesNotAnswer() {
     RoleStats stats = await(asker.bus.askHere(
         asker.bus.addresses().history(""), new AskStats(), 20_000, RoleStats.class));
@@ -159,6 +161,7 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void aLongReplyArrivesInFragments() {
     PullReply large = reply(batches(11, 100_000));
     PeerId to = new TestNode(2, any -> large).withHistory().connect();
@@ -168,17 +171,20 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void anUnknownNodeIsUnreachable() {
     assertThat(kind(send(peer(9), 0, LIST))).isEqualTo(FailureKind.UNREACHABLE);
   }
 
   @Test
+  @Tag("slow")
   void aMalformedReplyIsATemporaryFailure() {
     assertThat(kind(send(new TestNode(2, any -> page(0)).withHistory().connect(), 0, LIST)))
         .isEqualTo(FailureKind.TEMPORARY);
   }
 
   @Test
+  @Tag("slow")
   void aNodeWithoutHandlersIsEmptyOnlyIfItNeverHadAStore() {
     PeerId to = new TestNode(2, any -> page(1)).connect();
     assertThat(((CatalogPage) send(to, 0, LIST, TOPIC)).entries()).isEmpty();
@@ -186,6 +192,7 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void aReleasedNodeIsListedAndPulledAndItsTableIsMerged() {
     List<Batch> table = batches(3_000, 100).stream().map(AgedBatch::batch).toList();
     PeerId to =
@@ -204,6 +211,7 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void aReadErrorIsReportedInBothProtocols() {
     SyncFailure broken = new SyncFailure(FailureKind.READ_ERROR, "/secret/path");
     SyncFailure told = new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk");
@@ -214,6 +222,7 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void aBusyNodeIsRetriedAndAStreamThatEndsEarlyProvesNothing() {
     AtomicInteger streams = new AtomicInteger();
     PeerId to = new TestNode(2, any -> page(1))
@@ -228,6 +237,7 @@ class SyncTransportTest {
 
   /** These nodes have no reach verticle, so a search of the network would fail. */
   @Test
+  @Tag("slow")
   void twoNodesNeedNoSearchOfTheNetwork() {
     new TestNode(2, any -> page(1)).withHistory().connect();
     assertThat(ask(new FindReplicas(List.of(TOPIC))))
@@ -235,6 +245,7 @@ class SyncTransportTest {
   }
 
   @Test
+  @Tag("slow")
   void aPeerThatTricklesFragmentsIsGivenUp() {
     AtomicLong now = new AtomicLong();
     ReplyFragmentBuffer buffer = new ReplyFragmentBuffer();

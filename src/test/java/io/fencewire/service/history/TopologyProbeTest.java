@@ -14,6 +14,7 @@ import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new node skips the wait for further peers only if none is on its way, here or at its peer. */
@@ -61,6 +62,7 @@ class TopologyProbeTest {
   }
 
   @Test
+  @Tag("slow")
   void aDialOfTheNodeMayBringAPeer() {
     Node node = join(new FencewireOptions());
     awaitSettled(node);
@@ -71,6 +73,7 @@ class TopologyProbeTest {
   }
 
   @Test
+  @Tag("slow")
   void aHandshakeOfItsPeerMayBringOne() {
     Node node = join(new FencewireOptions());
     awaitSettled(node);
@@ -81,6 +84,7 @@ class TopologyProbeTest {
   }
 
   @Test
+  @Tag("slow")
   void aDiscoveryMayBringOne() {
     Node first = join(new FencewireOptions());
     awaitSettled(first);
@@ -95,6 +99,7 @@ class TopologyProbeTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatWasDialledExpectsMore() {
     awaitSettled(join(new FencewireOptions()));
 

@@ -16,12 +16,13 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peers that want more of a node than it gives, or have it hurt others. */
@@ -40,6 +41,7 @@ class AbuseTest {
   }
 
   @Test
+  @Tag("slow")
   void aFreeRiderGetsEightStreamsAndTheRateOfTheRelay() {
     Node relay = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", RATE)));
     Outlaw rider = Outlaw.start(vertx, 1);
@@ -115,7 +117,7 @@ class AbuseTest {
     await(between.network().connect(relay.address()));
     await(liar.network().connect(between.address()));
     await(alice.network().connect(relay.address()));
-    List<String> calls = new ArrayList<>();
+    List<String> calls = new CopyOnWriteArrayList<>();
     NetServer victim = await(vertx
         .createNetServer()
         .connectHandler(socket -> {
@@ -126,7 +128,9 @@ class AbuseTest {
     PeerRoute way = new PeerRoute(null, new ListenAddress("127.0.0.1", victim.actualPort()));
     Buffer card = Buffer.buffer(new PeerRouteRecord(List.of(way)).encode());
 
-    for (int i = 0; i < 3; i++) {
+    // The liar's true record may end a lookup before the false one arrives.
+    for (int tries = 0, lies = 0; lies < 3 && tries < 20; tries++) {
+      lies += calls.size();
       Future<Buffer> answer = alice.network().request(liar.identity(), "any", Buffer.buffer());
       await(liar.network().publish(CARDS, card));
       assertThatThrownBy(() -> await(answer)).hasRootCauseInstanceOf(PeerException.class);

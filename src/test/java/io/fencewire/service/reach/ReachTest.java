@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests to nodes that are no peers of the caller. */
@@ -137,6 +138,7 @@ class ReachTest {
   }
 
   @Test
+  @Tag("slow")
   void syncReachesMoreNodesThanARelayHasStreamsForOnePeer() {
     Node alice = hidden(hub);
     List<Node> others = IntStream.rangeClosed(0, RelayService.STREAMS_PER_PEER_MAX)
@@ -169,6 +171,7 @@ class ReachTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatIsNowhereIsNotConnected() {
     Node alice = hidden(hub);
     PeerId nobody = PeerId.of(new byte[PeerId.SIZE]);
@@ -179,6 +182,7 @@ class ReachTest {
   }
 
   @Test
+  @Tag("slow")
   void aRequestWhoseRelayGoesAwayMayHaveBeenProcessed() {
     Node alice = hidden(hub);
     Node bob = hidden(hub);

@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a single worker and its caller see of a drain. */
@@ -105,6 +106,7 @@ class DrainTest {
   }
 
   @Test
+  @Tag("slow")
   void aJobThatNeverEndsHoldsCancelAndCloseForTheLimitOnly() {
     Node worker = worker("100ms");
     Subscription handler = await(worker.network().handle(TOPIC, this::hold));

@@ -65,6 +65,7 @@ class RollingRestartTest {
     "VERTX_CLOSE, PEER",
     "JSON_DRAIN, PEER"
   })
+  @Tag("slow")
   void noJobFailsOrRunsTwice(Stop stop, Route route) {
     roll(stop, route, 500);
   }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests that any node may answer. */
@@ -119,6 +120,7 @@ class WorkTest {
   }
 
   @Test
+  @Tag("slow")
   void whereNobodyHandlesTheTopicTheCallerIsToldSo() {
     Node caller = beside(hub);
 
@@ -141,6 +143,7 @@ class WorkTest {
   }
 
   @Test
+  @Tag("slow")
   void aWorkerThatIsBusyIsPassedOver() {
     Promise<Buffer> never = Promise.promise();
     Node busy = beside(hub);
@@ -186,6 +189,7 @@ class WorkTest {
   }
 
   @Test
+  @Tag("slow")
   void aPatientJobWaitsWhileAllWorkersAreBusyAndAnotherOneIsToldSo() {
     List<Promise<Buffer>> begun = longJobs(beside(hub), 1);
     Node caller = beside(hub);
@@ -242,6 +246,7 @@ class WorkTest {
   }
 
   @Test
+  @Tag("slow")
   void aRepeatableJobIsAnsweredThoughItsWorkerGoesAway() {
     Node leaving = beside(hub);
     await(leaving.network().handle("resize", request -> {
@@ -258,6 +263,7 @@ class WorkTest {
 
   /** Each of its jobs is one that waits for half a second until another node has it, too. */
   @Test
+  @Tag("slow")
   void aNodeThatClaimsTheTopicAndAnswersNothingDelaysOneJobAndNotAll() {
     Node liar = beside(hub);
     await(liar.network().handle("resize", request -> Promise.<Buffer>promise().future()));

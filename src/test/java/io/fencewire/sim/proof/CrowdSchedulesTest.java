@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.sim.Silence;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,6 +24,7 @@ class CrowdSchedulesTest {
 
   @ParameterizedTest
   @CsvSource({"crowd, 3", "company, 1", "loops, 100"})
+  @Tag("slow")
   void noScheduleBreaksARule(String name, int schedules) {
     Finding finding =
         new Campaign(Schedules.named(name), 2).run(0, schedules * TIMES).finding();

@@ -3,11 +3,13 @@ package io.fencewire.sim.proof;
 import static io.fencewire.sim.proof.ScheduleAssertions.assertNoViolation;
 import static io.fencewire.sim.proof.ScheduleAssertions.assertRepeatable;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node on a slow link. */
 class LinkSchedulesTest {
   @Test
+  @Tag("slow")
   void noScheduleBreaksARule() {
     assertNoViolation(Schedules.named("links"));
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.tools.StandardJavaFileManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class MutantTest {
   private Path scratch;
 
   @Test
+  @Tag("slow")
   void everyMutantAppliesAndCompiles() throws IOException {
     List<Mutant> mutants = Mutant.all(ROOT);
     try (StandardJavaFileManager files = Mutant.classPath()) {
@@ -60,6 +62,7 @@ class MutantTest {
   }
 
   @Test
+  @Tag("slow")
   void aChangeThatDoesNotCompileIsRefused() throws IOException {
     source("class B {", "  int one() {", "    return 1;", "  }", "}");
     Mutant mutant = Mutant.read(scratch, patch("# What it is.", "1", "\"two\""));

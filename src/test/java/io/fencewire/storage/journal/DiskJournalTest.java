@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ class DiskJournalTest {
   }
 
   @Test
+  @Tag("slow")
   void whatWasKeptIsThereAfterAPowerCut() throws Exception {
     long seed = Long.getLong("journal.seed", new Random().nextLong());
     Random random = new Random(seed);

@@ -24,6 +24,7 @@ class KilledNodeTest {
   private Path folder;
 
   @Test
+  @Tag("slow")
   void whatWasPublishedSurvivesTenKills() throws Exception {
     survives(10);
   }

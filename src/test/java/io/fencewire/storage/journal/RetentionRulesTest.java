@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules in the journal. Logs 2 and 3 have "topic 1", logs 4 and 5 "topic 2". A batch has 1.2 kB. */
@@ -159,6 +160,7 @@ class RetentionRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void aRewriteThatIsCutShortAnywhereLosesNothing() throws IOException {
     StoreFixture store = mixed();
     store.journal.close();

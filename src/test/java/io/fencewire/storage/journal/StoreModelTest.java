@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random operations and faults. The store must always equal what it has told its caller. */
@@ -31,6 +32,7 @@ class StoreModelTest {
   private static final long KEEP_MILLIS = 20_000;
 
   @Test
+  @Tag("slow")
   void theStoreHasWhatWasAddedAndNotReportedAsRemoved() {
     long first = Long.getLong("journal.seed", new Random().nextLong());
     for (long seed = first; seed < first + Integer.getInteger("journal.schedules", 100); seed++) {
