@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Proxy;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +49,10 @@ final class AdminClient {
   private static final int TEXT_MAX = 128 * 1024 * 1024;
 
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
+
+  /** An event stream has a keep-alive every 15 s. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(45);
+
   private static final int DONE = 200;
   private static final int UNAUTHORIZED = 401;
 
@@ -121,7 +127,8 @@ final class AdminClient {
   /** Passes each server-sent event to the listener, until the listener returns false. */
   void events(String path, BiPredicate<String, JsonObject> listener) throws IOException {
     HttpURLConnection request = request("GET", path);
-    int status = send(request, null);
+    request.setReadTimeout((int) timeout.plus(SILENCE_MAX).toMillis());
+    int status = withTimeout(() -> send(request, null), null);
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(body(request, status), UTF_8))) {
       if (status != DONE) {
@@ -137,6 +144,8 @@ final class AdminClient {
         }
       }
       throw new IOException(target + " closed the event stream");
+    } catch (SocketTimeoutException | SocketException e) {
+      throw new IOException("the event stream of " + target + " broke: " + e.getMessage(), e);
     }
   }
 
@@ -194,12 +203,15 @@ final class AdminClient {
     }
   }
 
-  /** On a thread of its own, so that the timeout covers the whole exchange. */
   private Answer ask(HttpURLConnection request, byte @Nullable [] body, int max)
       throws IOException {
     request.setReadTimeout((int) timeout.plus(CONNECT_MAX).toMillis()); // ends that thread
-    FutureTask<Answer> asked =
-        new FutureTask<>(() -> read(request, send(request, body), max, doubt(body)));
+    return withTimeout(() -> read(request, send(request, body), max, doubt(body)), body);
+  }
+
+  /** On a thread of its own, so that the timeout covers the whole exchange. */
+  private <T> T withTimeout(Callable<T> exchange, byte @Nullable [] body) throws IOException {
+    FutureTask<T> asked = new FutureTask<>(exchange);
     Thread thread = new Thread(asked, "admin-request");
     thread.setDaemon(true);
     thread.start();

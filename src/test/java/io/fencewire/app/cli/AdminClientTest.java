@@ -53,6 +53,8 @@ class AdminClientTest {
       assertThat(failure(port, "peers", "--timeout", "200ms"))
           .contains("did not answer within 200ms")
           .doesNotContain("executed");
+      assertThat(failure(port, "subscribe", "--timeout", "200ms", "a"))
+          .contains("did not answer within 200ms");
       assertThat(failure(port, "publish", "--timeout", "200ms", "a", "b"))
           .contains("within 200ms; the command may or may not have been executed");
     }
