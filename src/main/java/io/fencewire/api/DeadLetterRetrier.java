@@ -114,7 +114,7 @@ final class DeadLetterRetrier {
         context.runOnContext(turn -> EventLoopBudget.run(context, this::poll));
       });
       if (failure != null && failure.reason() == Letter.Reason.FAILED) {
-        handler.reportFailure(context, end.cause());
+        handler.reportAttempt(context, letter.id(), end.cause());
       }
     });
   }

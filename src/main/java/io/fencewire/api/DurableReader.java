@@ -256,7 +256,8 @@ final class DurableReader<T> {
       item.deadLetter = status;
     }
     if (status.reason() == Letter.Reason.FAILED) {
-      handler.reportFailure(context, problem);
+      handler.reportAttempt(
+          context, new MessageId(item.next.log(), first(item).message()), problem);
     }
   }
 

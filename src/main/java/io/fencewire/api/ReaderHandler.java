@@ -85,7 +85,7 @@ record ReaderHandler<T>(
       if (end.succeeded()) {
         attempt.tryComplete();
       } else if (!attempt.tryFail(end.cause())) {
-        reportFailure(context, end.cause());
+        reportAttempt(context, id, end.cause());
       }
     });
     return attempt.future();
@@ -115,6 +115,15 @@ record ReaderHandler<T>(
       return Future.succeededFuture();
     } catch (Throwable problem) {
       return Future.failedFuture(problem);
+    }
+  }
+
+  /** An attempt has failed. Without an exception handler, the log names the reader and the message. */
+  void reportAttempt(Context context, MessageId id, Throwable problem) {
+    if (context.exceptionHandler() == null && context.owner().exceptionHandler() == null) {
+      LOG.error("reader '{}' of '{}' has failed to handle message {}", name, topic, id, problem);
+    } else {
+      reportFailure(context, problem);
     }
   }
 

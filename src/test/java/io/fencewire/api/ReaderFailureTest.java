@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.fencewire.Fencewire;
 import io.fencewire.peer.Gap;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -76,6 +77,16 @@ class ReaderFailureTest {
     assertThat(reported)
         .singleElement()
         .satisfies(one -> assertThat(problem).isIn(one, one.getCause()));
+  }
+
+  @Test
+  void withoutAnExceptionHandlerTheLogNamesTheReaderAndTheMessage() {
+    await(orders.read("billing", new Reading(), order -> fail(Fault.FAILED_FUTURE)));
+
+    var id = await(orders.publish(1));
+
+    String line = "ERROR reader 'billing' of 'orders' has failed to handle message " + id;
+    Patience.until(() -> logged.contains(line), logged::toString);
   }
 
   @Test

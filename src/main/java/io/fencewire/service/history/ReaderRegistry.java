@@ -311,8 +311,7 @@ final class ReaderRegistry implements ReaderOffsets {
   void logSkip(ReaderStore store, String messages) {
     failures.report(
         "deliver to a reader",
-        new IOException(
-            "reader '" + store.name() + "' of '" + store.topic() + "' skips " + messages));
+        "reader '" + store.name() + "' of '" + store.topic() + "' skips " + messages);
   }
 
   /** A reader in a JVM without the node runs, or has stopped. */

@@ -23,13 +23,18 @@ public final class FailureLog {
   }
 
   /** Reports that an action failed. The action is a constant text, such as "save a table". */
-  public synchronized void report(String action, Throwable cause) {
+  public void report(String action, Throwable cause) {
+    report(action, cause.toString());
+  }
+
+  /** The same for a cause that is no exception. */
+  public synchronized void report(String action, String cause) {
     count++;
     long now = nanoTime.getAsLong();
     Long last = loggedAt.get(action);
     if (last == null || now - last >= INTERVAL_NANOS) {
       loggedAt.put(action, now);
-      LOG.warn("{}: could not {}: {} (failure {})", source, action, cause.toString(), count);
+      LOG.warn("{}: could not {}: {} (failure {})", source, action, cause, count);
     }
   }
 
