@@ -62,7 +62,7 @@ final class NoPeerReporter {
   private static String cause(CloseReason reason, String detail) {
     return switch (reason) {
       case SELF_CONNECTION ->
-        "it is this node itself, or another one with the same key; each needs a key of its own";
+        "it is this node, which waits to be dialled; or another node has the same key";
       case ALREADY_CONNECTED ->
         "a node with our key is already connected there: another JVM of this node, or a node that needs a"
             + " key of its own";

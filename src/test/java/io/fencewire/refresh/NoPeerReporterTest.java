@@ -92,8 +92,8 @@ class NoPeerReporterTest {
   void itsOwnAddress() {
     Node node = await(Fencewire.start(vertx));
     assertThat(tried(node, node.address()))
-        .isEqualTo(NO_PEER + node.address() + ": it is this node itself, or another one with the"
-            + " same key; each needs a key of its own");
+        .isEqualTo(NO_PEER + node.address() + ": it is this node, which waits to be dialled; or"
+            + " another node has the same key");
   }
 
   @Test
