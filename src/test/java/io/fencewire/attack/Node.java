@@ -17,6 +17,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The node that is attacked: the program as an operator starts it, in a JVM of its own. */
 final class Node implements AutoCloseable {
@@ -183,8 +185,20 @@ final class Node implements AutoCloseable {
     return entries("fd");
   }
 
-  int threads() {
-    return entries("task");
+  /** The names of its threads, except those of pools that grow up to a limit. */
+  List<String> threads() throws IOException {
+    List<String> names = new ArrayList<>();
+    try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid() + "/task"))) {
+      for (Path task : tasks.toList()) {
+        try {
+          names.add(Files.readString(task.resolve("comm")).strip());
+        } catch (NoSuchFileException ended) {
+          // it has ended since the listing
+        }
+      }
+    }
+    names.removeIf(name -> name.matches("vert\\.x-(worker|internal).*|C[12] Compiler.*"));
+    return names;
   }
 
   /** Processor time since its start. */

@@ -213,14 +213,15 @@ class ResourceAttackTest {
       cycles(row, node, 6_000); // what a node remembers of the past is full now
       long heap = node.heap(); // the first question of this kind starts a thread
       int files = node.files();
-      int threads = node.threads();
+      List<String> threads = node.threads();
       cycles(row, node, size(4_000, 1_000_000));
       Patience.until(() -> node.files() <= files + 2, () -> node.files() + " files, not " + files);
       long grown = (node.heap() - heap) >> 10;
+      List<String> later = node.threads();
       row.note(
           "%d files, %d threads, %d KiB more",
-          node.files() - files, node.threads() - threads, grown);
-      expect(node.threads() <= threads, "%d threads, not %d", node.threads(), threads);
+          node.files() - files, later.size() - threads.size(), grown);
+      expect(later.size() <= threads.size(), "the threads are %s, not %s", later, threads);
       expect(grown < 1024, "%d KiB of heap were not given back", grown);
     });
   }
