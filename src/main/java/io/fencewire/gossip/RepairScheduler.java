@@ -45,6 +45,9 @@ final class RepairScheduler {
   /** The same while a link says that it has it: it may be slow. */
   static final long SLOW_NANOS = 30_000_000_000L;
 
+  /** The same while a slow link answers our other requests. A second request would double it. */
+  static final long QUEUED_NANOS = 120_000_000_000L;
+
   /** Above this RTT, the answer to a request may still be queued behind the peer's other data. */
   private static final long NEAR_NANOS = 10_000_000L;
 
@@ -248,8 +251,9 @@ final class RepairScheduler {
         || (asked.rttNanos() > NEAR_NANOS
             && asked.repairedAt() - search.askedAt > 0
             && now - asked.repairedAt() < asked.answerNanos());
-    return now - search.askedAt < asked.answerNanos()
-        || (asked.isSending(now) && waited < (isBusy ? SLOW_NANOS : LOST_NANOS));
+    boolean isQueued = isBusy && now - asked.repairedAt() < SLOW_NANOS;
+    long timeout = isQueued ? QUEUED_NANOS : isBusy ? SLOW_NANOS : LOST_NANOS;
+    return now - search.askedAt < asked.answerNanos() || (asked.isSending(now) && waited < timeout);
   }
 
   /** Requests the rest of a paused backlog again, once for each pause. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Public nodes in a mesh, and one home node behind an access link that is drawn at random. */
+/** Public nodes in a mesh, and one home node behind an access link. */
 final class LinkNetwork {
   static final long MILLI = SimNet.MILLI;
   static final long SECOND = 1_000 * MILLI;
@@ -23,14 +23,24 @@ final class LinkNetwork {
   private final SimNet net;
   private final int homeAddress;
 
-  LinkNetwork(World world) {
+  /** The home node's peers, and its link in bytes per second. */
+  record Access(int peers, long upRate, long downRate, long rttNanos) {
+    static Access draw(Choices choices) {
+      int peers = 1 + choices.pick(6);
+      long up = (12_000L << choices.pick(5)) * (100 + choices.pick(100)) / 100;
+      long down = Math.min(400_000, up * choices.among(1, 2, 8));
+      return new Access(
+          peers, up, down, (10L << choices.pick(7)) * (100 + choices.pick(60)) * MILLI / 100);
+    }
+  }
+
+  LinkNetwork(World world, Access access) {
     Choices choices = world.choices();
     this.world = world;
-    this.homeAddress = 1 + choices.pick(6);
-    long upRate = (12_000L << choices.pick(5)) * (100 + choices.pick(100)) / 100;
-    this.up = new SimNet.SharedLink(upRate);
-    this.down = new SimNet.SharedLink(Math.min(400_000, upRate * choices.among(1, 2, 8)));
-    this.rttNanos = (10L << choices.pick(7)) * (100 + choices.pick(60)) * MILLI / 100;
+    this.homeAddress = access.peers;
+    this.up = new SimNet.SharedLink(access.upRate);
+    this.down = new SimNet.SharedLink(access.downRate);
+    this.rttNanos = access.rttNanos;
     // The kernel and the router take this much, so the window alone keeps the queue short.
     int queueBytes =
         (int) (2 * down.bytesPerSecond() * rttNanos / SECOND + (32 << 10 << choices.pick(6)));
@@ -41,7 +51,8 @@ final class LinkNetwork {
     world.note(
         730,
         () -> "%d peers, %d B/s up, %d B/s down, RTT %d ms, queue %d B"
-            .formatted(homeAddress, upRate, down.bytesPerSecond(), rttNanos / MILLI, queueBytes));
+            .formatted(
+                homeAddress, access.upRate, down.bytesPerSecond(), rttNanos / MILLI, queueBytes));
     for (int address = 0; address < homeAddress; address++) {
       publicHosts.add(start(address, false));
       run(SECOND);

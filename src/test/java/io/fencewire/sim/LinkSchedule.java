@@ -27,11 +27,19 @@ public final class LinkSchedule implements Schedule {
   @Override
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
-    Run run = new Run(new LinkNetwork(world));
+    Run run = new Run(new LinkNetwork(world, LinkNetwork.Access.draw(choices)));
     List.<Runnable>of(run::burst, run::stream, run::catchUp, run::edge)
         .get(choices.pick(4))
         .run();
     world.note(731, () -> "done");
+    return world.violation();
+  }
+
+  /** Catches up from three peers for 90 s at 128 kbit/s. That is longer than a repair's timeouts. */
+  static @Nullable Violation catchUpSlowly(long seed, int messageSize) {
+    World world = new World(new SeededChoices(seed), Trace.silent());
+    LinkNetwork.Access thin = new LinkNetwork.Access(3, 16_000, 16_000, 400 * MILLI);
+    new Run(new LinkNetwork(world, thin)).catchUp(messageSize, 90, 1.2);
     return world.violation();
   }
 
@@ -117,8 +125,12 @@ public final class LinkSchedule implements Schedule {
 
     /** N5: a new node gets each old message about once, and all of them before it is caught up. */
     private void catchUp() {
-      int size = messageSize();
-      int each = (int) (20 * network.down.bytesPerSecond() / size / network.publicHosts.size()) + 1;
+      catchUp(messageSize(), 20, 1.5);
+    }
+
+    private void catchUp(int size, int seconds, double bytesPerByte) {
+      int each =
+          (int) (seconds * network.down.bytesPerSecond() / size / network.publicHosts.size()) + 1;
       int count = each * network.publicHosts.size();
       network.publicHosts.forEach(host -> publish(host, TOPIC, each, size));
       network.run(5 * SECOND);
@@ -141,7 +153,7 @@ public final class LinkSchedule implements Schedule {
       network.await(
           "N5", "catching up", plainNanos * 3 / 2 + 15 * network.rttNanos, isCaughtUp::get);
       network.run(10 * SECOND);
-      checkBytes("N5", network.down.bytes(), 1.5, (long) count * size);
+      checkBytes("N5", network.down.bytes(), bytesPerByte, (long) count * size);
     }
 
     /** N6: an edge node is sent only its topics. A later subscription starts with new messages. */

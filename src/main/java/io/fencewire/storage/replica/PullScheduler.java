@@ -27,7 +27,7 @@ final class PullScheduler {
   private static final long BACKOFF_MAX = 30_000;
 
   /** A log is left to gossip for no longer without progress. */
-  private static final long GOSSIP_MILLIS = 60_000;
+  private static final long GOSSIP_MILLIS = 120_000;
 
   private final TaskScheduler clock;
   private final LocalStore store;
