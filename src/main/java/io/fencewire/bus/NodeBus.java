@@ -27,6 +27,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Vert.x is clustered.
  */
 public final class NodeBus {
-  private static final DeliveryOptions REPLY = new DeliveryOptions().setCodecName(BusCodec.NAME);
+  private static final DeliveryOptions REPLY = untraced().setCodecName(BusCodec.NAME);
 
   /** The failure code of a handler at its concurrency limit. */
   public static final int BUSY = 503;
@@ -75,9 +76,9 @@ public final class NodeBus {
     this.addresses = new BusAddresses(node);
     this.remoteCalls = new PendingRemoteCalls(vertx, this::members);
     boolean alone = !vertx.isClustered();
-    this.here = new DeliveryOptions().setCodecName(BusCodec.NAME).setLocalOnly(true);
-    this.records = new DeliveryOptions().setCodecName(BusCodec.NAME).setLocalOnly(alone);
-    this.json = new DeliveryOptions().setCodecName(JsonCodec.NAME).setLocalOnly(alone);
+    this.here = untraced().setCodecName(BusCodec.NAME).setLocalOnly(true);
+    this.records = untraced().setCodecName(BusCodec.NAME).setLocalOnly(alone);
+    this.json = untraced().setCodecName(JsonCodec.NAME).setLocalOnly(alone);
     BusCodec.register(vertx);
   }
 
@@ -261,7 +262,7 @@ public final class NodeBus {
     List<Future<?>> told = new ArrayList<>();
     for (String jvm : members()) {
       if (!jvm.equals(jvm())) {
-        DeliveryOptions options = new DeliveryOptions().setSendTimeout(KNOWN_MILLIS);
+        DeliveryOptions options = untraced().setSendTimeout(KNOWN_MILLIS);
         told.add(unlessItLeaves(
                 jvm,
                 () -> vertx
@@ -614,5 +615,10 @@ public final class NodeBus {
   /** Replies to a message. */
   public static void answer(Message<? extends BusRecord> question, BusRecord answer) {
     question.reply(answer, REPLY);
+  }
+
+  /** The node's own traffic would bury an application's spans. */
+  private static DeliveryOptions untraced() {
+    return new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
   }
 }
