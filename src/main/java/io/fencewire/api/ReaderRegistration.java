@@ -20,8 +20,12 @@ final class ReaderRegistration implements Subscription {
   /** If the name is taken for this long, the reader is a standby. */
   private static final long FIRST_TIMEOUT_MILLIS = 200;
 
-  /** A cluster lock holds a worker thread, and Vert.x warns of one that is blocked for 60 s. */
   private static final long STANDBY_TIMEOUT_MILLIS = 30_000;
+
+  /** The wait for a cluster's lock holds one of the application's worker threads, so it is short. */
+  private static final long CLUSTER_TIMEOUT_MILLIS = 50;
+
+  private static final long CLUSTER_RETRY_MILLIS = 500;
 
   private static final long RETRY_MILLIS = 100;
   private static final long ERROR_RETRY_MILLIS = 5_000;
@@ -81,7 +85,7 @@ final class ReaderRegistration implements Subscription {
       if (opened.succeeded()) {
         Bookmark taken = opened.result();
         if (taken == null) {
-          retry(RETRY_MILLIS);
+          retry(vertx.isClustered() ? CLUSTER_RETRY_MILLIS : RETRY_MILLIS);
         } else {
           acquired(taken);
         }
@@ -97,7 +101,9 @@ final class ReaderRegistration implements Subscription {
 
   private synchronized boolean retry(long millis) {
     if (!over) {
-      vertx.setTimer(millis, due -> acquire(STANDBY_TIMEOUT_MILLIS));
+      vertx.setTimer(
+          millis,
+          due -> acquire(vertx.isClustered() ? CLUSTER_TIMEOUT_MILLIS : STANDBY_TIMEOUT_MILLIS));
     }
     return !over;
   }
