@@ -19,6 +19,7 @@ public class Hello {
     Buffer answer =
         bob.network().request(alice.identity(), "sum", Buffer.buffer("6 * 7")).await();
     System.out.println("Alice answers: " + answer);
+    alice.close().await(); // waits until Bob has confirmed the news
     vertx.close().await();
   }
 }
