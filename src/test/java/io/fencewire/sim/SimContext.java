@@ -9,6 +9,7 @@ import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.impl.future.PromiseImpl;
 import io.vertx.core.internal.ContextInternal;
@@ -144,6 +145,8 @@ final class SimContext {
       case "promise" -> promise();
       case "isDeployment" -> true;
       case "contextData" -> data;
+      case "exceptionHandler" ->
+        (Handler<Throwable>) problem -> {}; // so failures come to reportException
       case "runOnContext" -> {
         post(() -> handler(args[0]).handle(null));
         yield null;
