@@ -83,7 +83,12 @@ public record ServerOptions(
 
   /** These options for a server of the same node whose connections are for something else. */
   public ServerOptions forGuests(Purpose purpose) {
-    return withInbound(GUESTS_MAX).withRun(new Run(1, run.flights, purpose));
+    AdmissionLimits limits = entry.limits;
+    // All nodes behind a relay share its address.
+    int attempts = Math.max(limits.attemptsMax, purpose == Purpose.RELAYED ? GUESTS_MAX : 0);
+    return withInbound(GUESTS_MAX)
+        .withAdmission(new AdmissionLimits(limits.pendingMax, attempts, limits.attemptsWindow))
+        .withRun(new Run(1, run.flights, purpose));
   }
 
   /** What the connections are for. */
