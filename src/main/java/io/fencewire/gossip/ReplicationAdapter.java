@@ -197,8 +197,8 @@ final class ReplicationAdapter implements ReplicationPort {
   }
 
   @Override
-  public void mirrorChanged(boolean isMirrored) {
-    bus.tellHere(history, new SyncMessage.MirrorState(isMirrored));
+  public void mirrorChanged(SyncMessage.UnmirroredTopics topics) {
+    bus.tellHere(history, topics);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.fencewire.storage.replica.ReplicationPort;
@@ -152,5 +153,5 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
-  public void mirrorChanged(boolean isMirrored) {}
+  public void mirrorChanged(UnmirroredTopics topics) {}
 }

@@ -13,6 +13,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class FleetSchedule implements Schedule {
   private static final int EDGES_MAX = 26;
   private static final int OFFICES = 3;
+  private static final int PARTNERS_MAX = 4;
   private static final String TOPIC = "busy";
-  private static final long FLEET_START = 20 * SECOND;
+  private static final long FLEET_START = 60 * SECOND;
   private static final long SYNC_NANOS = 25 * SECOND;
 
   @Override
@@ -40,16 +42,23 @@ public final class FleetSchedule implements Schedule {
     World world = new World(choices, trace);
     ReplicaNetwork network = new ReplicaNetwork(world, 1 + OFFICES + EDGES_MAX, Set.of());
     network.net.hideFrom(1);
-    add(network, false).start();
+    JournalOptions folder = network.journalOptions(true);
+    JournalOptions ofHub =
+        List.of(folder, JournalOptions.NONE, expiring(folder)).get(choices.pick(3));
+    add(network, false, ofHub).start();
+    boolean areOfficesEdges = choices.oneIn(2); // then only what the hub lacks makes them known
     for (int left = OFFICES; left > 0; left--) {
-      add(network, false).start();
+      add(network, areOfficesEdges, folder).start();
     }
+    boolean isMirrored = ofHub.equals(folder);
     ReplicaHost office = network.hosts.get(1);
     world.after(5 * SECOND, () -> onApp(office, () -> serve(app(office))));
+    List<ReplicaHost> fleet = new ArrayList<>();
     List<Future<Buffer>> replies = new ArrayList<>();
     for (long left = choices.among(4, 12, EDGES_MAX); left > 0; left--) {
-      ReplicaHost edge = add(network, true);
+      ReplicaHost edge = add(network, true, choices.oneIn(4) ? JournalOptions.NONE : folder);
       long start = FLEET_START + choices.pick(2_000) * MILLI;
+      fleet.add(edge);
       boolean isDirect = choices.oneIn(2);
       world.after(start, edge::start);
       world.after(start + SECOND, () -> onApp(edge, () -> app(edge).openTable(TOPIC)));
@@ -57,12 +66,17 @@ public final class FleetSchedule implements Schedule {
           start + SECOND + choices.pick(8_000) * MILLI,
           () -> onApp(edge, () -> replies.add(request(edge, office, isDirect))));
     }
-    while (world.violation() == null && world.now() < FLEET_START + SYNC_NANOS) {
+    Set<Set<ReplicaHost>> pairs = new HashSet<>();
+    long end = FLEET_START + (isMirrored ? 1 : 2) * SYNC_NANOS;
+    while (world.violation() == null && world.now() < end) {
       world.runUntil(world.now() + SECOND);
-      checkApart(world, network.edges());
+      addPairs(fleet, pairs);
+    }
+    if (pairs.size() > (isMirrored ? 0 : PARTNERS_MAX * fleet.size())) {
+      world.fail("F1", pairs.size() + " pairs of " + fleet.size() + " edge nodes have connected");
     }
     if (world.violation() == null) {
-      network.edges().forEach(edge -> checkTable(world, edge, office));
+      fleet.forEach(edge -> checkTable(world, edge, office));
     }
     replies.stream()
         .filter(reply -> !reply.succeeded())
@@ -71,7 +85,7 @@ public final class FleetSchedule implements Schedule {
     return world.violation();
   }
 
-  private static ReplicaHost add(ReplicaNetwork network, boolean isEdge) {
+  private static ReplicaHost add(ReplicaNetwork network, boolean isEdge, JournalOptions journal) {
     int number = network.hosts.size();
     Node node = new Node(
         "n" + number,
@@ -80,14 +94,21 @@ public final class FleetSchedule implements Schedule {
         new AtomicLong(),
         new HashMap<>(),
         isEdge);
-    JournalOptions journal = isEdge && network.world.choices().oneIn(4)
-        ? JournalOptions.NONE
-        : network.journalOptions(true);
     List<ReplicaHost> hub = List.copyOf(network.hosts.subList(0, Math.min(1, number)));
     ReplicaHost host = new ReplicaHost(network, node, node.name(), number, hub, journal);
     network.net.shape(number, ReplicaNetwork.NORMAL_LINK);
     network.hosts.add(host);
     return host;
+  }
+
+  private static JournalOptions expiring(JournalOptions folder) {
+    return new JournalOptions(
+        folder.folder(),
+        folder.keepBytes(),
+        Duration.ofSeconds(20),
+        folder.givePerSecond(),
+        folder.tableBytes(),
+        true);
   }
 
   private static ReplicaApp app(ReplicaHost host) {
@@ -114,12 +135,11 @@ public final class FleetSchedule implements Schedule {
         : peers.request("stock", Buffer.buffer("?"), new Asking().setPatience(timeout));
   }
 
-  private static void checkApart(World world, List<ReplicaHost> edges) {
-    for (ReplicaHost edge : edges) {
-      edges.stream()
+  private static void addPairs(List<ReplicaHost> fleet, Set<Set<ReplicaHost>> pairs) {
+    for (ReplicaHost edge : fleet) {
+      fleet.stream()
           .filter(other -> edge.isConnectedTo(other.node))
-          .findFirst()
-          .ifPresent(other -> world.fail("F1", edge + " is connected to " + other));
+          .forEach(other -> pairs.add(Set.of(edge, other)));
     }
   }
 

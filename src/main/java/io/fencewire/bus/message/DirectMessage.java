@@ -76,11 +76,11 @@ public sealed interface DirectMessage extends BusRecord {
   record FindProviders(
       Service service, String jvm, String address, boolean network, boolean everywhere, int odds)
       implements DirectMessage {
-    /** Provided by each node with a directory or an open table, unless it is mirrored. */
+    /** Provided by each node with a directory or an open table. An edge node offers {@link #EDGE}. */
     public static final Service REPLICA = new Service(TopicMessage.OF_KEEPERS + "replica", false);
 
-    /** What a mirrored edge node offers in reply to a query for {@link #REPLICA}. */
-    public static final Service MIRRORED = new Service(TopicMessage.OF_KEEPERS + "mirrored", false);
+    /** The start of the service that an edge node offers in reply to a query for {@link #REPLICA}. */
+    public static final String EDGE = TopicMessage.OF_KEEPERS + "edge:";
 
     /** The asker knows none, and a few are enough. */
     public static final int FEW = -2;
@@ -101,7 +101,7 @@ public sealed interface DirectMessage extends BusRecord {
   /** To the history verticle: some node searches for one of its services. Not answered. */
   record SearchOverheard(Service service) implements DirectMessage {}
 
-  /** To the history verticle: fails unless it provides this service. */
+  /** To the history verticle: fails unless it provides this service. It may name another to offer. */
   record AskService(Service service) implements DirectMessage {}
 
   /**

@@ -277,7 +277,7 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * A search that began after the request has finished, and nothing in it was refused.
    *
-   * @param mirrored the known replicas that are mirrored edge nodes, also from earlier searches
+   * @param mirrored the known edge nodes that the open cursors don't need, also from earlier searches
    * @param hasPeers false if there was no peer to ask
    * @param isDialing whether a node without peers knows an address to dial
    * @param isSettled whether no further peer is to be expected
@@ -298,8 +298,13 @@ public sealed interface SyncMessage extends BusRecord {
   /** A topic has got its first cursor, or lost its last. Not answered. */
   record TopicUse(String topic, boolean isUsed) implements SyncMessage {}
 
-  /** Whether this is an edge node with a peer that stores every topic. Not answered. */
-  record MirrorState(boolean isMirrored) implements SyncMessage {}
+  /**
+   * The topics of which this edge node has more than its peers store. Not answered.
+   *
+   * @param own in its own logs
+   * @param others in those of other authors
+   */
+  record UnmirroredTopics(List<String> own, List<String> others) implements SyncMessage {}
 
   /** Reads from the open table that the request names. Answered with a {@link SyncReply}. */
   record ReadTable(PullRequest request) implements SyncMessage {}

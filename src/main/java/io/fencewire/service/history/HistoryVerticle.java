@@ -7,9 +7,11 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.AskService;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
+import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Provides;
 import io.fencewire.bus.message.DirectMessage.SearchOverheard;
 import io.fencewire.bus.message.HistoryMessage.Forget;
@@ -241,8 +243,8 @@ public final class HistoryVerticle extends VerticleBase {
           .onFailure(problem -> message.fail(0, "can't read the tables: " + problem));
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
-    } else if (record instanceof SyncMessage.MirrorState state) {
-      discovery.setMirrored(state.isMirrored());
+    } else if (record instanceof SyncMessage.UnmirroredTopics topics) {
+      discovery.setUnmirrored(topics);
     } else if (record instanceof Provides offer
         && offer.isSure()
         && !offer.peer().equals(self)) {
@@ -251,7 +253,10 @@ public final class HistoryVerticle extends VerticleBase {
       discovery.overheard(search.service());
     } else if (record instanceof AskService ask) {
       Service service = ask.service();
-      if (discovery.provides(service) || legacyServer.provides(service)) {
+      Service offered = service.equals(FindProviders.REPLICA) ? discovery.service() : null;
+      if (offered != null) {
+        NodeBus.answer(message, new AnnounceService(offered));
+      } else if (legacyServer.provides(service)) {
         NodeBus.answer(message, new Taken());
       } else {
         message.fail(NodeBus.ABSENT, "this JVM does not provide the service");

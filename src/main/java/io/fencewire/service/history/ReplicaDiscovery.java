@@ -1,6 +1,5 @@
 package io.fencewire.service.history;
 
-import static io.fencewire.bus.message.DirectMessage.FindProviders.MIRRORED;
 import static io.fencewire.bus.message.DirectMessage.FindProviders.REPLICA;
 
 import io.fencewire.bus.message.DirectMessage.FindProviders;
@@ -8,13 +7,16 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaDiscovery {
   /** A node that has heard of this many replicas lately does not ask for more. */
   static final int ENOUGH = 2 * FindProviders.REPLICA_OFFERS;
+
+  /** So many edge nodes are asked for what other authors have written. Most have the same. */
+  private static final int COPIES_MAX = 3;
 
   private static final long RECENT_MILLIS = 30_000;
 
@@ -89,11 +94,12 @@ public final class ReplicaDiscovery {
   private final SearchRateLimiter limiter = new SearchRateLimiter();
   private final LegacyDiscovery legacy;
   private final Map<PeerId, Offer> offers = new BoundedMap<>(1_024);
+  private final Map<String, Integer> usedHashes = new HashMap<>();
   private @Nullable Search search;
   private Topology topology = Topology.UNKNOWN;
   private boolean isActive;
   private boolean isReplica;
-  private boolean isMirrored;
+  private @Nullable EdgeOffer edge;
   private boolean isAnnounced;
   private long changedAt = LONG_AGO;
   private long overheardAt = LONG_AGO;
@@ -101,7 +107,7 @@ public final class ReplicaDiscovery {
   private long backgroundAt = NEVER;
   private long period = PERIOD_MIN_MILLIS;
 
-  private record Offer(long at, boolean isMirrored) {}
+  private record Offer(long at, @Nullable EdgeOffer edge) {}
 
   private enum Step {
     PROBE,
@@ -154,19 +160,24 @@ public final class ReplicaDiscovery {
     }
   }
 
-  /** This edge node has a peer that stores every topic, or has none any more. */
-  public void setMirrored(boolean value) {
-    boolean wasMirrored = isMirrored;
-    isMirrored = value;
-    if (isReplica && wasMirrored && !value) {
+  /** This is an edge node, and has more of these topics than its peers. */
+  public void setUnmirrored(UnmirroredTopics topics) {
+    EdgeOffer before = edge;
+    edge = EdgeOffer.of(topics);
+    Service service = service();
+    if (service != null && !edge.equals(before)) {
       isAnnounced = false;
-      changed();
+      schedule(clock.getAsLong() + SPACING_MILLIS); // a new log reaches the peers by then
+      wake();
     }
   }
 
-  /** Whether this node offers the service. */
-  public boolean provides(Service service) {
-    return isReplica && service.equals(isMirrored ? MIRRORED : REPLICA);
+  /** What this node offers in reply to a search; null if no node needs it. */
+  public @Nullable Service service() {
+    if (edge == null) {
+      return isReplica ? REPLICA : null;
+    }
+    return isReplica && !edge.isEmpty() ? edge.service() : null;
   }
 
   /** This node or one of its peers has a new connection. */
@@ -192,29 +203,49 @@ public final class ReplicaDiscovery {
   public void overheard(Service service) {
     if (service.equals(REPLICA)) {
       overheardAt = clock.getAsLong();
-    } else if (!service.equals(MIRRORED)) {
+    } else {
       legacy.overheard();
     }
   }
 
   /** Another node provides a service. */
   public void offered(PeerId peer, Service service) {
-    if (service.equals(REPLICA) || service.equals(MIRRORED) || legacy.offered(service)) {
-      Offer offer = new Offer(clock.getAsLong(), service.equals(MIRRORED));
+    Offer offer = new Offer(clock.getAsLong(), EdgeOffer.parse(service));
+    if (service.equals(REPLICA) || offer.edge != null || legacy.offered(service)) {
       Offer previous = offers.remove(peer);
       offers.put(peer, offer);
       if (isActive
           && (previous == null
-              || previous.isMirrored != offer.isMirrored
+              || !Objects.equals(previous.edge, offer.edge)
               || offer.at - previous.at > JOIN_MILLIS)) {
-        port.found(peer, offer.isMirrored);
+        port.found(
+            peer, offer.edge != null && mirrored(offer.at - RECENT_MILLIS).contains(peer));
       }
     }
     wake();
   }
 
+  /** The edge nodes that the cursors don't need: not the authors, nor the first few with copies. */
+  private List<PeerId> mirrored(long since) {
+    List<PeerId> unneeded = new ArrayList<>();
+    int copies = 0;
+    for (Map.Entry<PeerId, Offer> one : offers.entrySet()) {
+      EdgeOffer offer = one.getValue().edge;
+      boolean isNeeded = offer == null
+          || (one.getValue().at >= since
+              && (EdgeOffer.matches(offer.own(), usedHashes.keySet())
+                  || (EdgeOffer.matches(offer.others(), usedHashes.keySet())
+                      && copies++ < COPIES_MAX)));
+      if (!isNeeded) {
+        unneeded.add(one.getKey());
+      }
+    }
+    return unneeded;
+  }
+
   /** A topic has got its first cursor, or lost its last. */
   public void useTopic(String topic, boolean isUsed) {
+    usedHashes.merge(EdgeOffer.hash(topic), isUsed ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
     legacy.use(LegacyCodec.logService(topic), isUsed);
     wake();
   }
@@ -280,9 +311,10 @@ public final class ReplicaDiscovery {
     if (result == Topology.UNKNOWN) {
       retry(current);
     } else if (result == Topology.OPEN) {
-      if (isReplica && !isAnnounced) {
+      Service service = service();
+      if (service != null && !isAnnounced) {
         isAnnounced = true;
-        port.announce(isMirrored ? MIRRORED : REPLICA);
+        port.announce(service);
       }
       current.step = Step.ASK;
       current.dueAt = clock.getAsLong();
@@ -321,7 +353,7 @@ public final class ReplicaDiscovery {
     long since = current.rounds == 0 ? askedAt - JOIN_MILLIS : askedAt;
     if (!isSure || current.isCutOff) {
       retry(current);
-    } else if (countSince(since) + (provides(REPLICA) ? 1 : 0) >= FindProviders.REPLICA_OFFERS
+    } else if (neededSince(since) + (service() != null ? 1 : 0) >= FindProviders.REPLICA_OFFERS
         && ++current.rounds < ROUNDS_MAX) {
       current.dueAt = clock.getAsLong();
       current.since = Math.min(current.since, current.dueAt - RECENT_MILLIS); // these stay silent
@@ -332,9 +364,16 @@ public final class ReplicaDiscovery {
     wake();
   }
 
-  /** Mirrored edge nodes don't count: they silence only each other. */
+  /** More rounds are worth it only if the silenced replicas may be needed. */
+  private int neededSince(long since) {
+    return offerers(offer -> offer.at >= since
+            && (offer.edge == null || EdgeOffer.matches(offer.edge.own(), usedHashes.keySet())))
+        .size();
+  }
+
+  /** Edge nodes don't count: they silence only each other. */
   private int countSince(long since) {
-    return offerers(offer -> offer.at >= since && !offer.isMirrored).size();
+    return offerers(offer -> offer.at >= since && offer.edge == null).size();
   }
 
   private List<PeerId> offerers(Predicate<Offer> isMeant) {
@@ -370,7 +409,7 @@ public final class ReplicaDiscovery {
         current,
         new SearchResult(
             List.copyOf(current.peers),
-            offerers(Offer::isMirrored),
+            mirrored(current.since),
             hasPeers,
             topology == Topology.DIALING,
             topology == Topology.SETTLED));

@@ -5,11 +5,12 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.ApplicationQuestion.Knock;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.AskService;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Provides;
 import io.fencewire.bus.message.DirectMessage.SearchOverheard;
-import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerId;
@@ -85,15 +86,7 @@ final class ProviderDiscovery {
   /** Whether an application of this node provides the service, in any JVM that can serve it. */
   Future<Boolean> isHere(Service service) {
     if (ProviderQuery.isOfHistory(service)) {
-      return Future.any(histories()
-              .filter(one -> !service.isStream() || one.jvm().equals(bus.jvm()))
-              .map(one -> bus.ask(one, new AskService(service), PROBE_MILLIS, Taken.class)
-                  .recover(problem -> NodeBus.isTimeout(problem)
-                      ? Future.succeededFuture()
-                      : Future.failedFuture(problem)))
-              .toList())
-          .map(true)
-          .otherwise(false);
+      return ofHistory(service).map(all -> !all.isEmpty());
     }
     if (!mayProvide(self, service)) {
       return Future.succeededFuture(false);
@@ -128,9 +121,6 @@ final class ProviderDiscovery {
    * @param offer publishes that this node provides the service
    */
   void wanted(ProviderQuery wanted, String queryId, Consumer<Service> offer) {
-    if (wanted.service().equals(FindProviders.REPLICA)) {
-      wanted(new ProviderQuery(FindProviders.MIRRORED, wanted.odds()), queryId, offer);
-    }
     recentQueries.put(wanted, now());
     if (ProviderQuery.isOfHistory(wanted.service()) && wanted.odds() < FindProviders.OTHERS) {
       histories().forEach(one -> bus.tell(one, new SearchOverheard(wanted.service())));
@@ -146,15 +136,30 @@ final class ProviderDiscovery {
         + DiscoveryReplySuppressor.pause(
                 RuntimeEnvironment.of(context.owner()).random().nextDouble())
             / 1_000_000;
-    isHere(wanted.service()).onSuccess(isHere -> {
-      if (isHere) {
-        context.owner().setTimer(millis, due -> {
-          if (suppressor.shouldReply(wanted, before, now())) {
-            offer.accept(wanted.service());
-          }
-        });
-      }
-    });
+    Future<List<Service>> provided = ProviderQuery.isOfHistory(wanted.service())
+        ? ofHistory(wanted.service())
+        : isHere(wanted.service()).map(isHere -> isHere ? List.of(wanted.service()) : List.of());
+    provided.onSuccess(services -> services.forEach(service -> {
+      long since = service.equals(wanted.service()) ? before : suppressor.offerCount(service);
+      context.owner().setTimer(millis, due -> {
+        if (suppressor.shouldReply(new ProviderQuery(service, wanted.odds()), since, now())) {
+          offer.accept(service);
+        }
+      });
+    }));
+  }
+
+  /** What the node's stores offer for a service. One that is slow to answer offers that service. */
+  private Future<List<Service>> ofHistory(Service service) {
+    List<Future<List<Service>>> replies = histories()
+        .filter(one -> !service.isStream() || one.jvm().equals(bus.jvm()))
+        .map(one -> bus.ask(one, new AskService(service), PROBE_MILLIS, BusRecord.class)
+            .map(reply -> List.of(reply instanceof AnnounceService own ? own.service() : service))
+            .otherwise(problem -> NodeBus.isTimeout(problem) ? List.of(service) : List.of()))
+        .toList();
+    return Future.all(replies)
+        .map(all ->
+            replies.stream().flatMap(one -> one.result().stream()).distinct().toList());
   }
 
   /** Handles a node's network-wide offer of a service. */

@@ -329,7 +329,9 @@ final class JobQueue {
   }
 
   private static Choice unreachable() {
-    return Choice.none(Failure.NOT_CONNECTED, "the nodes that handle this topic are unreachable");
+    return Choice.none(
+        Failure.NOT_CONNECTED,
+        "the nodes that handle this topic are unreachable, or their relay is full");
   }
 
   private boolean isOverdue(Waiting waiting, long now) {

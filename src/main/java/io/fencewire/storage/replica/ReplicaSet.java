@@ -101,14 +101,8 @@ final class ReplicaSet {
     return gossip.filter() != null && fullPeers().anyMatch(one -> one.kind == StoreKind.FOLDER);
   }
 
-  /** The same, or its first peers have not answered yet. */
-  boolean mayBeMirrored() {
-    return isMirrored()
-        || (gossip.filter() != null
-            && (links == 0 || fullPeers().anyMatch(one -> one.kind == null && one.isTrusted())));
-  }
-
-  private Stream<ReplicaState> fullPeers() {
+  /** The peers that carry every topic. */
+  Stream<ReplicaState> fullPeers() {
     return all.stream()
         .filter(one -> one.isConnected()
             && one.address.jvm().isEmpty()
@@ -235,7 +229,7 @@ final class ReplicaSet {
   }
 
   /**
-   * A mirrored edge node has offered itself. Other edge nodes ignore it, or a fleet would connect
+   * An edge node has offered what no cursor needs. Other edge nodes ignore it, or a fleet would connect
    * pair by pair. The rest list a few at a time, and leave the others to the rotation.
    */
   void foundMirrored(ReplicaAddress address, boolean isSearched) {

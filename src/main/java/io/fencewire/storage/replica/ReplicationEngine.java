@@ -71,6 +71,7 @@ public final class ReplicationEngine {
   private final RoundScheduler rounds;
   private final CursorContext context;
   private final StatusMonitor status;
+  private final MirrorMonitor mirror;
   private final CopyTracker copies;
   private final AckServer acks;
   private final StoreSweeper sweeper;
@@ -104,6 +105,7 @@ public final class ReplicationEngine {
     this.rounds = new RoundScheduler(clock, store, replicas, port);
     this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
     this.status = new StatusMonitor(context, cursors.values());
+    this.mirror = new MirrorMonitor(context);
     this.copies = new CopyTracker(self, context);
     this.catalogs =
         new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
@@ -149,6 +151,7 @@ public final class ReplicationEngine {
   }
 
   private void list(LogIndex log) {
+    mirror.changed();
     if (catalog.changed(log)) {
       notifier.changed(log);
     }

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.SyncStatus;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -38,8 +39,8 @@ public interface ReplicationPort {
   /** A topic has got its first cursor, or lost its last. */
   void topicUse(TopicUse use);
 
-  /** This edge node has got a peer that stores every topic, or has none any more. */
-  void mirrorChanged(boolean isMirrored);
+  /** What only this edge node may have has changed. */
+  void mirrorChanged(UnmirroredTopics topics);
 
   /** The node's state or replica count has changed. */
   void statusChanged(SyncStatus status);

@@ -48,6 +48,7 @@ final class RoundScheduler {
   private boolean isSearching;
   private long searchedTick;
   private long changedTick; // of the last change of a link, or the last call for a round
+  private long requiredTick; // "caught up" needs a search that began later
   private long retryAt;
   private int failures;
 
@@ -85,6 +86,11 @@ final class RoundScheduler {
       }
       round.hadPeers &= replicas.hasLinks();
       changedTick = clock.tick();
+      if (key.purpose == SyncRound.Purpose.START
+          && discovery != null
+          && !discovery.mirrored().isEmpty()) {
+        requiredTick = changedTick; // an edge node may have more of this topic than its peer
+      }
       latest.put(key, round);
       if (discovery != null && !discovery.hasPeers() && key.purpose == SyncRound.Purpose.START) {
         discovery = null; // the node may have learned an address since
@@ -147,6 +153,9 @@ final class RoundScheduler {
 
   /** An application that asks before it has a peer may be about to dial several. */
   private boolean awaitsPeers(SyncRound round) {
+    if (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick) {
+      return true;
+    }
     boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
     return !isSettled && awaitsPeers(round.purpose);
   }
@@ -190,7 +199,7 @@ final class RoundScheduler {
     // A dial may have begun since. One more probe is quicker than the wait for peers.
     boolean isStale =
         wasSettled() && searchedTick < changedTick && replicas.isGathering() && !waiting.isEmpty();
-    if (discovery == null || isStale || !topics.isEmpty()) {
+    if (discovery == null || isStale || searchedTick < requiredTick || !topics.isEmpty()) {
       isSearching = true;
       long tick = clock.tick();
       long changes = linkChanges;

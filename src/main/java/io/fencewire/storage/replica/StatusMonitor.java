@@ -13,7 +13,6 @@ final class StatusMonitor {
   private final TaskScheduler.Task task;
   private SyncStatus toCursors = SyncStatus.ALONE;
   private SyncStatus toNode = SyncStatus.ALONE;
-  private boolean isMirrored;
 
   StatusMonitor(CursorContext node, Collection<StoreCursor> cursors) {
     this.node = node;
@@ -72,10 +71,6 @@ final class StatusMonitor {
   }
 
   private void update() {
-    if (isMirrored != node.replicas().mayBeMirrored()) {
-      isMirrored = !isMirrored;
-      node.port().mirrorChanged(isMirrored);
-    }
     SyncStatus known = ofReplicas();
     if (!known.equals(toCursors)) {
       toCursors = known;

@@ -1,0 +1,69 @@
+package io.fencewire.service.history;
+
+import static io.fencewire.bus.message.DirectMessage.FindProviders.EDGE;
+
+import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
+import io.fencewire.peer.Service;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an edge node has beyond its peers, as hashes of topics. It is the name of a service, so equal
+ * offers silence each other.
+ *
+ * @param own topics of its own logs, which no other node may have
+ * @param others topics of other authors' logs
+ */
+record EdgeOffer(Set<String> own, Set<String> others) {
+  /** More topics don't fit a service's name, and count as all. */
+  private static final int TOPICS_MAX = 20;
+
+  private static final String ALL = "*";
+
+  static EdgeOffer of(UnmirroredTopics topics) {
+    return new EdgeOffer(hashes(topics.own()), hashes(topics.others()));
+  }
+
+  /** Null for another service. */
+  static @Nullable EdgeOffer parse(Service service) {
+    String[] parts = service.topic().split(":", -1);
+    return service.topic().startsWith(EDGE) && parts.length == 3
+        ? new EdgeOffer(split(parts[1]), split(parts[2]))
+        : null;
+  }
+
+  private static Set<String> split(String text) {
+    return text.isEmpty() ? Set.of() : new TreeSet<>(List.of(text.split(",", -1)));
+  }
+
+  private static Set<String> hashes(List<String> topics) {
+    return topics.size() > TOPICS_MAX
+        ? Set.of(ALL)
+        : new TreeSet<>(topics.stream().map(EdgeOffer::hash).toList());
+  }
+
+  static String hash(String topic) {
+    CRC32 checksum = new CRC32();
+    checksum.update(topic.getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().toHexDigits((short) checksum.getValue());
+  }
+
+  Service service() {
+    return new Service(EDGE + String.join(",", own) + ":" + String.join(",", others), false);
+  }
+
+  boolean isEmpty() {
+    return own.isEmpty() && others.isEmpty();
+  }
+
+  /** Whether one of its two lists has a topic with one of these hashes. */
+  static boolean matches(Set<String> offered, Collection<String> wanted) {
+    return offered.contains(ALL) ? !wanted.isEmpty() : offered.stream().anyMatch(wanted::contains);
+  }
+}
