@@ -201,7 +201,7 @@ final class HouseRules {
               + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
-              + " ReaderAdmin ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
+              + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " TableProgress TableReplica TableSubscription Topic UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),
