@@ -32,7 +32,7 @@ final class ReaderClaimExchange {
         new ReaderClaimTracker(bus.isClustered() ? environment.random().nextLong() : 0);
   }
 
-  /** Listens on the calling context. The action runs when another reader has the better claim. */
+  /** Listens on the calling context. The action runs when a running reader must restart. */
   synchronized void start(Runnable onLoss) {
     if (bus.isClustered() && !isClosed) {
       consumer = bus.listen(address, ReaderClaim.class, message -> {

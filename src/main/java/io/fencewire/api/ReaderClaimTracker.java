@@ -25,14 +25,16 @@ final class ReaderClaimTracker {
     return new ReaderClaim(id, isRunning);
   }
 
-  /** Takes a claim. Returns whether this reader must stop, if it runs. */
+  /**
+   * Takes a claim. Returns whether this reader must open its name again, if it runs: it has lost, or
+   * a rival has stopped, whose offsets may be further.
+   */
   boolean received(ReaderClaim claim, long now) {
-    if (claim.isRunning() && claim.id() != id) {
-      rivals.put(claim.id(), now);
-    } else {
-      rivals.remove(claim.id());
+    if (!claim.isRunning() || claim.id() == id) {
+      return hasRival(now) && rivals.remove(claim.id()) != null;
     }
-    return hasRival(now) && claim.isRunning() && claim.id() < id;
+    rivals.put(claim.id(), now);
+    return claim.id() < id;
   }
 
   /** Whether another reader has lately claimed the name. */

@@ -99,7 +99,7 @@ final class CursorChecker {
     note(() -> "gets " + MessageLedger.name(message.id()));
     network.ledger.saw(message);
     checkNext(message.id());
-    if (network.isSettled() && handled.contains(message.id())) {
+    if (network.wasSettledAt(message.time()) && handled.contains(message.id())) {
       fail("D6", "got " + MessageLedger.name(message.id()) + ", which another JVM has handled");
     }
   }

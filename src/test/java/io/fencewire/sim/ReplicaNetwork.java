@@ -6,6 +6,7 @@ import io.fencewire.sim.SimNet.Uplink;
 import io.fencewire.storage.journal.JournalOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ final class ReplicaNetwork {
 
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private boolean isHealed;
-  private boolean isSettled;
+  private long settledAt = Long.MAX_VALUE;
 
   /** Each schedule has about a third of these. */
   enum Fault {
@@ -177,10 +178,15 @@ final class ReplicaNetwork {
 
   /** All hosts are connected again, and have been for a while. */
   void markSettled() {
-    isSettled = true;
+    settledAt = world.now();
   }
 
   boolean isSettled() {
-    return isSettled;
+    return settledAt != Long.MAX_VALUE;
+  }
+
+  /** Whether it had settled at this time on the hosts' clocks. */
+  boolean wasSettledAt(Instant time) {
+    return time.toEpochMilli() - ReplicaHost.EPOCH_MILLIS > settledAt / MILLI;
   }
 }

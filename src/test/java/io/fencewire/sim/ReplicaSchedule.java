@@ -58,7 +58,7 @@ public final class ReplicaSchedule implements Schedule {
         app.replay(topic);
         app.openTable(topic);
         if (network.has(Fault.SEVERAL_JVMS)) {
-          app.publish(topic);
+          app.after(2 * SECOND, () -> app.publish(topic));
         }
       });
       await(world, CONVERGE_NANOS, () -> shortfall(network));
