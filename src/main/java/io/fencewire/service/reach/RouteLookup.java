@@ -177,8 +177,8 @@ final class RouteLookup {
       } else if (!full.isEmpty() && tried.isEmpty()) {
         end(
             false,
-            "the relay is full (limit %d relayed connections, %d for one node)"
-                .formatted(RelayService.STREAMS_MAX, RelayService.STREAMS_PER_PEER_MAX));
+            "the relay is full (limit " + RelayService.STREAMS_MAX + " relayed connections, "
+                + RelayService.STREAMS_PER_PEER_MAX + " for one node)");
       } else if (full.isEmpty() && !publishers.isEmpty()) {
         PeerId next = publishers.remove();
         awaitsRecord = true;
