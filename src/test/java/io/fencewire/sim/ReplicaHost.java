@@ -128,10 +128,10 @@ final class ReplicaHost {
 
   void crash(boolean isPowerCut) {
     note(() -> isPowerCut ? "loses power" : "is killed");
-    storage.crashed();
     if (isPowerCut) {
-      folder.cutPower(world.generator());
+      folder.cutPower(world.generator()); // reports what is left as written
     }
+    storage.crashed();
     end(isPowerCut, node.cluster().isClustered() ? world.choices().among(MILLI, 5 * SECOND) : 0);
   }
 

@@ -104,12 +104,15 @@ final class SimContext {
     return world.choices().among(50_000, 500_000, 8_000_000);
   }
 
-  /** An unchecked exception is a bug, and ends the schedule. */
+  /** An unchecked exception is a bug, and ends the schedule; except the refusal of a stopped node. */
   private <T> Future<T> attempt(Callable<T> work) {
     try {
       return Future.succeededFuture(work.call());
     } catch (RuntimeException bug) {
-      throw bug;
+      if (!"the node has stopped".equals(bug.getMessage())) {
+        throw bug;
+      }
+      return Future.failedFuture(bug);
     } catch (Exception problem) {
       world.note(700, () -> actor + ": " + problem);
       return Future.failedFuture(problem);
