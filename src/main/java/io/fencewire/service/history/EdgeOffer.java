@@ -3,6 +3,7 @@ package io.fencewire.service.history;
 import static io.fencewire.bus.message.DirectMessage.FindProviders.EDGE;
 
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
+import io.fencewire.common.Sha256;
 import io.fencewire.peer.Service;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -10,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +49,7 @@ record EdgeOffer(Set<String> own, Set<String> others) {
   }
 
   static String hash(String topic) {
-    CRC32 checksum = new CRC32();
-    checksum.update(topic.getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().toHexDigits((short) checksum.getValue());
+    return HexFormat.of().formatHex(Sha256.of(topic.getBytes(StandardCharsets.UTF_8)), 0, 2);
   }
 
   Service service() {

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The name of an edge node's service. */
 class EdgeOfferTest {
   @Test
-  void itHasTheLowBitsOfEachTopicsChecksum() {
+  void itHasTheStartOfEachTopicsHash() {
     EdgeOffer offer = EdgeOffer.of(new UnmirroredTopics(List.of("123456789"), List.of()));
 
-    assertThat(offer.service().topic()).isEqualTo(FindProviders.EDGE + "3926:");
+    assertThat(offer.service().topic()).isEqualTo(FindProviders.EDGE + "15e2:");
     assertThat(EdgeOffer.parse(offer.service())).isEqualTo(offer);
-    assertThat(EdgeOffer.matches(offer.own(), Set.of("3926"))).isTrue();
-    assertThat(EdgeOffer.matches(offer.others(), Set.of("3926"))).isFalse();
+    assertThat(EdgeOffer.matches(offer.own(), Set.of("15e2"))).isTrue();
+    assertThat(EdgeOffer.matches(offer.others(), Set.of("15e2"))).isFalse();
   }
 
   @ParameterizedTest
