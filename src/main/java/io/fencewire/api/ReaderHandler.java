@@ -97,7 +97,10 @@ record ReaderHandler<T>(
         ? new Letter.Status(
             Letter.Reason.UNDECODABLE, String.valueOf(problem.getMessage()), attempts, false)
         : new Letter.Status(
-            Letter.Reason.FAILED, problem.toString(), attempts, policy.allowsRetryAfter(attempts));
+            Letter.Reason.FAILED,
+            VertxInternals.describe(problem),
+            attempts,
+            policy.allowsRetryAfter(attempts));
   }
 
   /** Reports a gap to the gap handler, or else to the log. */

@@ -174,4 +174,14 @@ public final class VertxInternals {
   public static Logger logger(Class<?> owner) {
     return LoggerFactory.getLogger(owner);
   }
+
+  /** Describes a failure. One that was given as a text is that text, without Vert.x's wrapper class. */
+  public static String describe(Throwable problem) {
+    return problem
+            .getClass()
+            .getName()
+            .matches("io\\.vertx\\..*\\.NoStackTrace(Throwable|Exception)")
+        ? String.valueOf(problem.getMessage())
+        : problem.toString();
+  }
 }

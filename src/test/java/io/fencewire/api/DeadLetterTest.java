@@ -132,7 +132,7 @@ class DeadLetterTest {
             tuple(ids.get(1), Reason.UNDECODABLE, 1, "two"),
             tuple(ids.get(2), Reason.FAILED, 2, "3"),
             tuple(ids.get(4), Reason.UNDECODABLE, 1, "five"));
-    assertThat(letters.get(1).cause()).contains("no such article");
+    assertThat(letters.get(1).cause()).isEqualTo("no such article");
     assertThat(await(billing(node).discard(ids.get(4)))).isTrue();
     assertThat(await(billing(node).retry(ids.get(4)))).isFalse();
     assertThat(await(billing(node).retryAll())).isEqualTo(2);

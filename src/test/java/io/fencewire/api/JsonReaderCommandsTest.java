@@ -71,7 +71,9 @@ class JsonReaderCommandsTest {
         .containsEntry("text", "bad")
         .containsEntry("reason", "failed")
         .containsEntry("attempts", 2)
-        .hasEntrySatisfying("cause", cause -> assertThat(cause).asString().contains("no paper"));
+        .containsEntry(
+            "cause",
+            "the reader did not acknowledge the message with {}; it replied: {\"error\":\"no paper\"}");
     assertThat(ask("discard", "'id': '" + bad + "'").getInteger("count")).isEqualTo(1);
     JsonObject second = ask("deadLetters", "'after': '" + bad + "'");
     assertThat(second.getBoolean("isAll")).isTrue();
