@@ -13,6 +13,7 @@ import io.fencewire.bus.message.DirectMessage.Provides;
 import io.fencewire.bus.message.DirectMessage.SearchOverheard;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.policy.PolicyState;
@@ -149,13 +150,14 @@ final class ProviderDiscovery {
     }));
   }
 
-  /** What the node's stores offer for a service. One that is slow to answer offers that service. */
+  /** What the node's stores offer for a service. One that is slow or fails offers that service. */
   private Future<List<Service>> ofHistory(Service service) {
     List<Future<List<Service>>> replies = histories()
         .filter(one -> !service.isStream() || one.jvm().equals(bus.jvm()))
         .map(one -> bus.ask(one, new AskService(service), PROBE_MILLIS, BusRecord.class)
             .map(reply -> List.of(reply instanceof AnnounceService own ? own.service() : service))
-            .otherwise(problem -> NodeBus.isTimeout(problem) ? List.of(service) : List.of()))
+            .otherwise(problem ->
+                NodeBus.failure(problem) == Failure.NO_HANDLER ? List.of() : List.of(service)))
         .toList();
     return Future.all(replies)
         .map(all ->
