@@ -27,6 +27,9 @@ final class CursorChecker {
   /** How long an evicted segment may stay on disk. */
   private static final long DELETION_NANOS = 1_100 * MILLI;
 
+  /** How long after a split a reader may restart: the pause, the claims and a slow handler. */
+  private static final long MERGE_NANOS = 20 * SECOND;
+
   private final ReplicaNetwork network;
   private final World world;
   private final ReplicaHost host;
@@ -38,6 +41,7 @@ final class CursorChecker {
   private final long openedAt;
   private final Map<LogId, Long> starts = new HashMap<>();
   private final Map<LogId, Long> last = new HashMap<>();
+  private boolean isReader;
   private boolean awaitsCaughtUp;
   private long busySince;
   private long busyUntil = -SECOND;
@@ -81,6 +85,10 @@ final class CursorChecker {
     last.put(id.log(), id.number());
   }
 
+  void markReader() {
+    isReader = true;
+  }
+
   void expectCaughtUp() {
     awaitsCaughtUp = true;
   }
@@ -111,11 +119,16 @@ final class CursorChecker {
 
   private void checkNext(MessageId id) {
     long start = starts.computeIfAbsent(id.log(), log -> isFromBeginning ? 1 : id.number());
-    if (id.number() <= last.getOrDefault(id.log(), 0L)) {
+    if (id.number() <= last.getOrDefault(id.log(), 0L) && !mayRedeliver()) {
       fail("D5", "got " + MessageLedger.name(id) + " after #" + last.get(id.log()));
     } else if (id.number() > start && !handled.contains(new MessageId(id.log(), id.number() - 1))) {
       fail("D2", "reached " + MessageLedger.name(id) + " without the message before it, or a gap");
     }
+  }
+
+  /** After a split, a reader restarts in its JVM, until the cluster has agreed on one. */
+  private boolean mayRedeliver() {
+    return isReader && world.now() < host.splitAt() + MERGE_NANOS;
   }
 
   void gap(Gap gap) {

@@ -143,6 +143,7 @@ final class ReplicaApp {
     boolean isSlow = network.draws(Fault.SLOW_READER);
     CursorChecker checker = checker(
         "reader", topic, host.node.handled().computeIfAbsent(topic, none -> new HashSet<>()), true);
+    checker.markReader();
     peers
         .read(topic, "reader", new Reading().setGapHandler(checker::gap), message -> {
           checker.received(message);

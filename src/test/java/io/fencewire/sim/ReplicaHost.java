@@ -47,6 +47,7 @@ final class ReplicaHost {
   private @Nullable ReplicaApp app;
   private long skewMillis;
   private long disturbedUntil;
+  private long splitAt = Long.MIN_VALUE / 2;
 
   ReplicaHost(
       ReplicaNetwork network,
@@ -80,6 +81,15 @@ final class ReplicaHost {
 
   void note(Supplier<String> what) {
     world.note(710 + address, () -> name + ": " + what.get());
+  }
+
+  void markSplit() {
+    splitAt = world.now();
+  }
+
+  /** When the node's cluster last split. */
+  long splitAt() {
+    return splitAt;
   }
 
   /** The application, while the node runs. */
