@@ -277,14 +277,14 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * A search that began after the request has finished, and nothing in it was refused.
    *
-   * @param mirrored the known edge nodes that the open cursors don't need, also from earlier searches
+   * @param redundant the known edge nodes that the open cursors don't need, also from earlier searches
    * @param hasPeers false if there was no peer to ask
    * @param isDialing whether a node without peers knows an address to dial
    * @param isSettled whether no further peer is to be expected
    */
   record SearchResult(
       List<PeerId> replicas,
-      List<PeerId> mirrored,
+      List<PeerId> redundant,
       boolean hasPeers,
       boolean isDialing,
       boolean isSettled)
@@ -318,7 +318,7 @@ public sealed interface SyncMessage extends BusRecord {
   record ListTopic(String topic) implements SyncMessage {}
 
   /** A replica was found in the background. Not answered. */
-  record ReplicaFound(PeerId peer, boolean isMirrored) implements SyncMessage {}
+  record ReplicaFound(PeerId peer, boolean isRedundant) implements SyncMessage {}
 
   /**
    * A part of a released node's unnamed table, not yet validated. Answered with {@link

@@ -235,8 +235,8 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   }
 
   @Override
-  public void found(PeerId peer, boolean isMirrored) {
-    bus.tellHere(bus.addresses().role(Role.GOSSIP), new ReplicaFound(peer, isMirrored));
+  public void found(PeerId peer, boolean isRedundant) {
+    bus.tellHere(bus.addresses().role(Role.GOSSIP), new ReplicaFound(peer, isRedundant));
   }
 
   @Override

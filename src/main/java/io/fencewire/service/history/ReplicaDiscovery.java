@@ -82,7 +82,7 @@ public final class ReplicaDiscovery {
     void announce(Service service);
 
     /** Reports a replica. */
-    void found(PeerId peer, boolean isMirrored);
+    void found(PeerId peer, boolean isRedundant);
 
     /** Replaces the timer for {@link #wake}. {@link Long#MAX_VALUE} cancels it. */
     void wakeAt(long millis);
@@ -219,14 +219,14 @@ public final class ReplicaDiscovery {
               || !Objects.equals(previous.edge, offer.edge)
               || offer.at - previous.at > JOIN_MILLIS)) {
         port.found(
-            peer, offer.edge != null && mirrored(offer.at - RECENT_MILLIS).contains(peer));
+            peer, offer.edge != null && redundant(offer.at - RECENT_MILLIS).contains(peer));
       }
     }
     wake();
   }
 
   /** The edge nodes that the cursors don't need: not the authors, nor the first few with copies. */
-  private List<PeerId> mirrored(long since) {
+  private List<PeerId> redundant(long since) {
     List<PeerId> unneeded = new ArrayList<>();
     int copies = 0;
     for (Map.Entry<PeerId, Offer> one : offers.entrySet()) {
@@ -409,7 +409,7 @@ public final class ReplicaDiscovery {
         current,
         new SearchResult(
             List.copyOf(current.peers),
-            mirrored(current.since),
+            redundant(current.since),
             hasPeers,
             topology == Topology.DIALING,
             topology == Topology.SETTLED));

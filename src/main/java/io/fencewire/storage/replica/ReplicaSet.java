@@ -20,8 +20,8 @@ final class ReplicaSet {
   /** The limit of replicas in one round. The others wait for the rotation. */
   static final int PARTNERS_MAX = 16;
 
-  /** Mirrored edge nodes that are listed at a time, or asked about another author's hole. */
-  static final int MIRRORED_MAX = 3;
+  /** Redundant edge nodes that are listed at a time, or asked about another author's hole. */
+  static final int REDUNDANT_MAX = 3;
 
   // Listed ranges in the index: of one replica at least and at most, and of all.
   private static final int RANGES_MIN = 8_192;
@@ -211,9 +211,9 @@ final class ReplicaSet {
   }
 
   /** A search has named a replica, or it has announced itself. */
-  ReplicaState found(ReplicaAddress address, boolean isSearched, boolean isMirrored) {
+  ReplicaState found(ReplicaAddress address, boolean isSearched, boolean isRedundant) {
     ReplicaState replica = obtain(address);
-    replica.isMirrored = isMirrored;
+    replica.isMirrored = isRedundant;
     replica.isFound = true;
     boolean hasSlot = isSearched
         || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
@@ -232,7 +232,7 @@ final class ReplicaSet {
    * An edge node has offered what no cursor needs. Other edge nodes ignore it, or a fleet would connect
    * pair by pair. The rest list a few at a time, and leave the others to the rotation.
    */
-  void foundMirrored(ReplicaAddress address, boolean isSearched) {
+  void foundRedundant(ReplicaAddress address, boolean isSearched) {
     if (gossip.filter() != null) {
       return;
     }
@@ -243,7 +243,7 @@ final class ReplicaSet {
         .filter(
             one -> one.isBehindMirror() && (one.isListing || (one.listAt == 0 && !one.isDown())))
         .count();
-    if (busy < MIRRORED_MAX) {
+    if (busy < REDUNDANT_MAX) {
       found(address, isSearched, true);
     } else {
       trim();

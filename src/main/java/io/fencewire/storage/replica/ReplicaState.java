@@ -73,7 +73,10 @@ final class ReplicaState {
   /** Whether this edge node has wanted more topics since its last listing began. */
   boolean lacksTopics;
 
-  /** Whether it is an edge node with a peer that stores every topic. */
+  /**
+   * Whether it is an edge node with a peer that stores every topic. Until its catalog says so, one
+   * that a search has found redundant is taken as such.
+   */
   boolean isMirrored;
 
   /** How many of its ranges are in the index. */

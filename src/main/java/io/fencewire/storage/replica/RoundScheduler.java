@@ -88,7 +88,7 @@ final class RoundScheduler {
       changedTick = clock.tick();
       if (key.purpose == SyncRound.Purpose.START
           && discovery != null
-          && !discovery.mirrored().isEmpty()) {
+          && !discovery.redundant().isEmpty()) {
         requiredTick = changedTick; // an edge node may have more of this topic than its peer
       }
       latest.put(key, round);
@@ -222,32 +222,32 @@ final class RoundScheduler {
     failures = 0;
     discovery = result;
     searchedTopics.addAll(topics);
-    Set<PeerId> mirrored = new HashSet<>(result.mirrored());
+    Set<PeerId> redundant = new HashSet<>(result.redundant());
     Map<Boolean, List<PeerId>> offers =
-        result.replicas().stream().collect(Collectors.partitioningBy(mirrored::contains));
+        result.replicas().stream().collect(Collectors.partitioningBy(redundant::contains));
     List<PeerId> edges = Objects.requireNonNull(offers.get(true));
     List<ReplicaState> found = Objects.requireNonNull(offers.get(false)).stream()
         .map(peer -> found(peer, false))
         .toList();
     SyncRound hole = searchingRound;
     if (hole == null) {
-      edges.forEach(peer -> replicas.foundMirrored(new ReplicaAddress(peer, ""), true));
+      edges.forEach(peer -> replicas.foundRedundant(new ReplicaAddress(peer, ""), true));
       return;
     }
     searchingRound = null;
     hole.members.addAll(found);
     // The author may have what its peer has evicted. So may an edge node that reads the topic.
     Stream.concat(
-            result.mirrored().stream()
+            result.redundant().stream()
                 .filter(hole.authors::contains)
                 .limit(ReplicaSet.PARTNERS_MAX),
-            edges.stream().limit(ReplicaSet.MIRRORED_MAX))
+            edges.stream().limit(ReplicaSet.REDUNDANT_MAX))
         .forEach(peer -> hole.members.add(found(peer, true)));
     begin(hole);
   }
 
-  private ReplicaState found(PeerId peer, boolean isMirrored) {
-    return replicas.found(new ReplicaAddress(peer, ""), true, isMirrored);
+  private ReplicaState found(PeerId peer, boolean isRedundant) {
+    return replicas.found(new ReplicaAddress(peer, ""), true, isRedundant);
   }
 
   private void failed(Set<String> topics) {

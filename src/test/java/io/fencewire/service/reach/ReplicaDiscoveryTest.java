@@ -99,7 +99,7 @@ class ReplicaDiscoveryTest {
     }
 
     @Override
-    public void found(PeerId peer, boolean isMirrored) {
+    public void found(PeerId peer, boolean isRedundant) {
       found.add(peer);
     }
 
