@@ -11,12 +11,14 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Clustered Vert.x on loopback, as in several JVMs: what they say to each other goes as bytes. */
@@ -26,6 +28,7 @@ public final class TestCluster implements AutoCloseable {
   private final String name = "test-" + UUID.randomUUID();
   private final List<Vertx> members = new ArrayList<>();
   private final List<Runnable> held = new ArrayList<>();
+  private final List<Long> lockTimeouts = new CopyOnWriteArrayList<>();
   private final boolean mayHang;
   private boolean hangs;
   private @Nullable String first;
@@ -49,6 +52,12 @@ public final class TestCluster implements AutoCloseable {
     @Override
     public void getRegistrations(String address, Completable<List<RegistrationInfo>> found) {
       hold(() -> super.getRegistrations(address, found));
+    }
+
+    @Override
+    public void getLockWithTimeout(String lock, long timeout, Completable<Lock> done) {
+      lockTimeouts.add(timeout);
+      super.getLockWithTimeout(lock, timeout, done);
     }
 
     @Override
@@ -88,6 +97,11 @@ public final class TestCluster implements AutoCloseable {
       held.forEach(Runnable::run);
       held.clear();
     }
+  }
+
+  /** The timeouts of all lock requests so far, in milliseconds. Only if the cluster may hang. */
+  public List<Long> lockTimeouts() {
+    return List.copyOf(lockTimeouts);
   }
 
   /** Whether somebody waits for a member that hangs. */

@@ -9,6 +9,8 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.TestCluster;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.peer.MessageId;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
@@ -38,6 +40,13 @@ class ClusteredReaderTest {
             .set("gossip.folder", folder.resolve("messages").toString())));
   }
 
+  /** Only a node outside a cluster creates its key. */
+  private void createKey() {
+    Vertx alone = Vertx.vertx();
+    start(alone);
+    await(alone.close());
+  }
+
   private Future<Void> book(Message<Buffer> order) {
     if (!isFixed && order.body().toString().equals("bad")) {
       return Future.failedFuture("no such article");
@@ -54,9 +63,7 @@ class ClusteredReaderTest {
   @Test
   @Tag("slow")
   void itReadsRetriesSeeksAndOutlivesARestartOfTheNode() {
-    Vertx alone = Vertx.vertx(); // only a node outside a cluster creates its key
-    start(alone);
-    await(alone.close());
+    createKey();
     try (TestCluster cluster = new TestCluster()) {
       Vertx host = cluster.join();
       PeerNetwork remote = PeerNetwork.of(cluster.join().exceptionHandler(problem -> {}), "shop");
@@ -93,6 +100,22 @@ class ClusteredReaderTest {
           .containsExactly(new ReaderStatus("orders", "billing", 0, false));
       await(remote.deleteReader("orders", "billing"));
       assertThat(await(remote.readers())).isEmpty();
+    }
+  }
+
+  /** Each wait for a cluster's lock holds one of the application's worker threads. */
+  @Test
+  @Tag("slow")
+  void standbyWaitsOnlyBrieflyForTheLock() {
+    createKey();
+    try (TestCluster cluster = new TestCluster(true)) {
+      Vertx holder = cluster.join(); // sends no claims, like a released JVM
+      await(ReaderOffsets.lock(holder, new NodeBus(holder, "shop"), "orders", "billing", 10_000));
+      await(start(cluster.join()).network().read("orders", "billing", this::book));
+      int before = cluster.lockTimeouts().size();
+
+      Patience.until(() -> cluster.lockTimeouts().size() > before, () -> "the standby gave up");
+      assertThat(cluster.lockTimeouts().stream().skip(before)).allMatch(millis -> millis <= 200);
     }
   }
 }
