@@ -2,8 +2,11 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.TopicMessage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,10 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class MirrorMonitor {
   private static final long INTERVAL_MILLIS = 1_000;
 
+  /** How long the peers may take to get and list a log's next batch. */
+  private static final long TRANSIT_MILLIS = 15_000;
+
+  private static final long HOLE = 0;
+
   private final CursorContext node;
   private final TaskScheduler.Task task;
   private @Nullable UnmirroredTopics reported;
   private long checkAt;
+  private Map<LogId, Tail> tails = new HashMap<>();
+
+  private record Tail(long first, long dueAt) {}
 
   MirrorMonitor(CursorContext node) {
     this.node = node;
@@ -46,8 +57,10 @@ final class MirrorMonitor {
     List<LogIndex> logs = isCompared ? node.store().logs() : List.of();
     Set<String> own = new TreeSet<>();
     Set<String> others = new TreeSet<>();
+    Map<LogId, Tail> previous = tails;
+    tails = new HashMap<>();
     for (LogIndex log : logs) {
-      if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers)) {
+      if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, previous)) {
         (node.store().isOwn(log) ? own : others).add(log.topic.name);
       }
     }
@@ -59,14 +72,29 @@ final class MirrorMonitor {
     }
   }
 
-  private static boolean isMirrored(LogIndex log, Set<ReplicaState> peers) {
-    return isListed(log.stored, log, null, peers)
-        && log.topic.tables().stream()
-            .allMatch(table -> isListed(table.coverage(log.id), log, table.name(), peers));
+  /** What follows the peers' last batch is on its way to them, unless that batch stays the last. */
+  private boolean isMirrored(LogIndex log, Set<ReplicaState> peers, Map<LogId, Tail> previous) {
+    long first = firstUnlisted(log.stored, log, null, peers);
+    for (TableCursor table : log.topic.tables()) {
+      first = Math.min(first, firstUnlisted(table.coverage(log.id), log, table.name(), peers));
+    }
+    if (first == HOLE || first == RangeSet.NONE) {
+      return first != HOLE;
+    }
+    Tail tail = previous.get(log.id);
+    if (tail == null || tail.first != first) {
+      tail = new Tail(first, node.clock().now() + TRANSIT_MILLIS);
+    }
+    tails.put(log.id, tail);
+    if (node.clock().now() >= tail.dueAt) {
+      return false;
+    }
+    task.at(tail.dueAt);
+    return true;
   }
 
-  /** What follows the peers' last batch is on its way to them. */
-  private static boolean isListed(
+  /** The first batch of the tail that the peers don't list; {@link #HOLE} if they lack another. */
+  private static long firstUnlisted(
       RangeSet batches, LogIndex log, @Nullable String table, Set<ReplicaState> peers) {
     RangeSet listed = new RangeSet();
     for (LogIndex.Listing listing : log.listings) {
@@ -75,6 +103,7 @@ final class MirrorMonitor {
         listed.addAll(listing.ranges());
       }
     }
-    return listed.isEmpty() ? batches.isEmpty() : batches.minus(listed).next(1) > listed.last();
+    long first = batches.minus(listed).next(1);
+    return first == RangeSet.NONE || (!listed.isEmpty() && first > listed.last()) ? first : HOLE;
   }
 }
