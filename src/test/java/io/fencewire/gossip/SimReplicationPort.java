@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.fencewire.storage.replica.ReplicationPort;
@@ -34,6 +35,9 @@ final class SimReplicationPort implements ReplicationPort {
 
   /** Changes what this node answers. Null stands for silence, which is a timeout at the asker. */
   BiFunction<SyncRequest, SyncReply, @Nullable SyncReply> answers = (request, reply) -> reply;
+
+  /** The edge authors that a search finds. */
+  List<PeerId> authors = List.of();
 
   boolean isDialing;
   boolean isSettled;
@@ -95,7 +99,8 @@ final class SimReplicationPort implements ReplicationPort {
             searchFails
                 ? null
                 : new SearchResult(
-                    List.of(),
+                    authors,
+                    authors,
                     List.of(),
                     node.wires().findAny().isPresent(),
                     isDialing,

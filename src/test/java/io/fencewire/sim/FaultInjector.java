@@ -93,6 +93,10 @@ final class FaultInjector {
   }
 
   private void reset(ReplicaHost host) {
+    reset(network, host);
+  }
+
+  static void reset(ReplicaNetwork network, ReplicaHost host) {
     host.note(() -> "its connections are reset");
     host.disturb(0);
     for (SimEnd end : network.net.open()) {

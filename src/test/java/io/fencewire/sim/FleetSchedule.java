@@ -85,7 +85,7 @@ public final class FleetSchedule implements Schedule {
     return world.violation();
   }
 
-  private static ReplicaHost add(ReplicaNetwork network, boolean isEdge, JournalOptions journal) {
+  static ReplicaHost add(ReplicaNetwork network, boolean isEdge, JournalOptions journal) {
     int number = network.hosts.size();
     Node node = new Node(
         "n" + number,
@@ -101,7 +101,7 @@ public final class FleetSchedule implements Schedule {
     return host;
   }
 
-  private static JournalOptions expiring(JournalOptions folder) {
+  static JournalOptions expiring(JournalOptions folder) {
     return new JournalOptions(
         folder.folder(),
         folder.keepBytes(),
@@ -111,11 +111,11 @@ public final class FleetSchedule implements Schedule {
         true);
   }
 
-  private static ReplicaApp app(ReplicaHost host) {
+  static ReplicaApp app(ReplicaHost host) {
     return Objects.requireNonNull(host.app());
   }
 
-  private static void onApp(ReplicaHost host, Runnable action) {
+  static void onApp(ReplicaHost host, Runnable action) {
     app(host).after(0, action);
   }
 

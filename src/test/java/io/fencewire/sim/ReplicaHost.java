@@ -26,7 +26,7 @@ final class ReplicaHost {
   final Node node;
   final int address;
   final List<ReplicaHost> dialled;
-  final long memoryBytes;
+  long memoryBytes;
   final SimFolder folder;
   final StorageChecker storage;
 

@@ -82,6 +82,9 @@ public sealed interface DirectMessage extends BusRecord {
     /** The start of the service that an edge node offers in reply to a query for {@link #REPLICA}. */
     public static final String EDGE = TopicMessage.OF_KEEPERS + "edge:";
 
+    /** Every provider answers. */
+    public static final int ALL = 0;
+
     /** The asker knows none, and a few are enough. */
     public static final int FEW = -2;
 

@@ -277,6 +277,7 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * A search that began after the request has finished, and nothing in it was refused.
    *
+   * @param authors the edge nodes whose own logs the open cursors need
    * @param redundant the known edge nodes that the open cursors don't need, also from earlier searches
    * @param hasPeers false if there was no peer to ask
    * @param isDialing whether a node without peers knows an address to dial
@@ -284,6 +285,7 @@ public sealed interface SyncMessage extends BusRecord {
    */
   record SearchResult(
       List<PeerId> replicas,
+      List<PeerId> authors,
       List<PeerId> redundant,
       boolean hasPeers,
       boolean isDialing,
@@ -291,7 +293,7 @@ public sealed interface SyncMessage extends BusRecord {
       implements SyncMessage {
     /** A result after which more peers may come. */
     public SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing) {
-      this(replicas, List.of(), hasPeers, isDialing, false);
+      this(replicas, List.of(), List.of(), hasPeers, isDialing, false);
     }
   }
 
@@ -318,7 +320,17 @@ public sealed interface SyncMessage extends BusRecord {
   record ListTopic(String topic) implements SyncMessage {}
 
   /** A replica was found in the background. Not answered. */
-  record ReplicaFound(PeerId peer, boolean isRedundant) implements SyncMessage {}
+  record ReplicaFound(PeerId peer, OfferKind kind) implements SyncMessage {}
+
+  /** What a replica's offer is worth to the open cursors. */
+  enum OfferKind {
+    /** It may have copies that they need. */
+    REPLICA,
+    /** An edge node whose own logs they need. */
+    AUTHOR,
+    /** An edge node that they don't need. */
+    REDUNDANT
+  }
 
   /**
    * A part of a released node's unnamed table, not yet validated. Answered with {@link

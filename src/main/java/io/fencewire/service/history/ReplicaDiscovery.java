@@ -5,6 +5,7 @@ import static io.fencewire.bus.message.DirectMessage.FindProviders.REPLICA;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.OfferKind;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
@@ -82,7 +83,7 @@ public final class ReplicaDiscovery {
     void announce(Service service);
 
     /** Reports a replica. */
-    void found(PeerId peer, boolean isRedundant);
+    void found(PeerId peer, OfferKind kind);
 
     /** Replaces the timer for {@link #wake}. {@link Long#MAX_VALUE} cancels it. */
     void wakeAt(long millis);
@@ -124,6 +125,7 @@ public final class ReplicaDiscovery {
     private long since;
     private int failures;
     private int rounds;
+    private int odds = FindProviders.FEW;
     private boolean isCutOff;
     private boolean isBeforeGap;
   }
@@ -218,11 +220,28 @@ public final class ReplicaDiscovery {
           && (previous == null
               || !Objects.equals(previous.edge, offer.edge)
               || offer.at - previous.at > JOIN_MILLIS)) {
-        port.found(
-            peer, offer.edge != null && redundant(offer.at - RECENT_MILLIS).contains(peer));
+        port.found(peer, kindOf(peer, offer));
       }
     }
     wake();
+  }
+
+  private OfferKind kindOf(PeerId peer, Offer offer) {
+    if (isAuthor(offer)) {
+      return OfferKind.AUTHOR;
+    }
+    return offer.edge != null && redundant(offer.at - RECENT_MILLIS).contains(peer)
+        ? OfferKind.REDUNDANT
+        : OfferKind.REPLICA;
+  }
+
+  /** Whether an edge node offers its own log of a topic in use. */
+  private boolean isAuthor(Offer offer) {
+    return offer.edge != null && EdgeOffer.matches(offer.edge.own(), usedHashes.keySet());
+  }
+
+  private List<PeerId> authorsSince(long since) {
+    return offerers(offer -> offer.at >= since && isAuthor(offer));
   }
 
   /** The edge nodes that the cursors don't need: not the authors, nor the first few with copies. */
@@ -233,7 +252,7 @@ public final class ReplicaDiscovery {
       EdgeOffer offer = one.getValue().edge;
       boolean isNeeded = offer == null
           || (one.getValue().at >= since
-              && (EdgeOffer.matches(offer.own(), usedHashes.keySet())
+              && (isAuthor(one.getValue())
                   || (EdgeOffer.matches(offer.others(), usedHashes.keySet())
                       && copies++ < COPIES_MAX)));
       if (!isNeeded) {
@@ -338,10 +357,7 @@ public final class ReplicaDiscovery {
     } else {
       limiter.take(now);
       current.isCutOff = false;
-      port.search(
-          REPLICA,
-          current.rounds == 0 ? FindProviders.FEW : FindProviders.OTHERS,
-          isSure -> searched(current, now, isSure));
+      port.search(REPLICA, current.odds, isSure -> searched(current, now, isSure));
     }
   }
 
@@ -351,10 +367,16 @@ public final class ReplicaDiscovery {
       return;
     }
     long since = current.rounds == 0 ? askedAt - JOIN_MILLIS : askedAt;
+    int self = service() != null ? 1 : 0;
     if (!isSure || current.isCutOff) {
       retry(current);
-    } else if (neededSince(since) + (service() != null ? 1 : 0) >= FindProviders.REPLICA_OFFERS
+    } else if (current.odds != FindProviders.ALL
+        && neededSince(since) + self >= FindProviders.REPLICA_OFFERS
         && ++current.rounds < ROUNDS_MAX) {
+      // Copies can stand in for each other, but authors can't.
+      boolean needsAll = !current.waiters.isEmpty()
+          && authorsSince(since).size() + self >= FindProviders.REPLICA_OFFERS;
+      current.odds = needsAll ? FindProviders.ALL : FindProviders.OTHERS;
       current.dueAt = clock.getAsLong();
       current.since = Math.min(current.since, current.dueAt - RECENT_MILLIS); // these stay silent
     } else {
@@ -366,8 +388,7 @@ public final class ReplicaDiscovery {
 
   /** More rounds are worth it only if the silenced replicas may be needed. */
   private int neededSince(long since) {
-    return offerers(offer -> offer.at >= since
-            && (offer.edge == null || EdgeOffer.matches(offer.edge.own(), usedHashes.keySet())))
+    return offerers(offer -> offer.at >= since && (offer.edge == null || isAuthor(offer)))
         .size();
   }
 
@@ -402,13 +423,14 @@ public final class ReplicaDiscovery {
     current.peers.addAll(offerers(offer -> offer.at >= current.since));
     if (current.waiters.isEmpty() && isClosed) {
       // One may be connected on demand, and so be no gossip link.
-      current.peers.forEach(peer -> port.found(peer, false));
+      current.peers.forEach(peer -> port.found(peer, OfferKind.REPLICA));
     }
     boolean hasPeers = topology == Topology.OPEN || isClosed;
     finish(
         current,
         new SearchResult(
             List.copyOf(current.peers),
+            authorsSince(current.since),
             redundant(current.since),
             hasPeers,
             topology == Topology.DIALING,

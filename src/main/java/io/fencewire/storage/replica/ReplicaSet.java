@@ -1,21 +1,28 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.OfferKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
 final class ReplicaSet {
   /** Replicas without a connection that are remembered. */
   private static final int FAR_MAX = 64;
+
+  /** Edge nodes that are remembered beside those, because cursors need their own logs. */
+  static final int AUTHORS_MAX = 256;
 
   /** The limit of replicas in one round. The others wait for the rotation. */
   static final int PARTNERS_MAX = 16;
@@ -44,6 +51,9 @@ final class ReplicaSet {
   private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
   private final List<ReplicaState> all = new ArrayList<>();
   private final List<TaskScheduler.Task> listeners = new ArrayList<>();
+  private final Set<PeerId> authors =
+      Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
+  private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
   private long firstLinkAt;
@@ -210,6 +220,29 @@ final class ReplicaSet {
     return hasChanged;
   }
 
+  /** A replica has offered itself outside a search of this node's cursors. */
+  void offered(PeerId peer, OfferKind kind) {
+    ReplicaAddress address = new ReplicaAddress(peer, "");
+    if (kind == OfferKind.REDUNDANT) {
+      foundRedundant(address, false);
+      return;
+    }
+    if (kind == OfferKind.AUTHOR) {
+      keepAuthor(peer);
+    }
+    found(address, false, false);
+  }
+
+  /** No other replica has this edge node's own logs, so none displaces it. */
+  void keepAuthor(PeerId peer) {
+    authors.add(peer);
+  }
+
+  /** Whether an edge node has offered itself that only a search adds to a round. */
+  boolean hasEdgeOffers() {
+    return hasIgnoredOffer || all.stream().anyMatch(one -> one.isFound && one.isBehindMirror());
+  }
+
   /** A search has named a replica, or it has announced itself. */
   ReplicaState found(ReplicaAddress address, boolean isSearched, boolean isRedundant) {
     ReplicaState replica = obtain(address);
@@ -234,6 +267,7 @@ final class ReplicaSet {
    */
   void foundRedundant(ReplicaAddress address, boolean isSearched) {
     if (gossip.filter() != null) {
+      hasIgnoredOffer = true;
       return;
     }
     ReplicaState replica = obtain(address);
@@ -348,9 +382,16 @@ final class ReplicaSet {
     replica.down();
   }
 
+  private boolean isKeptAuthor(ReplicaState replica) {
+    return replica.primary == null
+        && !replica.isReplaced
+        && authors.contains(replica.address.peer());
+  }
+
   /** Forgets the least useful replica beyond the limit. */
   private void trim() {
-    List<ReplicaState> far = all.stream().filter(one -> !one.isConnected()).toList();
+    List<ReplicaState> far =
+        all.stream().filter(one -> !one.isConnected() && !isKeptAuthor(one)).toList();
     if (far.size() > FAR_MAX) {
       ReplicaState worst = Collections.min(
           far,
@@ -384,6 +425,7 @@ final class ReplicaSet {
   long rangesMax(ReplicaState replica) {
     long free =
         TOTAL_RANGES_MAX - all.stream().mapToLong(one -> one.listedRanges).sum();
-    return Math.max(RANGES_MIN, Math.min(RANGES_MAX, replica.listedRanges + free));
+    int min = isKeptAuthor(replica) ? RANGES_MIN * FAR_MAX / AUTHORS_MAX : RANGES_MIN;
+    return Math.max(min, Math.min(RANGES_MAX, replica.listedRanges + free));
   }
 }

@@ -256,10 +256,8 @@ public final class ReplicationEngine {
       needsReplicas |= command.replicas().isEmpty();
       updateActive();
       copies.await(command, reply::accept);
-    } else if (message instanceof ReplicaFound found && found.isRedundant()) {
-      replicas.foundRedundant(new ReplicaAddress(found.peer(), ""), false);
     } else if (message instanceof ReplicaFound found) {
-      replicas.found(new ReplicaAddress(found.peer(), ""), false, false);
+      replicas.offered(found.peer(), found.kind());
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {

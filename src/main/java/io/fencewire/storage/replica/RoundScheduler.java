@@ -88,7 +88,7 @@ final class RoundScheduler {
       changedTick = clock.tick();
       if (key.purpose == SyncRound.Purpose.START
           && discovery != null
-          && !discovery.redundant().isEmpty()) {
+          && (!discovery.redundant().isEmpty() || replicas.hasEdgeOffers())) {
         requiredTick = changedTick; // an edge node may have more of this topic than its peer
       }
       latest.put(key, round);
@@ -222,6 +222,13 @@ final class RoundScheduler {
     failures = 0;
     discovery = result;
     searchedTopics.addAll(topics);
+    result.authors().forEach(replicas::keepAuthor);
+    if (result.authors().size() > ReplicaSet.AUTHORS_MAX) {
+      report(
+          "more than " + ReplicaSet.AUTHORS_MAX
+              + " edge nodes have messages that their peers lack; some of them are not read",
+          topics);
+    }
     Set<PeerId> redundant = new HashSet<>(result.redundant());
     Map<Boolean, List<PeerId>> offers =
         result.replicas().stream().collect(Collectors.partitioningBy(redundant::contains));
@@ -253,14 +260,18 @@ final class RoundScheduler {
   private void failed(Set<String> topics) {
     retryAt = clock.now() + RETRY_MILLIS * Math.min(++failures, 10);
     if (failures > QUIET_FAILURES) {
-      String cause = "the search for replicas has failed " + failures + " times, and is retried";
-      port.report("find replicas", cause);
-      waiting.values().forEach(round -> topics.addAll(round.topics));
-      for (String name : topics) {
-        TopicIndex topic = store.findTopic(name);
-        if (topic != null) {
-          topic.report(cause);
-        }
+      report("the search for replicas has failed " + failures + " times, and is retried", topics);
+    }
+  }
+
+  /** Tells the cursors of these topics, and those that wait for a round. */
+  private void report(String cause, Set<String> topics) {
+    port.report("find replicas", cause);
+    waiting.values().forEach(round -> topics.addAll(round.topics));
+    for (String name : topics) {
+      TopicIndex topic = store.findTopic(name);
+      if (topic != null) {
+        topic.report(cause);
       }
     }
   }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.OfferKind;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
@@ -74,11 +76,14 @@ class ReplicaDiscoveryTest {
 
     private void asked(ProviderQuery wanted) {
       discovery.overheard(wanted.service());
-      long before = offers.offerCount(wanted.service());
+      Service own = wanted.service().isStream() ? null : discovery.service();
+      Service service = own == null ? wanted.service() : own;
+      long before = offers.offerCount(service);
       if (wanted.service().isStream() ? isReleased : isReplica) {
         after(1 + DiscoveryReplySuppressor.pause(random.nextDouble()) / 1_000_000, () -> {
-          if (offers.shouldReply(wanted, before, now * 1_000_000)) {
-            offer(wanted.service());
+          if (offers.shouldReply(
+              new ProviderQuery(service, wanted.odds()), before, now * 1_000_000)) {
+            offer(service);
           }
         });
       }
@@ -99,7 +104,7 @@ class ReplicaDiscoveryTest {
     }
 
     @Override
-    public void found(PeerId peer, boolean isRedundant) {
+    public void found(PeerId peer, OfferKind kind) {
       found.add(peer);
     }
 
@@ -164,6 +169,19 @@ class ReplicaDiscoveryTest {
   void thirtyReplicasAreAllFound() {
     List<PeerId> all = addReplicas(30);
     assertThat(new Member(false).replicas()).containsExactlyInAnyOrderElementsOf(all);
+  }
+
+  @Test
+  void allEdgeAuthorsAreFoundThoughTheyHaveJustAnsweredAnotherNode() {
+    List<PeerId> all = addReplicas(200);
+    UnmirroredTopics orders = new UnmirroredTopics(List.of("orders"), List.of());
+    members.forEach(till -> till.discovery.setUnmirrored(orders));
+    for (int i = 0; i < 2; i++) {
+      Member billing = new Member(false);
+      billing.discovery.useTopic("orders", true);
+      assertThat(((SearchResult) billing.find()).authors())
+          .containsExactlyInAnyOrderElementsOf(all);
+    }
   }
 
   @Test

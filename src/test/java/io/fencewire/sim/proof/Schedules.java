@@ -4,6 +4,7 @@ import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
+import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
@@ -33,6 +34,7 @@ final class Schedules {
       Map.entry("copies", CopySchedule::new),
       Map.entry("members", MemberSchedule::new),
       Map.entry("links", LinkSchedule::new),
+      Map.entry("authors", EdgeAuthorSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
 

@@ -1,0 +1,42 @@
+package io.fencewire.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.peer.PeerId;
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A reader whose search finds many edge nodes with their own logs of its topic. */
+class EdgeAuthorsTest {
+  private static final int MIB = 1 << 20;
+
+  private final GossipWorld world = new GossipWorld(47);
+  private final Node hub = world.node(MIB).storing(64 * MIB);
+  private final Node shop = world.node(MIB).storing(64 * MIB);
+
+  private Reader readFrom(int authors) {
+    shop.sync.authors = IntStream.range(1_000, 1_000 + authors)
+        .mapToObj(i -> PeerId.of(ByteBuffer.allocate(PeerId.SIZE).putInt(i).array()))
+        .toList();
+    world.connect(hub, shop);
+    Reader reader = shop.subscribe("orders", true);
+    world.run(30_000);
+    return reader;
+  }
+
+  @Test
+  void eachIsAskedUpToTheLimit() {
+    Reader reader = readFrom(256);
+    assertThat(shop.sync.requests.stream().map(one -> one.to().peer()))
+        .containsAll(shop.sync.authors);
+    assertThat(reader.errors).noneMatch(error -> error.contains("edge nodes"));
+  }
+
+  @Test
+  void beyondTheLimitTheReaderIsTold() {
+    assertThat(readFrom(257).errors).anyMatch(error -> error.contains("more than 256 edge nodes"));
+  }
+}

@@ -1,0 +1,15 @@
+package io.fencewire.sim.proof;
+
+import static io.fencewire.sim.proof.ScheduleAssertions.assertNoViolation;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A replay gets what only edge nodes have. */
+@Tag("slow")
+class EdgeAuthorSchedulesTest {
+  @Test
+  void noScheduleBreaksARule() {
+    assertNoViolation(Schedules.named("authors"), 20);
+  }
+}
