@@ -53,6 +53,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -457,6 +458,10 @@ final class GossipWorld {
     }
 
     /** The wall clock, in milliseconds since 1970. */
+    DiskJournal disk() {
+      return Objects.requireNonNull(journal);
+    }
+
     long wallMillis() {
       return wall + now / MILLI;
     }

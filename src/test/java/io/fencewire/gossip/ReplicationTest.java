@@ -694,6 +694,28 @@ class ReplicationTest {
   }
 
   @Test
+  void evictedMessagesThatGossipBringsBackEvictNoNewerOnes() {
+    Node hub = world.node(MIB).storing(MIB);
+    Wire wire = connect(author, hub);
+    LogId old = publish(author, TOPIC, 30, PADDING).get(0).log();
+    world.run(2_000);
+    wire.cut();
+    connect(shop, hub);
+    LogId newer = publish(shop, TOPIC, 100, PADDING).get(0).log();
+    world.run(5_000);
+    hub.restart();
+    long oldestKept = hub.disk().storedBatches(newer).next(1);
+    assertThat(hub.disk().storedBatches(old).count()).isZero();
+
+    author.restart();
+    connect(author, hub);
+    world.run(30_000);
+
+    assertThat(hub.disk().storedBatches(old).count()).isZero();
+    assertThat(hub.disk().storedBatches(newer).next(1)).isEqualTo(oldestKept);
+  }
+
+  @Test
   void evictedMessagesAreReplayedBeforeStoredOnes() {
     Node small = world.node(MIB).storing(MIB);
     connect(author, shop);

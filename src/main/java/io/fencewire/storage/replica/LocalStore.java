@@ -274,11 +274,16 @@ public final class LocalStore {
     if (log == null) {
       return 0;
     }
-    long order = log.topic.nextOrder(port.wallMillis(), batch.age());
+    // After a restart, gossip takes again what the disk has evicted. It must evict nothing newer.
+    boolean wasEvicted = disk != null && batch.number() <= floor(log);
+    long order = wasEvicted
+        ? publishOrder(batch.age()) - EVICTED_OFFSET
+        : log.topic.nextOrder(port.wallMillis(), batch.age());
     if (isExposed) {
       log.topic.expose(order);
     }
     if (disk != null
+        && !wasEvicted
         && !log.onDisk.has(batch.number())
         && disk.addLive(batch, order, retentionClass, isOwn(log))) {
       log.onDisk.add(batch.number());
@@ -287,6 +292,10 @@ public final class LocalStore {
     log.holeTick = clock.tick();
     add(log, batch);
     return order;
+  }
+
+  private long publishOrder(long age) {
+    return Math.max(0, port.wallMillis() - age) * BatchStore.ORDER_PER_MILLI;
   }
 
   private void add(LogIndex log, Batch batch) {
@@ -326,7 +335,7 @@ public final class LocalStore {
     }
     boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
     long order = wasEvicted
-        ? Math.max(0, port.wallMillis() - fetched.age()) * BatchStore.ORDER_PER_MILLI
+        ? publishOrder(fetched.age())
         : log.topic.nextOrder(port.wallMillis(), fetched.age());
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
     AddResult result = disk == null
