@@ -99,6 +99,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "reader {{ $labels.reader }} of {{ $labels.topic }} on {{ $labels.node }} has {{ $value }} dead letters"
+      # A reader often meets its gap right after a start, so also count those before the first scrape.
+      - alert: FencewireReaderGap
+        expr: |
+          sum by (node) (increase(fencewire_history_skipped_total[10m])) > 0
+          or sum by (node) (
+            fencewire_history_skipped_total
+            unless last_over_time(fencewire_history_skipped_total[1h] offset 10m)
+          ) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "a reader of {{ $labels.node }} has missed messages"
       # Nodes without gossip.folder are left out: a network may have no replica at all.
       - alert: FencewireMessagesWithoutCopy
         expr: |

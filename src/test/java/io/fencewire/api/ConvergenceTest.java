@@ -8,6 +8,9 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.SyncStatus;
@@ -187,6 +190,10 @@ class ConvergenceTest {
     Subscription reader = read(till, new Reading());
     until(() -> handled, List.of("milk=1"));
     assertThat(page(till, new JsonObject()).getJsonArray("gaps")).hasSize(1);
+    NodeBus bus = new NodeBus(vertx, "till");
+    RoleStats stats =
+        await(bus.ask(bus.addresses().history(bus.jvm()), new AskStats(), 10_000, RoleStats.class));
+    assertThat(stats.counters()).containsEntry("skipped", 1L);
     await(reader.cancel());
     close(till);
 

@@ -202,6 +202,22 @@ tests:
           - exp_labels: {severity: critical, node: alpha}
             exp_annotations: {summary: alpha has evicted messages that had no copy}
 
+  - name: a reader of alpha meets a gap, and one of beta before the first scrape
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_history_skipped_total{node="alpha"}', values: 0x24 56x5}
+      - {series: 'fencewire_history_skipped_total{node="beta"}', values: _x24 56x5}
+      - {series: 'fencewire_history_skipped_total{node="gamma"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: FencewireReaderGap}
+      - eval_time: 27m
+        alertname: FencewireReaderGap
+        exp_alerts:
+          - exp_labels: {severity: critical, node: alpha}
+            exp_annotations: {summary: a reader of alpha has missed messages}
+          - exp_labels: {severity: critical, node: beta}
+            exp_annotations: {summary: a reader of beta has missed messages}
+
   - name: alpha keeps syncing, and beta is in sync now and then
     interval: 1m
     input_series:

@@ -363,6 +363,8 @@ public final class HistoryVerticle extends VerticleBase {
             store.given(),
             "errors",
             failures.count(),
+            "skipped",
+            readers == null ? 0 : readers.skipped(),
             "refused",
             server.refused() + legacyServer.refused()));
   }

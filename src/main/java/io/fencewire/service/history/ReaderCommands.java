@@ -144,7 +144,7 @@ final class ReaderCommands {
   private Committed commit(ReaderStore store, Commit commit) {
     readers.setRunsRemotely(store, !commit.isLast());
     commit.starts().forEach(start -> store.moveStart(commit.generation(), start));
-    store.skip(commit.generation(), commit.gaps(), commit.missed());
+    readers.skip(store, commit.generation(), commit.gaps(), commit.missed());
     commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
     commit.skips().forEach(messages -> readers.logSkip(store, messages));
     return new Committed(store.query(ReaderState::generation), nextRetry(store, Set.of()) != null);

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -70,6 +71,7 @@ final class ReaderRegistry implements ReaderOffsets {
   private final Map<Key, ReaderStore> all =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
   private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
+  private final AtomicLong skipped = new AtomicLong();
   private final ReaderSync sync;
   private final ReaderCommands commands;
   private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
@@ -276,7 +278,7 @@ final class ReaderRegistry implements ReaderOffsets {
 
     @Override
     public synchronized void skip(Gap gap, @Nullable LogRange batches) {
-      store.skip(generation, List.of(gap), batches == null ? List.of() : List.of(batches));
+      readers.skip(store, generation, List.of(gap), batches == null ? List.of() : List.of(batches));
       readers.save(store);
     }
 
@@ -312,6 +314,19 @@ final class ReaderRegistry implements ReaderOffsets {
     failures.report(
         "deliver to a reader",
         "reader '" + store.name() + "' of '" + store.topic() + "' skips " + messages);
+  }
+
+  /** A reader has passed these gaps. Unreadable messages are dead letters, and don't count. */
+  void skip(ReaderStore store, long generation, List<Gap> gaps, List<LogRange> missed) {
+    store.skip(generation, gaps, missed);
+    gaps.stream()
+        .filter(gap -> gap.reason() != Gap.Reason.UNREADABLE)
+        .forEach(gap -> skipped.addAndGet(gap.to() - gap.from() + 1));
+  }
+
+  /** The messages that readers have missed since the node's start. */
+  long skipped() {
+    return skipped.get();
   }
 
   /** A reader in a JVM without the node runs, or has stopped. */
