@@ -99,7 +99,7 @@ final class ConnectionLog {
           .addKeyValue("addresses", one + " " + other)
           .log(
               "two machines use the same key: {} is at {} and at {}, and each closes the other's"
-                  + " connections; give each its own key",
+                  + " connections; give each its own key, unless they are JVMs of one node whose cluster has split",
               peer,
               one,
               other);

@@ -78,7 +78,10 @@ public final class ReadersCommand implements Callable<Integer> {
     admin.print(
         admin.client().get("/readers"),
         list -> ListFormatter.table(
-            list.getJsonArray("readers"), "no readers", HEAD, ReadersCommand::row));
+            list.getJsonArray("readers"),
+            "no readers on this node; it does not know those of other nodes",
+            HEAD,
+            ReadersCommand::row));
     return 0;
   }
 

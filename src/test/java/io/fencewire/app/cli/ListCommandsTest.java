@@ -45,7 +45,7 @@ class ListCommandsTest {
   @ParameterizedTest
   @CsvSource({
     "topics, topics, no topics",
-    "readers, readers, no readers",
+    "readers, readers, no readers on this node; it does not know those of other nodes",
     "tables, tables, no tables",
     "readers dead-letters a b, deadLetters, no dead letters"
   })
