@@ -64,7 +64,8 @@
   <network>
     <!--
       Each JVM of this machine takes the next free port, and the member list must name them all. It may
-      name more: the launcher has Hazelcast ask only ports at which a JVM listens.
+      name more: the launcher has Hazelcast ask only ports at which a JVM listens. Without the launcher,
+      name no more: each unused address delays the merge after a split.
     -->
     <port auto-increment="true" port-count="8">5701</port>
     <join>

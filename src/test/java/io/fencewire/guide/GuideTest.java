@@ -18,6 +18,7 @@ import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -181,7 +182,10 @@ class GuideTest {
         ? Key.of(price.getString("article"))
         : Key.removed(price.getString("article")));
     current.onChange(change -> System.out.println(change.key() + ": " + change.value()));
-    current.complete().onSuccess(all -> System.out.println(current.get("tea")));
+    current.complete().onSuccess(all -> {
+      boolean isAlone = current.status().state() == SyncStatus.State.ALONE;
+      System.out.println(isAlone ? "offline" : current.get("tea"));
+    });
 
     prints("null");
     prices.publish(new JsonObject().put("article", "tea").put("cents", 320));
