@@ -24,8 +24,8 @@ class KeyFileFuzzTest {
   /** The public key is worked out, and the file system asked for the file's owner. */
   private static final long CONSTANT = 256 * 1024;
 
-  /** A line takes a byte, and is a text in a list. */
-  private static final long TIMES = 128;
+  /** A line takes a byte, and is a text in a list. Instrumented, that takes ten times as much. */
+  private static final long TIMES = 256;
 
   private static final String SEED = "0123456789abcdef".repeat(4);
   private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{8,}");
