@@ -64,12 +64,13 @@ final class WireOracle {
   }
 
   /**
-   * IPv4 may come wrapped in IPv6, a refusal names too many others, and a revision behind the
-   * request is dropped.
+   * IPv4 may come wrapped in IPv6, a refusal names too many others, a revision behind the
+   * request is dropped, and a topic filter is sorted and has no repeats.
    */
   private static boolean hasOtherForms(MessageType type) {
     return type == MessageType.PEER_RESPONSE
         || type == MessageType.VERDICT
+        || type == MessageType.TOPICS
         || type == MessageType.CHALLENGE_REQUEST;
   }
 }
