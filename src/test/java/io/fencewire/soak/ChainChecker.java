@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,6 +32,9 @@ import java.util.TreeSet;
 final class ChainChecker {
   /** A takeover may repeat what was booked so shortly before a kill or a pause, or after its end. */
   private static final long TAKEOVER_MILLIS = 10_000;
+
+  /** How long two readers may go on after a merge has begun. */
+  private static final long MERGE_MILLIS = 3_000;
 
   enum Rule {
     /** An acknowledged order is neither booked nor in a gap. */
@@ -82,6 +86,9 @@ final class ChainChecker {
   /** How many of billing's JVMs are killed or paused, from each time on. */
   private final NavigableMap<Long, Integer> outages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
 
+  /** When billing's cluster began to merge. Until then, each side of a split books. */
+  private final NavigableSet<Long> merges = new TreeSet<>();
+
   private ChainChecker(long retainedOrders) {
     this.retainedOrders = retainedOrders;
   }
@@ -109,6 +116,11 @@ final class ChainChecker {
         if (event.node().startsWith("billing") && Set.of("kill", "pause").contains(event.text(0))) {
           int change = event.kind().equals("fault") ? 1 : -1;
           outages.put(event.millis(), outages.lastEntry().getValue() + change);
+        }
+      }
+      case "log" -> {
+        if (event.toString().contains(" is merging to ")) { // Hazelcast's line
+          merges.add(event.millis());
         }
       }
       default -> {}
@@ -156,7 +168,8 @@ final class ChainChecker {
   private boolean isNearOutage(long millis) {
     long from = outages.floorKey(millis - TAKEOVER_MILLIS);
     return outages.subMap(from, millis + TAKEOVER_MILLIS).values().stream()
-        .anyMatch(count -> count > 0);
+            .anyMatch(count -> count > 0)
+        || !merges.subSet(millis - MERGE_MILLIS, millis + TAKEOVER_MILLIS).isEmpty();
   }
 
   private void checkRemoval(HistoryEvent event) {

@@ -73,6 +73,20 @@ class ChainCheckerTest {
   }
 
   @Test
+  void bothJvmsMayBookUntilTheirClusterHasMerged() {
+    String split = HISTORY + """
+        30000 billing-a fault pause
+        40000 billing-a repaired pause
+        52000 billing-a book 5 t/1 5
+        52001 billing-b book 5 t/1 5
+        """;
+    assertThat(rules(split)).containsOnly(Rule.DUPLICATE);
+    assertThat(rules(split + "53000 billing-b log WARN b is merging to a")).isEmpty();
+    assertThat(rules(split + "63000 billing-b log WARN b is merging to a"))
+        .containsOnly(Rule.DUPLICATE);
+  }
+
+  @Test
   void onlyAnUnacknowledgedTailMayFollowTheNextRun() {
     String late = HISTORY + "30000 billing-b book 6 t/2 1\n30001 billing-b book 5 t/1 5\n";
     assertThat(rules(late)).isEmpty();
