@@ -53,7 +53,9 @@ final class FaultInjector {
   /** A JVM pauses for so long that its cluster gives its locks away. */
   void split(ReplicaHost host) {
     if (host.app() != null && !network.isHealed()) {
-      network.hosts.stream().filter(one -> one.node == host.node).forEach(ReplicaHost::markSplit);
+      network.hosts.stream()
+          .filter(one -> one.node.equals(host.node))
+          .forEach(ReplicaHost::markSplit);
       host.freeze(7 * SECOND);
       world.after(5 * SECOND, host.node.cluster()::dropLocks);
     }
