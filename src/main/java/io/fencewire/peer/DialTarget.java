@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /** A dialable endpoint: an IP address or a host name, and a port. */
 public sealed interface DialTarget permits ListenAddress, HostAddress {
   /** Matches a host that is parsed as an IP literal, and never resolved. */
-  Pattern LITERAL = Pattern.compile("\\[.*|[0-9.]*|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*|localhost");
+  Pattern LITERAL = Pattern.compile("\\[.*|[0-9.]*|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*|(?i:localhost)");
 
   /** The port. */
   int port();

@@ -96,7 +96,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
       host = host.substring(1, host.length() - 1);
     }
     return new ListenAddress(
-        host.equals("localhost") ? "127.0.0.1" : host, port(text.substring(colon + 1)));
+        host.equalsIgnoreCase("localhost") ? "127.0.0.1" : host, port(text.substring(colon + 1)));
   }
 
   /** The index of the colon between host and port. */

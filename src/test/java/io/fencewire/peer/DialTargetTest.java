@@ -14,6 +14,7 @@ class DialTargetTest {
     assertThat(DialTarget.parse("1.2.3.4:5")).isEqualTo(new ListenAddress("1.2.3.4", 5));
     assertThat(DialTarget.parse("[::1]:5")).isEqualTo(new ListenAddress("::1", 5));
     assertThat(DialTarget.parse("localhost:5")).isEqualTo(new ListenAddress("127.0.0.1", 5));
+    assertThat(DialTarget.parse("LocalHost:5")).isEqualTo(new ListenAddress("127.0.0.1", 5));
     assertThat(DialTarget.parse("Peer-1.Example.org:5"))
         .isEqualTo(new HostAddress("peer-1.example.org", 5))
         .hasToString("peer-1.example.org:5");
