@@ -71,13 +71,15 @@ class GuestTest {
         ServerOptions.at(new ListenAddress("127.0.0.1", 4003)).forGuests(Purpose.VISITS));
     ServerConnection connection = guest.dial(called);
     network.advance(Duration.ofSeconds(4));
-    network.pauseFor(Duration.ofSeconds(1));
+    network.skip(Duration.ofSeconds(1));
     guest.server().tick(network.now());
     guest.server().wake(connection, network.now());
     List<Answer> answers = new ArrayList<>();
     Ask ask =
         new Ask(guest.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);
     called.server().exchange(network.now(), all -> all.ask(ask, network.now(), answers::add));
+    assertThat(answers).as("the close is still on its way").isEmpty();
+    network.skip(Duration.ofMillis(100));
     network.settle();
 
     assertThat(connection.ending().reason()).isEqualTo(CloseReason.ROTATION);

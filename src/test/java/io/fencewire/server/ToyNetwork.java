@@ -63,6 +63,11 @@ final class ToyNetwork {
     settle();
   }
 
+  /** Moves the clock, and does nothing else: bytes stay on their way. */
+  void skip(Duration duration) {
+    now += duration.toNanos();
+  }
+
   void listen(ToyServer server) {
     listeners.put(server.address(), server);
   }
