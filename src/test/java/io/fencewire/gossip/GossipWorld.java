@@ -457,11 +457,11 @@ final class GossipWorld {
       }
     }
 
-    /** The wall clock, in milliseconds since 1970. */
     DiskJournal disk() {
       return Objects.requireNonNull(journal);
     }
 
+    /** The wall clock, in milliseconds since 1970. */
     long wallMillis() {
       return wall + now / MILLI;
     }
@@ -475,6 +475,12 @@ final class GossipWorld {
       if (folder != null) {
         open(folder);
       }
+    }
+
+    /** Restarts it with another {@code gossip.keep}. */
+    void restart(long keepBytes) {
+      this.keepBytes = keepBytes;
+      restart();
     }
 
     /** The server gives new leases; with {@code newLinks} this instance has dropped the old ones. */

@@ -716,6 +716,28 @@ class ReplicationTest {
   }
 
   @Test
+  void evictedMessagesThatGossipBringsBackAreStoredAfterTheLimitIsRaised() {
+    Node hub = world.node(MIB).storing(MIB);
+    Wire wire = connect(author, hub);
+    LogId old = publish(author, TOPIC, 30, PADDING).get(0).log();
+    world.run(2_000);
+    long batches = hub.disk().storedBatches(old).count();
+    wire.cut();
+    connect(shop, hub);
+    publish(shop, TOPIC, 100, PADDING);
+    world.run(5_000);
+    assertThat(hub.disk().storedBatches(old).count()).isZero();
+
+    hub.restart(16 * MIB);
+    author.restart();
+    connect(author, hub);
+    hub.subscribe(TOPIC, true);
+    world.run(30_000);
+
+    assertThat(hub.disk().storedBatches(old).count()).isPositive().isEqualTo(batches);
+  }
+
+  @Test
   void evictedMessagesAreReplayedBeforeStoredOnes() {
     Node small = world.node(MIB).storing(MIB);
     connect(author, shop);

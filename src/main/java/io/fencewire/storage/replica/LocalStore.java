@@ -274,23 +274,37 @@ public final class LocalStore {
     if (log == null) {
       return 0;
     }
-    // After a restart, gossip takes again what the disk has evicted. It must evict nothing newer.
-    boolean wasEvicted = disk != null && batch.number() <= floor(log);
-    long order = wasEvicted
-        ? publishOrder(batch.age()) - EVICTED_OFFSET
-        : log.topic.nextOrder(port.wallMillis(), batch.age());
+    long order = disk != null && batch.number() <= floor(log)
+        ? writeEvicted(disk, log, batch, retentionClass)
+        : writeNew(log, batch, retentionClass);
     if (isExposed) {
       log.topic.expose(order);
-    }
-    if (disk != null
-        && !wasEvicted
-        && !log.onDisk.has(batch.number())
-        && disk.addLive(batch, order, retentionClass, isOwn(log))) {
-      log.onDisk.add(batch.number());
     }
     log.liveAt = clock.now();
     log.holeTick = clock.tick();
     add(log, batch);
+    return order;
+  }
+
+  private long writeNew(LogIndex log, Batch batch, RetentionClass retentionClass) {
+    long order = log.topic.nextOrder(port.wallMillis(), batch.age());
+    if (disk != null
+        && !log.onDisk.has(batch.number())
+        && disk.addLive(batch, order, retentionClass, isOwn(log))) {
+      log.onDisk.add(batch.number());
+    }
+    return order;
+  }
+
+  /** After a restart, gossip takes again what the disk has evicted. It must evict nothing newer. */
+  private long writeEvicted(
+      BatchStore folder, LogIndex log, Batch batch, RetentionClass retentionClass) {
+    long order = publishOrder(batch.age());
+    if (folder.addFetched(new StoredBatch(batch, batch.age(), order), retentionClass)
+        != AddResult.STORED) {
+      return order - EVICTED_OFFSET;
+    }
+    log.onDisk.add(batch.number());
     return order;
   }
 
