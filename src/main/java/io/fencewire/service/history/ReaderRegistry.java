@@ -318,8 +318,7 @@ final class ReaderRegistry implements ReaderOffsets {
 
   /** A reader has passed these gaps. Unreadable messages are dead letters, and don't count. */
   void skip(ReaderStore store, long generation, List<Gap> gaps, List<LogRange> missed) {
-    store.skip(generation, gaps, missed);
-    gaps.stream()
+    store.skip(generation, gaps, missed).stream()
         .filter(gap -> gap.reason() != Gap.Reason.UNREADABLE)
         .forEach(gap -> skipped.addAndGet(gap.to() - gap.from() + 1));
   }

@@ -20,6 +20,7 @@ import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -218,17 +219,21 @@ final class ReaderStore {
     }
   }
 
-  synchronized void skip(long generation, List<Gap> gaps, List<LogRange> missed) {
+  /** Saves gaps, and returns those that are new. */
+  synchronized List<Gap> skip(long generation, List<Gap> gaps, List<LogRange> missed) {
     if (generation != state.generation()) {
-      return;
+      return List.of();
     }
+    List<Gap> added = new ArrayList<>();
     for (Gap gap : gaps) {
       if (state.skipped().add(gap)) {
         isStateUnsaved = true;
         hold(gap.log());
+        added.add(gap);
       }
     }
     missed.forEach(batches -> isStateUnsaved |= state.miss(batches));
+    return added;
   }
 
   synchronized void moveStart(long generation, Position start) {

@@ -242,6 +242,16 @@ class ReaderStoreTest {
   }
 
   @Test
+  void aGapIsNewOnceAndOnlyInItsGeneration() throws IOException {
+    ReaderStore store = create(null);
+    List<Gap> gaps = List.of(lost(4, 8));
+
+    assertThat(store.skip(1, gaps, List.of())).isEmpty();
+    assertThat(store.skip(0, gaps, List.of())).isEqualTo(gaps);
+    assertThat(store.skip(0, gaps, List.of())).isEmpty();
+  }
+
+  @Test
   void aJvmWhoseClockIsBehindGetsTheGapsAndNoLaterStart() throws IOException {
     ReaderStore store = create(null);
     store.skip(0, List.of(lost(4, 8)), List.of());
