@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.peer.PeerId;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +40,31 @@ class EdgeAuthorsTest {
   @Test
   void beyondTheLimitTheReaderIsTold() {
     assertThat(readFrom(257).errors).anyMatch(error -> error.contains("more than 256 edge nodes"));
+  }
+
+  @Test
+  void theWaitForTheEndOfALogAddsUpOverShortConnections() {
+    Node relay = world.node(1 << 20);
+    Node till = world.node(1 << 20).edge().storing(64 << 20);
+    Wire wire = Objects.requireNonNull(world.connect(till, relay));
+    till.publish("orders", "first");
+    world.run(20_000);
+    wire.cut();
+    till.publish("orders", "second");
+    for (int i = 0; i < 20; i++) {
+      till.publish("other", " ".repeat(120_000));
+      world.run(100);
+    }
+
+    wire = Objects.requireNonNull(world.connect(till, relay));
+    world.run(10_000);
+    assertThat(till.sync.unmirrored.own()).doesNotContain("orders");
+    wire.cut();
+    world.run(60_000);
+    world.connect(till, relay);
+    world.run(3_000);
+    assertThat(till.sync.unmirrored.own()).doesNotContain("orders");
+    world.run(5_000);
+    assertThat(till.sync.unmirrored.own()).contains("orders");
   }
 }

@@ -39,6 +39,8 @@ final class SimReplicationPort implements ReplicationPort {
   /** The edge authors that a search finds. */
   List<PeerId> authors = List.of();
 
+  UnmirroredTopics unmirrored = new UnmirroredTopics(List.of(), List.of());
+
   boolean isDialing;
   boolean isSettled;
   boolean searchFails;
@@ -158,5 +160,7 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
-  public void mirrorChanged(UnmirroredTopics topics) {}
+  public void mirrorChanged(UnmirroredTopics topics) {
+    unmirrored = topics;
+  }
 }

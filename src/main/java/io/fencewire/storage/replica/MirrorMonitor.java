@@ -28,7 +28,11 @@ final class MirrorMonitor {
   private long checkAt;
   private Map<LogId, Tail> tails = new HashMap<>();
 
-  private record Tail(long first, long dueAt) {}
+  // Only time with a peer counts against a tail, so that it adds up over short connections.
+  private long connectedMillis;
+  private long comparedAt = TaskScheduler.NEVER;
+
+  private record Tail(long first, long dueMillis) {}
 
   MirrorMonitor(CursorContext node) {
     this.node = node;
@@ -58,7 +62,9 @@ final class MirrorMonitor {
     Set<String> own = new TreeSet<>();
     Set<String> others = new TreeSet<>();
     Map<LogId, Tail> previous = tails;
-    tails = new HashMap<>();
+    tails = isCompared ? new HashMap<>() : previous;
+    connectedMillis += comparedAt == TaskScheduler.NEVER ? 0 : node.clock().now() - comparedAt;
+    comparedAt = isCompared ? node.clock().now() : TaskScheduler.NEVER;
     for (LogIndex log : logs) {
       if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, previous)) {
         (node.store().isOwn(log) ? own : others).add(log.topic.name);
@@ -83,13 +89,13 @@ final class MirrorMonitor {
     }
     Tail tail = previous.get(log.id);
     if (tail == null || tail.first != first) {
-      tail = new Tail(first, node.clock().now() + TRANSIT_MILLIS);
+      tail = new Tail(first, connectedMillis + TRANSIT_MILLIS);
     }
     tails.put(log.id, tail);
-    if (node.clock().now() >= tail.dueAt) {
+    if (connectedMillis >= tail.dueMillis) {
       return false;
     }
-    task.at(tail.dueAt);
+    task.after(tail.dueMillis - connectedMillis);
     return true;
   }
 
