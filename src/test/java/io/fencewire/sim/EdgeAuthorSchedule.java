@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Edge nodes have published what their hub lacks, and another node replays it. docs/TESTING.md states
- * the rule, F4.
+ * the rules, F4 and F5.
  */
 public final class EdgeAuthorSchedule implements Schedule {
   private static final String TOPIC = "busy";
@@ -35,38 +35,70 @@ public final class EdgeAuthorSchedule implements Schedule {
     network.net.hideFrom(1);
     JournalOptions folder = network.journalOptions(true);
     boolean expires = choices.oneIn(2);
-    addHost(network, false, expires ? FleetSchedule.expiring(folder) : JournalOptions.NONE)
+    addHost(network, false, count, expires ? FleetSchedule.expiring(folder) : JournalOptions.NONE)
         .start();
     List<ReplicaHost> authors = new ArrayList<>();
     while (authors.size() < count) {
-      ReplicaHost author = addHost(network, true, folder);
+      ReplicaHost author = addHost(network, true, count, folder);
       authors.add(author);
       author.start();
       world.after(10 * SECOND, () -> publish(author, TOPIC, 2));
       if (count <= 3 && choices.oneIn(2)) {
-        world.after(20 * SECOND, () -> outage(network, author));
+        world.after(20 * SECOND, () -> outage(network, author, 10 * SECOND));
       }
     }
-    ReplicaHost reader = addHost(network, !choices.oneIn(4), folder);
+    ReplicaHost reader = addHost(network, !choices.oneIn(4), count, folder);
     world.after(choices.among(12 * SECOND, REPLAY_AT - SECOND), reader::start);
     world.runUntil(REPLAY_AT);
+    Replay replay = catchUp(world, reader, authors);
+    if (world.violation() == null && choices.oneIn(2)) {
+      laterOutage(network, choices, reader, authors, replay);
+    }
+    return world.violation();
+  }
+
+  private static Replay catchUp(World world, ReplicaHost reader, List<ReplicaHost> authors) {
     Replay replay = new Replay(world, authors);
     onApp(reader, () -> replay.open(reader));
-    long end = REPLAY_AT + (20 + 2L * count) * SECOND;
+    long end = world.now() + (20 + 2L * authors.size()) * SECOND;
     while (world.violation() == null && !replay.isCaughtUp && world.now() < end) {
       world.runUntil(world.now() + SECOND);
     }
     if (!replay.isCaughtUp) {
       world.fail("F4", "the replay is not caught up");
     }
-    return world.violation();
+    return replay;
   }
 
-  /** A flood overflows an edge node's cache, but leaves room for a query. The hub's holds it all. */
+  /** An author that the reader has listed is off for longer than the hub keeps messages. */
+  private static void laterOutage(
+      ReplicaNetwork network,
+      Choices choices,
+      ReplicaHost reader,
+      List<ReplicaHost> authors,
+      Replay replay) {
+    World world = network.world;
+    ReplicaHost author = authors.get(0);
+    boolean isReopened = choices.oneIn(2);
+    if (isReopened) {
+      // A subscription keeps the topic wanted. For a new topic an edge node lists all replicas.
+      onApp(reader, () -> app(reader).peers().subscribe(TOPIC).handler(message -> {}));
+      world.after(SECOND, () -> onApp(reader, replay.cancel));
+    }
+    outage(network, author, 30 * SECOND);
+    world.runUntil(world.now() + 100 * SECOND);
+    if (isReopened) {
+      catchUp(world, reader, authors);
+    } else if (replay.missing() > 0) {
+      world.fail("F5", "the running replay lacks " + replay.missing() + " messages");
+    }
+  }
+
+  /** An edge node's cache must hold the offers after a search, until it has announced its own. */
   private static ReplicaHost addHost(
-      ReplicaNetwork network, boolean isEdge, JournalOptions journal) {
+      ReplicaNetwork network, boolean isEdge, int authors, JournalOptions journal) {
     ReplicaHost host = FleetSchedule.add(network, isEdge, journal);
-    host.memoryBytes = isEdge ? 32 << 10 : 1 << 20;
+    host.memoryBytes = isEdge ? Math.max(32, 12 * authors) << 10 : 1 << 20;
     return host;
   }
 
@@ -77,39 +109,45 @@ public final class EdgeAuthorSchedule implements Schedule {
   }
 
   /** The end of the log leaves the author's memory before the hub has seen it. */
-  private static void outage(ReplicaNetwork network, ReplicaHost author) {
+  private static void outage(ReplicaNetwork network, ReplicaHost author, long nanos) {
     network.net.cut(0, author.address, true);
     FaultInjector.reset(network, author);
     publish(author, TOPIC, 2);
-    network.world.after(SECOND, () -> publish(author, OTHER_TOPIC, 100));
-    network.world.after(10 * SECOND, () -> network.net.cut(0, author.address, false));
+    network.world.after(SECOND, () -> publish(author, OTHER_TOPIC, (int) author.memoryBytes / 500));
+    network.world.after(nanos, () -> network.net.cut(0, author.address, false));
   }
 
   /** Checks F4 when it is caught up. */
   private static final class Replay {
     private final World world;
-    private final Set<MessageId> missing = new HashSet<>();
+    private final List<ReplicaHost> authors;
+    private final Set<MessageId> received = new HashSet<>();
+    private Runnable cancel = () -> {};
     private boolean isCaughtUp;
 
     private Replay(World world, List<ReplicaHost> authors) {
       this.world = world;
-      authors.stream()
-          .flatMap(author -> author.stored(TOPIC).stream())
-          .forEach(record -> missing.addAll(MessageLedger.ids(record.batch())));
+      this.authors = authors;
     }
 
     private void open(ReplicaHost reader) {
-      app(reader)
-          .peers()
-          .replay(TOPIC)
-          .caughtUpHandler(now -> caughtUp())
-          .handler(message -> missing.remove(message.id()));
+      var stream = app(reader).peers().replay(TOPIC);
+      stream.caughtUpHandler(now -> caughtUp()).handler(message -> received.add(message.id()));
+      cancel = () -> stream.cancel().onFailure(problem -> world.fail("F4", problem.toString()));
+    }
+
+    private long missing() {
+      return authors.stream()
+          .flatMap(author -> author.stored(TOPIC).stream())
+          .flatMap(record -> MessageLedger.ids(record.batch()).stream())
+          .filter(id -> !received.contains(id))
+          .count();
     }
 
     private void caughtUp() {
       isCaughtUp = true;
-      if (!missing.isEmpty()) {
-        world.fail("F4", "the replay is caught up without " + missing.size() + " messages");
+      if (missing() > 0) {
+        world.fail("F4", "the replay is caught up without " + missing() + " messages");
       }
     }
   }

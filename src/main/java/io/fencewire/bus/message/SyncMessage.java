@@ -328,6 +328,8 @@ public sealed interface SyncMessage extends BusRecord {
     REPLICA,
     /** An edge node whose own logs they need. */
     AUTHOR,
+    /** The same, with a new revision: its logs may have grown without its peers. */
+    CHANGED_AUTHOR,
     /** An edge node that they don't need. */
     REDUNDANT
   }

@@ -14,27 +14,32 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an edge node has beyond its peers, as hashes of topics. It is the name of a service, so equal
- * offers silence each other.
+ * What an edge node has beyond its peers, as hashes of topics. It is the name of a service, so offers
+ * of the same topics silence each other.
  *
  * @param own topics of its own logs, which no other node may have
  * @param others topics of other authors' logs
+ * @param revision changes when its own logs may have grown without its peers
  */
-record EdgeOffer(Set<String> own, Set<String> others) {
+record EdgeOffer(Set<String> own, Set<String> others, String revision) {
   /** More topics don't fit a service's name, and count as all. */
   private static final int TOPICS_MAX = 20;
 
   private static final String ALL = "*";
 
   static EdgeOffer of(UnmirroredTopics topics) {
-    return new EdgeOffer(hashes(topics.own()), hashes(topics.others()));
+    return new EdgeOffer(hashes(topics.own()), hashes(topics.others()), "");
+  }
+
+  EdgeOffer withRevision(int number) {
+    return new EdgeOffer(own, others, HexFormat.of().toHexDigits(number));
   }
 
   /** Null for another service. */
   static @Nullable EdgeOffer parse(Service service) {
     String[] parts = service.topic().split(":", -1);
-    return service.topic().startsWith(EDGE) && parts.length == 3
-        ? new EdgeOffer(split(parts[1]), split(parts[2]))
+    return service.topic().startsWith(EDGE) && parts.length == 4
+        ? new EdgeOffer(split(parts[1]), split(parts[2]), parts[3])
         : null;
   }
 
@@ -53,7 +58,8 @@ record EdgeOffer(Set<String> own, Set<String> others) {
   }
 
   Service service() {
-    return new Service(EDGE + String.join(",", own) + ":" + String.join(",", others), false);
+    return new Service(
+        EDGE + String.join(":", String.join(",", own), String.join(",", others), revision), false);
   }
 
   boolean isEmpty() {

@@ -101,14 +101,27 @@ public final class ReplicaDiscovery {
   private boolean isActive;
   private boolean isReplica;
   private @Nullable EdgeOffer edge;
-  private boolean isAnnounced;
+  private Audience announcedTo = Audience.NOBODY;
   private long changedAt = LONG_AGO;
   private long overheardAt = LONG_AGO;
   private long startedAt = LONG_AGO;
   private long backgroundAt = NEVER;
   private long period = PERIOD_MIN_MILLIS;
 
-  private record Offer(long at, @Nullable EdgeOffer edge) {}
+  private record Offer(long at, @Nullable EdgeOffer edge) {
+    boolean hasRevisionOf(@Nullable Offer other) {
+      return edge != null
+          && other != null
+          && other.edge != null
+          && edge.revision().equals(other.edge.revision());
+    }
+  }
+
+  private enum Audience {
+    NOBODY,
+    PEERS,
+    NETWORK
+  }
 
   private enum Step {
     PROBE,
@@ -155,7 +168,7 @@ public final class ReplicaDiscovery {
   public void setReplica(boolean value) {
     if (isReplica != value) {
       isReplica = value;
-      isAnnounced = false;
+      announcedTo = Audience.NOBODY;
       if (value) {
         changed();
       }
@@ -166,11 +179,22 @@ public final class ReplicaDiscovery {
   public void setUnmirrored(UnmirroredTopics topics) {
     EdgeOffer before = edge;
     edge = EdgeOffer.of(topics);
-    Service service = service();
-    if (service != null && !edge.equals(before)) {
-      isAnnounced = false;
+    if (before != null && before.own().equals(edge.own())) {
+      edge = new EdgeOffer(edge.own(), edge.others(), before.revision());
+    } else {
+      revise();
+    }
+    if (service() != null && !Objects.equals(edge, before)) {
+      announcedTo = Audience.NOBODY;
       schedule(clock.getAsLong() + SPACING_MILLIS); // a new log reaches the peers by then
       wake();
+    }
+  }
+
+  /** Readers that have listed this edge node do so again, after any offer with a new revision. */
+  private void revise() {
+    if (edge != null && !edge.own().isEmpty()) {
+      edge = edge.withRevision(random.nextInt());
     }
   }
 
@@ -193,7 +217,10 @@ public final class ReplicaDiscovery {
 
   /** Offers may be lost, and a former peer may now be behind another peer. */
   public void disconnected(boolean wasLast) {
-    isAnnounced &= !wasLast;
+    if (wasLast) {
+      announcedTo = Audience.NOBODY;
+      revise();
+    }
     if (search != null) { // only once for other peers, or churn would let no search finish
       search.isCutOff |= wasLast || search.failures == 0;
     }
@@ -216,7 +243,9 @@ public final class ReplicaDiscovery {
     if (service.equals(REPLICA) || offer.edge != null || legacy.offered(service)) {
       Offer previous = offers.remove(peer);
       offers.put(peer, offer);
-      if (isActive
+      if (isActive && isAuthor(offer) && !offer.hasRevisionOf(previous)) {
+        port.found(peer, OfferKind.CHANGED_AUTHOR);
+      } else if (isActive
           && (previous == null
               || !Objects.equals(previous.edge, offer.edge)
               || offer.at - previous.at > JOIN_MILLIS)) {
@@ -330,18 +359,29 @@ public final class ReplicaDiscovery {
     if (result == Topology.UNKNOWN) {
       retry(current);
     } else if (result == Topology.OPEN) {
-      Service service = service();
-      if (service != null && !isAnnounced) {
-        isAnnounced = true;
-        port.announce(service);
-      }
+      announce(Audience.NETWORK);
       current.step = Step.ASK;
       current.dueAt = clock.getAsLong();
     } else {
+      if (edge != null && isClosed()) {
+        announce(Audience.PEERS); // a reader that is connected on demand gets no change notices
+      }
       current.since = NEVER; // a node that is not a peer is gone
       succeed(current);
     }
     wake();
+  }
+
+  private boolean isClosed() {
+    return topology == Topology.CLOSED || topology == Topology.SETTLED;
+  }
+
+  private void announce(Audience audience) {
+    Service service = service();
+    if (service != null && announcedTo.compareTo(audience) < 0) {
+      announcedTo = audience;
+      port.announce(service);
+    }
   }
 
   private void ask(Search current, long now) {
@@ -419,13 +459,12 @@ public final class ReplicaDiscovery {
   }
 
   private void succeed(Search current) {
-    boolean isClosed = topology == Topology.CLOSED || topology == Topology.SETTLED;
     current.peers.addAll(offerers(offer -> offer.at >= current.since));
-    if (current.waiters.isEmpty() && isClosed) {
+    if (current.waiters.isEmpty() && isClosed()) {
       // One may be connected on demand, and so be no gossip link.
       current.peers.forEach(peer -> port.found(peer, OfferKind.REPLICA));
     }
-    boolean hasPeers = topology == Topology.OPEN || isClosed;
+    boolean hasPeers = topology == Topology.OPEN || isClosed();
     finish(
         current,
         new SearchResult(

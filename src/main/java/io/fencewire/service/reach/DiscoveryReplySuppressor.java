@@ -33,8 +33,13 @@ final class DiscoveryReplySuppressor {
     private long repliedAt;
   }
 
+  /** The offers of edge nodes count as equal whatever their revision, which follows the last colon. */
   private Known of(Service service) {
-    return known.computeIfAbsent(service, none -> new Known());
+    String name = service.topic();
+    Service key = name.startsWith(FindProviders.EDGE)
+        ? new Service(name.substring(0, name.lastIndexOf(':')), service.isStream())
+        : service;
+    return known.computeIfAbsent(key, none -> new Known());
   }
 
   /**

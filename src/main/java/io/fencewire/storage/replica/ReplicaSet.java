@@ -227,10 +227,10 @@ final class ReplicaSet {
       foundRedundant(address, false);
       return;
     }
-    if (kind == OfferKind.AUTHOR) {
+    if (kind != OfferKind.REPLICA) {
       keepAuthor(peer);
     }
-    found(address, false, false);
+    found(address, kind == OfferKind.CHANGED_AUTHOR, false);
   }
 
   /** No other replica has this edge node's own logs, so none displaces it. */
@@ -243,18 +243,23 @@ final class ReplicaSet {
     return hasIgnoredOffer || all.stream().anyMatch(one -> one.isFound && one.isBehindMirror());
   }
 
-  /** A search has named a replica, or it has announced itself. */
-  ReplicaState found(ReplicaAddress address, boolean isSearched, boolean isRedundant) {
+  /**
+   * A search has named a replica, or it has announced itself.
+   *
+   * @param isDue whether to list it now, however recent its last listing is
+   */
+  ReplicaState found(ReplicaAddress address, boolean isDue, boolean isRedundant) {
     ReplicaState replica = obtain(address);
     replica.isMirrored = isRedundant;
     replica.isFound = true;
-    boolean hasSlot = isSearched
+    boolean hasSlot = isDue
         || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
-    if (links > 0 && !replica.isConnected() && hasSlot && (isSearched || needsPoll(replica))) {
+    if (links > 0 && !replica.isConnected() && hasSlot && (isDue || needsPoll(replica))) {
       if (replica.isDown()) {
         meet(replica);
       }
       replica.listAt = 0;
+      replica.isStale |= isDue && !isRedundant;
     }
     trim();
     changed();

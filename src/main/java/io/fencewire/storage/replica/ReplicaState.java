@@ -64,7 +64,7 @@ final class ReplicaState {
   /** Whether a listing has finished since it connected or was found. */
   boolean isListed;
 
-  /** Whether it has changed since. */
+  /** Whether it has changed since. Without a connection it sends no notice, so: whether it may have. */
   boolean isStale;
 
   /** Whether entries were dropped for lack of space. */

@@ -86,6 +86,9 @@ final class SyncRound {
     listingTick = tick;
     int far = members.size();
     for (ReplicaState replica : replicas) {
+      if (purpose == Purpose.START && replica.isStale && !replica.isDown()) {
+        members.add(replica);
+      }
       if (replica.isBehindMirror()) {
         continue; // only the search before a gap adds some
       }

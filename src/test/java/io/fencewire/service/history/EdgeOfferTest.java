@@ -16,9 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EdgeOfferTest {
   @Test
   void itHasTheStartOfEachTopicsHash() {
-    EdgeOffer offer = EdgeOffer.of(new UnmirroredTopics(List.of("123456789"), List.of()));
+    EdgeOffer offer =
+        EdgeOffer.of(new UnmirroredTopics(List.of("123456789"), List.of())).withRevision(26);
 
-    assertThat(offer.service().topic()).isEqualTo(FindProviders.EDGE + "15e2:");
+    assertThat(offer.service().topic()).isEqualTo(FindProviders.EDGE + "15e2::0000001a");
     assertThat(EdgeOffer.parse(offer.service())).isEqualTo(offer);
     assertThat(EdgeOffer.matches(offer.own(), Set.of("15e2"))).isTrue();
     assertThat(EdgeOffer.matches(offer.others(), Set.of("15e2"))).isFalse();
@@ -28,14 +29,14 @@ class EdgeOfferTest {
   @ValueSource(ints = {20, 21, 1_000})
   void anyNumberOfTopicsFitsTheNameAndIsFound(int count) {
     List<String> topics = IntStream.range(0, count).mapToObj(i -> "t" + i).toList();
-    EdgeOffer offer = EdgeOffer.of(new UnmirroredTopics(topics, topics));
+    EdgeOffer offer = EdgeOffer.of(new UnmirroredTopics(topics, topics)).withRevision(-1);
 
     assertThat(offer.service().topic()).hasSizeLessThan(256);
     assertThat(topics).allMatch(one -> EdgeOffer.matches(offer.own(), Set.of(EdgeOffer.hash(one))));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "a", "a:b:c"})
+  @ValueSource(strings = {"", "a", "a:b", "a:b:c:d"})
   void aMalformedNameIsNoOffer(String rest) {
     assertThat(EdgeOffer.parse(new Service(FindProviders.EDGE + rest, false))).isNull();
   }

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replica discovery with the real rules for offers, on a model of gossip with 20 to 100 ms delay. */
@@ -48,8 +49,10 @@ class ReplicaDiscoveryTest {
     private final ReplicaDiscovery discovery = new ReplicaDiscovery(this, () -> now, random);
     private final DiscoveryReplySuppressor offers = new DiscoveryReplySuppressor();
     private final Set<PeerId> found = new HashSet<>();
+    private final List<PeerId> changedAuthors = new ArrayList<>();
     private final boolean isReplica;
     private boolean isReleased;
+    private boolean losesAnnouncements;
     private long wakeAt = Long.MAX_VALUE;
 
     Member(boolean isReplica) {
@@ -100,12 +103,17 @@ class ReplicaDiscoveryTest {
 
     @Override
     public void announce(Service service) {
-      offer(service);
+      if (!losesAnnouncements) {
+        offer(service);
+      }
     }
 
     @Override
     public void found(PeerId peer, OfferKind kind) {
       found.add(peer);
+      if (kind == OfferKind.CHANGED_AUTHOR) {
+        changedAuthors.add(peer);
+      }
     }
 
     @Override
@@ -182,6 +190,39 @@ class ReplicaDiscoveryTest {
       assertThat(((SearchResult) billing.find()).authors())
           .containsExactlyInAnyOrderElementsOf(all);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OPEN, false", "CLOSED, false", "OPEN, true"})
+  void aReaderLearnsOnceThatAnEdgeAuthorWasAway(Topology afterwards, boolean isAnnouncementLost) {
+    Member till = new Member(true);
+    till.discovery.setUnmirrored(new UnmirroredTopics(List.of("orders"), List.of()));
+    till.find();
+    Member billing = new Member(false);
+    billing.discovery.useTopic("orders", true);
+    billing.find();
+    run(60 * MINUTE);
+    assertThat(billing.changedAuthors).containsExactly(till.id);
+
+    topology = afterwards;
+    till.losesAnnouncements = isAnnouncementLost;
+    till.discovery.disconnected(true);
+    till.discovery.changed();
+    run(MINUTE);
+    assertThat(billing.changedAuthors).containsExactly(till.id, till.id);
+    run(60 * MINUTE);
+    assertThat(billing.changedAuthors).hasSize(2);
+  }
+
+  @Test
+  void edgeAuthorsSilenceEachOtherDespiteTheirRevisions() {
+    addReplicas(200);
+    UnmirroredTopics orders = new UnmirroredTopics(List.of("orders"), List.of());
+    members.forEach(till -> till.discovery.setUnmirrored(orders));
+
+    new Member(false).find();
+
+    assertThat(published).isLessThan(100);
   }
 
   @Test
