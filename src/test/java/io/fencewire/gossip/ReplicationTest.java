@@ -32,6 +32,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.RetentionClass;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -715,8 +716,9 @@ class ReplicationTest {
     assertThat(hub.disk().storedBatches(newer).next(1)).isEqualTo(oldestKept);
   }
 
-  @Test
-  void evictedMessagesThatGossipBringsBackAreStoredAfterTheLimitIsRaised() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10_000})
+  void evictedMessagesThatGossipBringsBackAreStoredAfterTheLimitIsRaised(int replayAfterMillis) {
     Node hub = world.node(MIB).storing(MIB);
     Wire wire = connect(author, hub);
     LogId old = publish(author, TOPIC, 30, PADDING).get(0).log();
@@ -731,10 +733,27 @@ class ReplicationTest {
     hub.restart(16 * MIB);
     author.restart();
     connect(author, hub);
+    world.run(replayAfterMillis);
     hub.subscribe(TOPIC, true);
     world.run(30_000);
 
     assertThat(hub.disk().storedBatches(old).count()).isPositive().isEqualTo(batches);
+  }
+
+  @Test
+  void purgedMessagesThatGossipBringsBackAreNotStoredAgain() throws IOException {
+    connect(author, shop);
+    LogId log = publish(author, TOPIC, 10, "").get(0).log();
+    world.run(2_000);
+    shop.turn(() -> shop.gossip.forget(TOPIC));
+    shop.disk().delete(TOPIC);
+    world.run(2_000);
+
+    shop.restart();
+    connect(author, shop);
+    world.run(30_000);
+
+    assertThat(shop.disk().storedBatches(log).count()).isZero();
   }
 
   @Test

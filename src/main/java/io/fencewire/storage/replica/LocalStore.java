@@ -275,7 +275,7 @@ public final class LocalStore {
       return 0;
     }
     long order = disk != null && batch.number() <= floor(log)
-        ? writeEvicted(disk, log, batch, retentionClass)
+        ? writeEvicted(disk, log, batch, batch.age())
         : writeNew(log, batch, retentionClass);
     if (isExposed) {
       log.topic.expose(order);
@@ -296,16 +296,35 @@ public final class LocalStore {
     return order;
   }
 
-  /** After a restart, gossip takes again what the disk has evicted. It must evict nothing newer. */
-  private long writeEvicted(
-      BatchStore folder, LogIndex log, Batch batch, RetentionClass retentionClass) {
-    long order = publishOrder(batch.age());
-    if (folder.addFetched(new StoredBatch(batch, batch.age(), order), retentionClass)
-        != AddResult.STORED) {
+  /**
+   * After a restart, gossip takes again what the disk has evicted or purged. It is stored like a
+   * fetched batch: only for a cursor, and never in place of a newer one.
+   */
+  private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
+    long order = publishOrder(age);
+    RetentionClass retentionClass = gossip.retentionClass(batch.topic());
+    if (log.topic.cursors.isEmpty()
+        || folder.addFetched(new StoredBatch(batch, age, order), retentionClass)
+            != AddResult.STORED) {
       return order - EVICTED_OFFSET;
     }
     log.onDisk.add(batch.number());
     return order;
+  }
+
+  /** A topic has got its first cursor. That will not fetch what is in memory. */
+  void writeEvicted(TopicIndex topic) {
+    for (LogIndex log : topic.logs.values()) {
+      long floor = floor(log);
+      RangeSet unwritten =
+          disk == null || floor == 0 ? new RangeSet() : log.stored.minus(log.onDisk);
+      for (long number = unwritten.next(0); number <= floor; number = unwritten.next(number + 1)) {
+        StoredBatch held = inMemory(log.id, number);
+        if (disk != null && held != null) {
+          writeEvicted(disk, log, held.batch(), held.age());
+        }
+      }
+    }
   }
 
   private long publishOrder(long age) {

@@ -369,6 +369,9 @@ public final class ReplicationEngine {
       port.topicUse(new TopicUse(asked.topic(), true));
     }
     cursor.topic.cursors.add(cursor);
+    if (cursor.topic.cursors.size() == 1) {
+      store.writeEvicted(cursor.topic);
+    }
     unsubscribe(asked.id());
     cursors.put(asked.id(), cursor);
     replicas.setActive(true);
