@@ -18,10 +18,12 @@ import io.fencewire.peer.SyncStatus;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.fencewire.storage.replica.ReplicationPort;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Carries one node's sync requests in a {@link GossipWorld}: to its peers and its other instances. */
@@ -38,6 +40,8 @@ final class SimReplicationPort implements ReplicationPort {
 
   /** The edge authors that a search finds. */
   List<PeerId> authors = List.of();
+
+  String revision = "1";
 
   UnmirroredTopics unmirrored = new UnmirroredTopics(List.of(), List.of());
 
@@ -102,7 +106,9 @@ final class SimReplicationPort implements ReplicationPort {
                 ? null
                 : new SearchResult(
                     authors,
-                    authors,
+                    authors.stream()
+                        .collect(Collectors.toMap(
+                            one -> one, one -> revision, (a, b) -> a, LinkedHashMap::new)),
                     List.of(),
                     node.wires().findAny().isPresent(),
                     isDialing,

@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -277,7 +278,7 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * A search that began after the request has finished, and nothing in it was refused.
    *
-   * @param authors the edge nodes whose own logs the open cursors need
+   * @param authors the edge nodes whose own logs the open cursors need, and their offers' revisions
    * @param redundant the known edge nodes that the open cursors don't need, also from earlier searches
    * @param hasPeers false if there was no peer to ask
    * @param isDialing whether a node without peers knows an address to dial
@@ -285,7 +286,7 @@ public sealed interface SyncMessage extends BusRecord {
    */
   record SearchResult(
       List<PeerId> replicas,
-      List<PeerId> authors,
+      Map<PeerId, String> authors,
       List<PeerId> redundant,
       boolean hasPeers,
       boolean isDialing,
@@ -293,7 +294,7 @@ public sealed interface SyncMessage extends BusRecord {
       implements SyncMessage {
     /** A result after which more peers may come. */
     public SearchResult(List<PeerId> replicas, boolean hasPeers, boolean isDialing) {
-      this(replicas, List.of(), List.of(), hasPeers, isDialing, false);
+      this(replicas, Map.of(), List.of(), hasPeers, isDialing, false);
     }
   }
 
@@ -319,8 +320,12 @@ public sealed interface SyncMessage extends BusRecord {
   /** Lists the logs of one topic. Answered with one {@link CatalogPage} of any length. */
   record ListTopic(String topic) implements SyncMessage {}
 
-  /** A replica was found in the background. Not answered. */
-  record ReplicaFound(PeerId peer, OfferKind kind) implements SyncMessage {}
+  /**
+   * A replica was found in the background. Not answered.
+   *
+   * @param revision of an edge node's offer; else empty
+   */
+  record ReplicaFound(PeerId peer, OfferKind kind, String revision) implements SyncMessage {}
 
   /** What a replica's offer is worth to the open cursors. */
   enum OfferKind {
@@ -328,8 +333,6 @@ public sealed interface SyncMessage extends BusRecord {
     REPLICA,
     /** An edge node whose own logs they need. */
     AUTHOR,
-    /** The same, with a new revision: its logs may have grown without its peers. */
-    CHANGED_AUTHOR,
     /** An edge node that they don't need. */
     REDUNDANT
   }

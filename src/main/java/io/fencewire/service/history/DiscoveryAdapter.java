@@ -10,7 +10,6 @@ import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Searched;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
-import io.fencewire.bus.message.SyncMessage.OfferKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
@@ -236,8 +235,8 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   }
 
   @Override
-  public void found(PeerId peer, OfferKind kind) {
-    bus.tellHere(bus.addresses().role(Role.GOSSIP), new ReplicaFound(peer, kind));
+  public void found(ReplicaFound replica) {
+    bus.tellHere(bus.addresses().role(Role.GOSSIP), replica);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.OfferKind;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
@@ -14,6 +15,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +85,7 @@ public final class ReplicaDiscovery {
     void announce(Service service);
 
     /** Reports a replica. */
-    void found(PeerId peer, OfferKind kind);
+    void found(ReplicaFound replica);
 
     /** Replaces the timer for {@link #wake}. {@link Long#MAX_VALUE} cancels it. */
     void wakeAt(long millis);
@@ -109,11 +111,8 @@ public final class ReplicaDiscovery {
   private long period = PERIOD_MIN_MILLIS;
 
   private record Offer(long at, @Nullable EdgeOffer edge) {
-    boolean hasRevisionOf(@Nullable Offer other) {
-      return edge != null
-          && other != null
-          && other.edge != null
-          && edge.revision().equals(other.edge.revision());
+    String revision() {
+      return edge == null ? "" : edge.revision();
     }
   }
 
@@ -243,13 +242,11 @@ public final class ReplicaDiscovery {
     if (service.equals(REPLICA) || offer.edge != null || legacy.offered(service)) {
       Offer previous = offers.remove(peer);
       offers.put(peer, offer);
-      if (isActive && isAuthor(offer) && !offer.hasRevisionOf(previous)) {
-        port.found(peer, OfferKind.CHANGED_AUTHOR);
-      } else if (isActive
+      if (isActive
           && (previous == null
               || !Objects.equals(previous.edge, offer.edge)
               || offer.at - previous.at > JOIN_MILLIS)) {
-        port.found(peer, kindOf(peer, offer));
+        port.found(new ReplicaFound(peer, kindOf(peer, offer), offer.revision()));
       }
     }
     wake();
@@ -271,6 +268,17 @@ public final class ReplicaDiscovery {
 
   private List<PeerId> authorsSince(long since) {
     return offerers(offer -> offer.at >= since && isAuthor(offer));
+  }
+
+  /** The authors among these nodes, and the revisions of their last offers. */
+  private Map<PeerId, String> revisions(Set<PeerId> peers) {
+    Map<PeerId, String> revisions = new LinkedHashMap<>();
+    offers.forEach((peer, offer) -> {
+      if (peers.contains(peer) && isAuthor(offer)) {
+        revisions.put(peer, offer.revision());
+      }
+    });
+    return revisions;
   }
 
   /** The edge nodes that the cursors don't need: not the authors, nor the first few with copies. */
@@ -462,14 +470,14 @@ public final class ReplicaDiscovery {
     current.peers.addAll(offerers(offer -> offer.at >= current.since));
     if (current.waiters.isEmpty() && isClosed()) {
       // One may be connected on demand, and so be no gossip link.
-      current.peers.forEach(peer -> port.found(peer, OfferKind.REPLICA));
+      current.peers.forEach(peer -> port.found(new ReplicaFound(peer, OfferKind.REPLICA, "")));
     }
     boolean hasPeers = topology == Topology.OPEN || isClosed();
     finish(
         current,
         new SearchResult(
             List.copyOf(current.peers),
-            authorsSince(current.since),
+            revisions(current.peers),
             redundant(current.since),
             hasPeers,
             topology == Topology.DIALING,

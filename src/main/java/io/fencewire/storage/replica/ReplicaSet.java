@@ -1,8 +1,8 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
-import io.fencewire.bus.message.SyncMessage.OfferKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
@@ -221,21 +221,26 @@ final class ReplicaSet {
   }
 
   /** A replica has offered itself outside a search of this node's cursors. */
-  void offered(PeerId peer, OfferKind kind) {
-    ReplicaAddress address = new ReplicaAddress(peer, "");
-    if (kind == OfferKind.REDUNDANT) {
-      foundRedundant(address, false);
-      return;
+  void offered(ReplicaFound offer) {
+    ReplicaAddress address = new ReplicaAddress(offer.peer(), "");
+    switch (offer.kind()) {
+      case REPLICA -> found(address, false, false);
+      case AUTHOR -> foundAuthor(offer.peer(), offer.revision());
+      case REDUNDANT -> foundRedundant(address, false);
     }
-    if (kind != OfferKind.REPLICA) {
-      keepAuthor(peer);
-    }
-    found(address, kind == OfferKind.CHANGED_AUTHOR, false);
   }
 
-  /** No other replica has this edge node's own logs, so none displaces it. */
-  void keepAuthor(PeerId peer) {
+  /**
+   * No other replica has this edge node's own logs, so none displaces it. A new revision of its offer
+   * counts as a change notice.
+   */
+  void foundAuthor(PeerId peer, String revision) {
     authors.add(peer);
+    ReplicaState replica = obtain(new ReplicaAddress(peer, ""));
+    boolean hasChanged = !revision.equals(replica.offerRevision);
+    replica.offerRevision = revision;
+    replica.isStale |= hasChanged && !replica.isConnected();
+    found(replica.address, hasChanged, false);
   }
 
   /** Whether an edge node has offered itself that only a search adds to a round. */
@@ -259,7 +264,6 @@ final class ReplicaSet {
         meet(replica);
       }
       replica.listAt = 0;
-      replica.isStale |= isDue && !isRedundant;
     }
     trim();
     changed();

@@ -64,8 +64,11 @@ final class ReplicaState {
   /** Whether a listing has finished since it connected or was found. */
   boolean isListed;
 
-  /** Whether it has changed since. Without a connection it sends no notice, so: whether it may have. */
+  /** Whether it has changed since. */
   boolean isStale;
+
+  /** Of an edge author: the revision of its last offer. */
+  String offerRevision = "";
 
   /** Whether entries were dropped for lack of space. */
   boolean isTruncated;

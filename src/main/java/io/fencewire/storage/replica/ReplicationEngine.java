@@ -257,7 +257,7 @@ public final class ReplicationEngine {
       updateActive();
       copies.await(command, reply::accept);
     } else if (message instanceof ReplicaFound found) {
-      replicas.offered(found.peer(), found.kind());
+      replicas.offered(found);
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {

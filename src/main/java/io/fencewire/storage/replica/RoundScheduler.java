@@ -222,7 +222,7 @@ final class RoundScheduler {
     failures = 0;
     discovery = result;
     searchedTopics.addAll(topics);
-    result.authors().forEach(replicas::keepAuthor);
+    result.authors().forEach(replicas::foundAuthor);
     if (result.authors().size() > ReplicaSet.AUTHORS_MAX) {
       report(
           "more than " + ReplicaSet.AUTHORS_MAX

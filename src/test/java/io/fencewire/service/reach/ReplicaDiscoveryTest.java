@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.OfferKind;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
@@ -49,7 +50,7 @@ class ReplicaDiscoveryTest {
     private final ReplicaDiscovery discovery = new ReplicaDiscovery(this, () -> now, random);
     private final DiscoveryReplySuppressor offers = new DiscoveryReplySuppressor();
     private final Set<PeerId> found = new HashSet<>();
-    private final List<PeerId> changedAuthors = new ArrayList<>();
+    private final Set<String> revisions = new HashSet<>();
     private final boolean isReplica;
     private boolean isReleased;
     private boolean losesAnnouncements;
@@ -109,10 +110,10 @@ class ReplicaDiscoveryTest {
     }
 
     @Override
-    public void found(PeerId peer, OfferKind kind) {
-      found.add(peer);
-      if (kind == OfferKind.CHANGED_AUTHOR) {
-        changedAuthors.add(peer);
+    public void found(ReplicaFound replica) {
+      found.add(replica.peer());
+      if (replica.kind() == OfferKind.AUTHOR) {
+        revisions.add(replica.revision());
       }
     }
 
@@ -187,7 +188,7 @@ class ReplicaDiscoveryTest {
     for (int i = 0; i < 2; i++) {
       Member billing = new Member(false);
       billing.discovery.useTopic("orders", true);
-      assertThat(((SearchResult) billing.find()).authors())
+      assertThat(((SearchResult) billing.find()).authors().keySet())
           .containsExactlyInAnyOrderElementsOf(all);
     }
   }
@@ -202,16 +203,16 @@ class ReplicaDiscoveryTest {
     billing.discovery.useTopic("orders", true);
     billing.find();
     run(60 * MINUTE);
-    assertThat(billing.changedAuthors).containsExactly(till.id);
+    assertThat(billing.revisions).hasSize(1);
 
     topology = afterwards;
     till.losesAnnouncements = isAnnouncementLost;
     till.discovery.disconnected(true);
     till.discovery.changed();
     run(MINUTE);
-    assertThat(billing.changedAuthors).containsExactly(till.id, till.id);
+    assertThat(billing.revisions).hasSize(2);
     run(60 * MINUTE);
-    assertThat(billing.changedAuthors).hasSize(2);
+    assertThat(billing.revisions).hasSize(2);
   }
 
   @Test
