@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A reader whose search finds many edge nodes with their own logs of its topic. */
+/** Edge nodes that have more of their own logs than their peers, and their readers. */
 class EdgeAuthorsTest {
   private static final int MIB = 1 << 20;
 
@@ -44,8 +44,8 @@ class EdgeAuthorsTest {
 
   @Test
   void theWaitForTheEndOfALogAddsUpOverShortConnections() {
-    Node relay = world.node(1 << 20);
-    Node till = world.node(1 << 20).edge().storing(64 << 20);
+    Node relay = world.node(MIB);
+    Node till = world.node(MIB).edge().storing(64 * MIB);
     Wire wire = Objects.requireNonNull(world.connect(till, relay));
     till.publish("orders", "first");
     world.run(20_000);

@@ -41,8 +41,6 @@ final class SimReplicationPort implements ReplicationPort {
   /** The edge authors that a search finds. */
   List<PeerId> authors = List.of();
 
-  String revision = "1";
-
   UnmirroredTopics unmirrored = new UnmirroredTopics(List.of(), List.of());
 
   boolean isDialing;
@@ -108,7 +106,7 @@ final class SimReplicationPort implements ReplicationPort {
                     authors,
                     authors.stream()
                         .collect(Collectors.toMap(
-                            one -> one, one -> revision, (a, b) -> a, LinkedHashMap::new)),
+                            one -> one, one -> "1", (a, b) -> a, LinkedHashMap::new)),
                     List.of(),
                     node.wires().findAny().isPresent(),
                     isDialing,

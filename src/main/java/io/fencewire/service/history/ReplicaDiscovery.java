@@ -190,7 +190,7 @@ public final class ReplicaDiscovery {
     }
   }
 
-  /** Readers that have listed this edge node do so again, after any offer with a new revision. */
+  /** Gives the offer a new revision, so that readers list this edge node again. */
   private void revise() {
     if (edge != null && !edge.own().isEmpty()) {
       edge = edge.withRevision(random.nextInt());

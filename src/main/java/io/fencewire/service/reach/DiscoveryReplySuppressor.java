@@ -33,7 +33,7 @@ final class DiscoveryReplySuppressor {
     private long repliedAt;
   }
 
-  /** The offers of edge nodes count as equal whatever their revision, which follows the last colon. */
+  /** Ignores the revision of an edge offer: the text after its last colon. */
   private Known of(Service service) {
     String name = service.topic();
     Service key = name.startsWith(FindProviders.EDGE)

@@ -312,8 +312,8 @@ public final class LocalStore {
     return order;
   }
 
-  /** A topic has got its first cursor. That will not fetch what is in memory. */
-  void writeEvicted(TopicIndex topic) {
+  /** Stores a topic's evicted batches that are back in memory. A cursor would not fetch them. */
+  void writeEvictedFromMemory(TopicIndex topic) {
     for (LogIndex log : topic.logs.values()) {
       long floor = floor(log);
       RangeSet unwritten =

@@ -231,8 +231,8 @@ final class ReplicaSet {
   }
 
   /**
-   * No other replica has this edge node's own logs, so none displaces it. A new revision of its offer
-   * counts as a change notice.
+   * Remembers an edge author, and lists it again if its offer has a new revision. No other replica
+   * has its logs, so none displaces it.
    */
   void foundAuthor(PeerId peer, String revision) {
     authors.add(peer);

@@ -370,7 +370,7 @@ public final class ReplicationEngine {
     }
     cursor.topic.cursors.add(cursor);
     if (cursor.topic.cursors.size() == 1) {
-      store.writeEvicted(cursor.topic);
+      store.writeEvictedFromMemory(cursor.topic);
     }
     unsubscribe(asked.id());
     cursors.put(asked.id(), cursor);
