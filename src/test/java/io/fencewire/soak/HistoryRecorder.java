@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The events of all processes on one clock. The file has their log lines too. */
-final class HistoryRecorder {
+/** The events and log lines of all processes, on one clock. */
+final class HistoryRecorder implements AutoCloseable {
   private final long begunNanos = System.nanoTime();
   private final List<HistoryEvent> events = new ArrayList<>();
   private final PrintStream file;
@@ -25,9 +25,7 @@ final class HistoryRecorder {
   synchronized void record(String node, String event) {
     String line = millis() + " " + node + " " + event;
     file.println(line);
-    if (!event.startsWith("log ")) {
-      events.add(HistoryEvent.parse(line));
-    }
+    events.add(HistoryEvent.parse(line));
     if (event.startsWith("crashed")) {
       crashed.countDown();
     }
@@ -43,5 +41,10 @@ final class HistoryRecorder {
 
   synchronized List<HistoryEvent> events() {
     return List.copyOf(events);
+  }
+
+  @Override
+  public synchronized void close() {
+    file.close();
   }
 }

@@ -42,6 +42,7 @@ public final class SoakRunner {
       history.record("test", "crashed " + problem);
     } finally {
       chain.close();
+      history.close();
     }
     List<HistoryEvent> events = history.events();
     SoakReport report = new SoakReport(
