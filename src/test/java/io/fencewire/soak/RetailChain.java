@@ -131,6 +131,8 @@ final class RetailChain {
         "listen", JsonObject.of("host", host(node), "port", 4130),
         "peers", peers,
         "gossip", gossip);
+    // The default takes hours to fill, and could hide a leak.
+    all.put("flight", JsonObject.of("entries", 256));
     if (role(node).equals("till")) {
       gossip.put("carry", "wanted");
     } else if (node.equals("hub")) {
