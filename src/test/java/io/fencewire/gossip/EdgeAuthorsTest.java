@@ -2,14 +2,19 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.SyncMessage.OfferKind;
+import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.peer.PeerId;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Edge nodes that have more of their own logs than their peers, and their readers. */
 class EdgeAuthorsTest {
@@ -40,6 +45,30 @@ class EdgeAuthorsTest {
   @Test
   void beyondTheLimitTheReaderIsTold() {
     assertThat(readFrom(257).errors).anyMatch(error -> error.contains("more than 256 edge nodes"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, false"})
+  void aSilentAuthorHoldsANewReplayOnlyAfterANewRevision(String revision, boolean isCaughtUp) {
+    Node till = world.node(MIB).edge().storing(64 * MIB);
+    till.publish("orders", "first");
+    shop.dialable.add(till);
+    shop.sync.authors = List.of(till.id);
+    world.connect(hub, shop);
+    Reader orders = shop.subscribe("orders", true);
+    world.run(30_000);
+    assertThat(orders.texts).containsExactly("first");
+
+    till.sync.answers = (request, reply) -> null;
+    shop.sync.revision = revision;
+    // After any edge node's offer, a new replay searches again.
+    ReplicaFound offer = new ReplicaFound(world.node(MIB).id, OfferKind.REDUNDANT, "");
+    shop.turn(() -> shop.replication().handle(offer, reply -> {}));
+    int searches = shop.sync.searches;
+    Reader prices = shop.subscribe("prices", true);
+    world.run(5_000);
+    assertThat(shop.sync.searches).isGreaterThan(searches);
+    assertThat(prices.caughtUpAt == 0).isEqualTo(isCaughtUp);
   }
 
   @Test

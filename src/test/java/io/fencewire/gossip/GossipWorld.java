@@ -326,6 +326,10 @@ final class GossipWorld {
     final PeerId id;
     final List<WireMessage> sent = new ArrayList<>();
     final List<WireMessage> received = new ArrayList<>();
+
+    /** Nodes that its sync requests reach on demand, without a wire. */
+    final List<Node> dialable = new ArrayList<>();
+
     boolean keepsSent;
     long wall = WALL;
     long judgingNanos = 100_000;
@@ -409,12 +413,11 @@ final class GossipWorld {
       return instance.jvm();
     }
 
-    /** The peer or other instance at an address; null if there is none. */
+    /** The node or other instance at an address; null if there is none. */
     @Nullable
     Node reach(ReplicaAddress address) {
       return (address.jvm().isEmpty()
-              ? wires()
-                  .map(wire -> wire.other(this))
+              ? Stream.concat(wires().map(wire -> wire.other(this)), dialable.stream())
                   .filter(other -> other.id.equals(address.peer()))
               : nodes.stream().filter(other -> other.jvm().equals(address.jvm())))
           .findFirst()

@@ -41,6 +41,9 @@ final class SimReplicationPort implements ReplicationPort {
   /** The edge authors that a search finds. */
   List<PeerId> authors = List.of();
 
+  /** The revision of their offers. */
+  String revision = "1";
+
   UnmirroredTopics unmirrored = new UnmirroredTopics(List.of(), List.of());
 
   boolean isDialing;
@@ -106,7 +109,7 @@ final class SimReplicationPort implements ReplicationPort {
                     authors,
                     authors.stream()
                         .collect(Collectors.toMap(
-                            one -> one, one -> "1", (a, b) -> a, LinkedHashMap::new)),
+                            one -> one, one -> revision, (a, b) -> a, LinkedHashMap::new)),
                     List.of(),
                     node.wires().findAny().isPresent(),
                     isDialing,
