@@ -110,13 +110,14 @@ class AbuseTest {
 
   @Test
   void aVictimThatACardNamesIsDialledOnce() {
-    Node relay = await(Fencewire.start(vertx));
+    // Neither relays, so no true route appears when the nodes discover each other.
+    Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", 0)));
     Node between = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", 0)));
     Node liar = await(Fencewire.start(vertx, new FencewireOptions().set("peers.inbound", 0)));
     Node alice = await(Fencewire.start(vertx, new FencewireOptions().set("peers.inbound", 0)));
-    await(between.network().connect(relay.address()));
+    await(between.network().connect(hub.address()));
     await(liar.network().connect(between.address()));
-    await(alice.network().connect(relay.address()));
+    await(alice.network().connect(hub.address()));
     List<String> calls = new CopyOnWriteArrayList<>();
     NetServer victim = await(vertx
         .createNetServer()
