@@ -11,9 +11,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -75,8 +79,27 @@ record Balance(
       now = of(node);
     }
     assertThat(now.isNoMoreThan(this))
-        .as("after the storm there is %s; before it there was %s", now, this)
+        .as("after the storm there is %s; before it there was %s; %s", now, this, openSockets())
         .isTrue();
+  }
+
+  /** The kernel's lines for this process's sockets. One that was reset has none. */
+  private static List<String> openSockets() {
+    Set<String> inodes = descriptors()
+        .map(Balance::target)
+        .filter(target -> target.startsWith("socket:"))
+        .map(target -> target.replaceAll("\\D", ""))
+        .collect(Collectors.toSet());
+    List<String> lines = new ArrayList<>();
+    for (String table : List.of("tcp", "tcp6", "udp", "udp6", "unix")) {
+      try (Stream<String> all = Files.lines(Path.of("/proc/self/net", table))) {
+        all.filter(line -> Stream.of(line.split(" ")).anyMatch(inodes::contains))
+            .forEach(line -> lines.add(table + " " + line));
+      } catch (IOException problem) {
+        lines.add(table + " " + problem);
+      }
+    }
+    return lines;
   }
 
   /** Tests that ran before in this JVM may close their last files meanwhile. */
@@ -106,15 +129,23 @@ record Balance(
   }
 
   private static Map<String, Long> openFiles() {
-    File[] all = new File("/proc/self/fd").listFiles();
-    return Stream.of(Objects.requireNonNull(all, "this takes a /proc"))
+    return descriptors()
         .collect(Collectors.groupingBy(Balance::kind, TreeMap::new, Collectors.counting()));
+  }
+
+  private static Stream<File> descriptors() {
+    File[] all = new File("/proc/self/fd").listFiles();
+    return Stream.of(Objects.requireNonNull(all, "this takes a /proc"));
   }
 
   /** Where the descriptor leads; sockets and pipes have numbers there, which are left out. */
   private static String kind(File descriptor) {
+    return target(descriptor).replaceFirst(":\\[\\d+]$", "");
+  }
+
+  private static String target(File descriptor) {
     try {
-      return Files.readSymbolicLink(descriptor.toPath()).toString().replaceFirst(":\\[\\d+]$", "");
+      return Files.readSymbolicLink(descriptor.toPath()).toString();
     } catch (IOException closed) { // as the one that has listed the directory
       return "closed";
     }
