@@ -26,6 +26,15 @@ public final class IdleNode {
   /** A node, or a part of one. */
   public static NodeOptions options(
       String name, Set<Role> roles, ServerOptions server, HeartbeatOptions heartbeat) {
+    return options(name, roles, server, heartbeat, refresh(false));
+  }
+
+  private static NodeOptions options(
+      String name,
+      Set<Role> roles,
+      ServerOptions server,
+      HeartbeatOptions heartbeat,
+      RefreshOptions refresh) {
     return new NodeOptions(
         name,
         roles,
@@ -33,10 +42,15 @@ public final class IdleNode {
         server,
         heartbeat,
         GossipOptions.of(server.profile().genesis().slice(0, 32)),
-        REFRESH,
+        refresh,
         ReachOptions.DEFAULT,
         JournalOptions.NONE,
         NodeOptions.DRAIN);
+  }
+
+  /** For a long test: the others probe a former peer's address after two minutes. */
+  public static NodeOptions withoutProbes(String name, ServerOptions server) {
+    return options(name, Role.ALL, server, HeartbeatOptions.DEFAULT, refresh(true));
   }
 
   /** The same as a configuration has it, to be merged into one. */
@@ -47,6 +61,7 @@ public final class IdleNode {
   }
 
   /** The first rotation has its time somewhere within the first interval: that is a year. */
-  private static final RefreshOptions REFRESH =
-      new RefreshOptions(0, Duration.ofDays(365), List.of(), List.of(), null, false);
+  private static RefreshOptions refresh(boolean trustedOnly) {
+    return new RefreshOptions(0, Duration.ofDays(365), List.of(), List.of(), null, trustedOnly);
+  }
 }

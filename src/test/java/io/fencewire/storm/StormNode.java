@@ -14,7 +14,6 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
-import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
@@ -118,7 +117,7 @@ final class StormNode implements AutoCloseable {
   }
 
   private static NodeOptions options(String name, Transport transport) {
-    return IdleNode.options(name, roomy().withTransport(transport), HeartbeatOptions.DEFAULT);
+    return IdleNode.withoutProbes(name, roomy().withTransport(transport));
   }
 
   /** A server that has room for everybody. */
