@@ -1,9 +1,12 @@
 package io.fencewire.sim;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.SimPeers;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -91,6 +94,16 @@ final class LinkNetwork {
   /** Runs an action on a host's event loop. */
   void on(DrainHost host, Consumer<PeerNetwork> action) {
     host.main.post(() -> action.accept(PeerNetwork.of(host.jvm.vertx(), host.node)));
+  }
+
+  /**
+   * Runs an action with streams that have their own memory budget. {@link PeerNetwork} has one per
+   * JVM, and the open streams of earlier schedules would use it up.
+   */
+  void onStreams(DrainHost host, Consumer<SimPeers> action) {
+    Vertx vertx = host.jvm.vertx();
+    host.main.post(
+        () -> action.accept(new SimPeers(vertx, new NodeBus(vertx, host.node), host.main.actor())));
   }
 
   void run(long nanos) {

@@ -86,16 +86,15 @@ public final class LinkSchedule implements Schedule {
     private void stream() {
       DrainHost home = join(false);
       AtomicLong received = new AtomicLong();
-      network.on(
+      network.onStreams(
           network.publicHosts.get(0),
-          peers -> peers
-              .onStream(TOPIC, stream -> stream.handler(part -> received.addAndGet(part.length())))
-              .onFailure(network::crashed));
+          peers -> peers.take(
+              TOPIC, stream -> stream.handler(part -> received.addAndGet(part.length()))));
       network.run(SECOND);
-      network.on(
+      network.onStreams(
           home,
           peers -> peers
-              .openStream(hub, TOPIC)
+              .open(hub, TOPIC)
               .onFailure(network::crashed)
               .onSuccess(stream -> fill(home, stream)));
       request(home);
