@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerSelectorTest {
   private static final ListenAddress BOOTSTRAP = address(100);
@@ -139,6 +141,25 @@ class PeerSelectorTest {
         stage.refused(BOOTSTRAP, CloseReason.HANDSHAKE_TIMEOUT);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFailedBootstrapPeerKeepsItsCooldownOnlyBesideAnOutboundPeer(boolean hasOutbound) {
+    stage = new Stage(Stage.options(2, List.of(BOOTSTRAP), List.of()), 1);
+    List.of(2, 3, 4).forEach(number -> stage.inbound(number, ListenAddress.NOWHERE));
+    if (hasOutbound) {
+      stage.live(5);
+    }
+    assertThat(stage.tick().dials()).containsExactly(BOOTSTRAP);
+    stage.refused(BOOTSTRAP, CloseReason.HANDSHAKE_TIMEOUT);
+    assertThat(stage.tickAfter(3).dials()).containsExactly(BOOTSTRAP);
+    ConnectionToken token = stage.dialed(BOOTSTRAP);
+    stage.tick();
+    stage.gone(token);
+    stage.refresh.ended(token, CloseReason.ROTATION, stage.now);
+
+    assertThat(stage.tickAfter(3).dials().contains(BOOTSTRAP)).isEqualTo(!hasOutbound);
   }
 
   @Test

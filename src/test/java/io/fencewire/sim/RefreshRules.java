@@ -126,7 +126,9 @@ final class RefreshRules {
 
   private void dials(Actor from, Course course, DialTarget target) {
     long now = world.now();
-    boolean urgent = course.expected() < swarm.min();
+    // Inbound peers may be attackers, so they don't keep a node from its bootstrap peers.
+    boolean hasOutbound = course.company > 0 || course.expected() > course.addresses.size();
+    boolean urgent = course.expected() < swarm.min() || (!hasOutbound && swarm.isBootstrap(target));
     if (now < course.restsUntil.getOrDefault(target, now) && !urgent) {
       world.fail("R2", from + " dials " + target + ", which it has only just rotated away");
     }

@@ -210,6 +210,11 @@ record Swarm(
     return Math.min(3, target);
   }
 
+  /** Whether the nodes know this address from their options. */
+  boolean isBootstrap(DialTarget target) {
+    return IntStream.range(0, known).mapToObj(this::address).anyMatch(target::equals);
+  }
+
   /** Whether this node wants to be all that the others know. */
   boolean isStranger(int host) {
     return host >= nodes - strangers;
