@@ -47,6 +47,8 @@ final class Transfer {
     report.say(String.format(
         "%d streams between each of %d pairs: %d MiB in %.1f s; slowest ping between relays %.1f ms",
         STREAMS, PAIRS, bytes >> 20, seconds, slowestPing));
+    int retries = all.stream().mapToInt(one -> one.join().getInteger("retries")).sum();
+    report.say(retries + " streams were opened by a retry");
     report.check("all streams are complete", true);
     report.check("the relays' own pings stay below 100 ms", slowestPing < PING_MILLIS);
     return report.holds();
