@@ -124,6 +124,7 @@ final class RouteFinder {
   private final class RunningLookup implements RouteLookup.Port {
     private final PeerId peer;
     private final Promise<Reached> end = Promise.promise();
+    private final CircuitGroup circuits = new CircuitGroup();
     private @Nullable RouteLookup lookup;
     private boolean wasRefused;
     private long retryNanos = Long.MAX_VALUE;
@@ -208,8 +209,8 @@ final class RouteFinder {
 
     private void tryRouteNow(PeerRoute route) {
       Future<ConnectAnswer> taken = route.address() == null
-          ? connectThrough(Objects.requireNonNull(route.relay()), peer)
-          : dialRoute(route, peer);
+          ? connectThrough(Objects.requireNonNull(route.relay()), peer, circuits)
+          : dialRoute(route, peer, circuits);
       taken.onComplete(answer -> later(() -> dials.ended(!timedOut(answer))));
       taken.onComplete(answer -> later(() -> dispatch(one -> {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
@@ -327,13 +328,13 @@ final class RouteFinder {
     return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
-  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
+  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer, CircuitGroup circuits) {
     return network
         .openStream(relay, ReachVerticle.PASS)
-        .compose(stream -> {
+        .compose(stream -> circuits.dial(stream, () -> {
           var unused = stream.write(Buffer.buffer(peer.toBytes())); // else connect fails, too
           return onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer));
-        })
+        }))
         .onSuccess(answer -> {
           if (answer.refusal() == null) {
             relayFailures.remove(relay);
@@ -353,7 +354,7 @@ final class RouteFinder {
   }
 
   /** Dials the route's address, which is that of the peer or of its relay. */
-  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer) {
+  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer, CircuitGroup circuits) {
     ListenAddress address = Objects.requireNonNull(route.address());
     PeerId there = route.relay() == null ? peer : route.relay();
     return neighbours.peers().compose(all -> {
@@ -361,8 +362,8 @@ final class RouteFinder {
           && all.stream()
               .anyMatch(one ->
                   NeighbourClient.isNeighbour(one) && one.connection().peer().equals(there))) {
-        return connectThrough(
-            there, peer); // on a slow link, a second connection would replace the first
+        // On a slow link, a second connection to the relay would replace the first.
+        return connectThrough(there, peer, circuits);
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
@@ -376,7 +377,7 @@ final class RouteFinder {
         records.authenticated(address);
         return route.relay() == null
             ? Future.succeededFuture(answer)
-            : connectThrough(route.relay(), peer);
+            : connectThrough(route.relay(), peer, circuits);
       });
     });
   }
@@ -401,7 +402,7 @@ final class RouteFinder {
   Future<Void> dial(@Nullable ListenAddress address, PeerId peer) {
     return address == null
         ? Future.failedFuture("the peer is not dialable")
-        : dialRoute(new PeerRoute(null, address), peer)
+        : dialRoute(new PeerRoute(null, address), peer, new CircuitGroup())
             .compose(answer -> answer.refusal() == null
                 ? Future.succeededFuture()
                 : Future.failedFuture("the peer is not dialable"));
