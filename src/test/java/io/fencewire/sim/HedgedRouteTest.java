@@ -5,7 +5,6 @@ import static io.fencewire.sim.LinkNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.PeerNetwork;
-import io.fencewire.api.PeerStream;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
@@ -27,7 +26,7 @@ class HedgedRouteTest {
 
   private final List<DrainHost> hosts = new ArrayList<>();
   private final List<PeerEvent> closes = new ArrayList<>();
-  private final List<PeerStream> opened = new ArrayList<>();
+  private final List<Runnable> writers = new ArrayList<>();
   private final Buffer received = Buffer.buffer();
   private World world;
   private SimNet net;
@@ -41,36 +40,56 @@ class HedgedRouteTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void aStreamSurvivesAStallOfItsRelay(long seed) {
-    world = new World(new SeededChoices(seed), Trace.silent());
-    net = new SimNet(world, new Weather(world), TARGET + 1, 1 << 20);
-    startNodes();
+    startNodes(seed);
     net.cut(0, TARGET, true);
     net.cut(1, TARGET, true);
-    on(
-        CALLER,
-        peers -> peers.openStream(new ToyIdentity(TARGET).peerId(), TOPIC).map(this::stall));
+    open(CALLER, TARGET);
     run(1_500 * MILLI); // the lookup has begun both dials
-
     net.cut(0, TARGET, false);
     world.after(seed * 60 * MILLI, () -> net.cut(1, TARGET, false));
-    run(6 * SECOND); // longer than a probe
-    assertThat(opened).hasSize(1);
-    net.cut(CALLER, relayInUse, false);
-    on(CALLER, peers -> opened.get(0).write(Buffer.buffer("after the stall")));
-    run(SECOND);
 
+    assertStreamsSurvive(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void alsoWhenBothEndsDial(long seed) {
+    startNodes(seed);
+    net.shape(0, new SimNet.Uplink(Long.MAX_VALUE, 50 * MILLI));
+    net.shape(1, new SimNet.Uplink(Long.MAX_VALUE, 100 * MILLI));
+    open(CALLER, TARGET);
+    run(seed * 60 * MILLI);
+    open(TARGET, CALLER);
+
+    assertStreamsSurvive(2);
+  }
+
+  private void assertStreamsSurvive(int count) {
+    run(10 * SECOND);
     assertThat(closes).isEmpty();
+    assertThat(writers).hasSize(count);
+    writers.forEach(Runnable::run);
+    run(SECOND);
     assertThat(world.violation()).isNull();
-    assertThat(received).hasToString("after the stall");
+    assertThat(received).hasToString("x".repeat(count));
   }
 
-  private PeerStream stall(PeerStream stream) {
-    opened.add(stream);
-    net.cut(CALLER, relayInUse, true);
-    return stream;
+  /** The first stream that opens begins a stall, which is longer than a probe. */
+  private void open(int from, int to) {
+    on(
+        from,
+        peers -> peers.openStream(new ToyIdentity(to).peerId(), TOPIC).onSuccess(stream -> {
+          if (writers.isEmpty()) {
+            net.cut(CALLER, relayInUse, true);
+            world.after(4 * SECOND, () -> net.cut(CALLER, relayInUse, false));
+          }
+          writers.add(() -> on(from, same -> stream.write(Buffer.buffer("x"))));
+        }));
   }
 
-  private void startNodes() {
+  private void startNodes(long seed) {
+    world = new World(new SeededChoices(seed), Trace.silent());
+    net = new SimNet(world, new Weather(world), TARGET + 1, 1 << 20);
     net.hideFrom(RELAYS);
     for (int address = 0; address <= TARGET; address++) {
       DrainHost host = new DrainHost(world, net, address);
@@ -80,18 +99,21 @@ class HedgedRouteTest {
           () -> host.start(0, ReachOptions.DEFAULT, dialled, false).onFailure(this::failed));
       run(2 * SECOND);
     }
-    on(TARGET, peers -> {
-      peers.onEvent(event -> {
-        if (event instanceof PeerEvent.Disconnected) {
-          closes.add(event);
-        } else if (event instanceof PeerEvent.Connected relayed && opened.isEmpty()) {
-          relayInUse =
-              relayed.connection().address().isThrough(new ToyIdentity(0).peerId()) ? 0 : 1;
-        }
+    for (int end : List.of(CALLER, TARGET)) {
+      on(end, peers -> {
+        peers.onEvent(this::record);
+        return peers.onStream(TOPIC, stream -> stream.handler(received::appendBuffer));
       });
-      return peers.onStream(TOPIC, stream -> stream.handler(received::appendBuffer));
-    });
+    }
     run(SECOND);
+  }
+
+  private void record(PeerEvent event) {
+    if (event instanceof PeerEvent.Disconnected) {
+      closes.add(event);
+    } else if (event instanceof PeerEvent.Connected relayed && writers.isEmpty()) {
+      relayInUse = relayed.connection().address().isThrough(new ToyIdentity(0).peerId()) ? 0 : 1;
+    }
   }
 
   private void on(int address, Function<PeerNetwork, Future<?>> action) {

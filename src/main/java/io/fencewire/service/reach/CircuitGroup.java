@@ -6,13 +6,14 @@ import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerConnection;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The relay circuits that one lookup dials concurrently. The first that connects cancels the others.
- * The peer would take their handshakes for a redial. It would probe the connection that is in use,
- * and close it after a short stall.
+ * The relay circuits that one lookup dials concurrently. The first relayed connection cancels the
+ * other dials, whichever end has made it. The peer would take their handshakes for a redial. It would
+ * probe the connection that is in use, and close it after a short stall.
  */
 final class CircuitGroup {
   private static final String CANCELLED = "another route has connected";
@@ -33,26 +34,31 @@ final class CircuitGroup {
       if (answer.failed()) {
         return Future.failedFuture(answer.cause());
       }
-      if (isOn(circuit, answer.result())) {
-        cancelOthers();
+      PeerConnection connection = answer.result().connection();
+      if (connection != null) {
+        connected(connection);
       }
       return Future.succeededFuture(answer.result());
     });
   }
 
-  /** An answer may name another connection to the peer, and that one must not be cancelled. */
-  private static boolean isOn(PeerStream circuit, ConnectAnswer answer) {
-    PeerConnection connection = answer.connection();
-    return connection != null
-        && connection.direction() == Direction.OUTBOUND
-        && connection.address().isThrough(circuit.peer());
+  /** A connection to the peer is LIVE. A direct one is on another server, and is not probed. */
+  void connected(PeerConnection connection) {
+    if (isConnected || !connection.address().isThrough()) {
+      return;
+    }
+    isConnected = true;
+    for (PeerStream circuit : List.copyOf(pending)) {
+      if (!carries(circuit, connection)) {
+        pending.remove(circuit);
+        var unused = circuit.reset(0); // fails only for an invalid code
+      }
+    }
   }
 
-  private void cancelOthers() {
-    isConnected = true;
-    for (PeerStream circuit : pending) {
-      var unused = circuit.reset(0); // fails only for an invalid code
-    }
-    pending.clear();
+  /** A lookup has one circuit at a time through each relay. */
+  private static boolean carries(PeerStream circuit, PeerConnection connection) {
+    return connection.direction() == Direction.OUTBOUND
+        && connection.address().isThrough(circuit.peer());
   }
 }

@@ -132,7 +132,7 @@ public final class ReachVerticle extends VerticleBase {
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
         neighbours.changed();
-        routes.connected(now.connection().peer(), now.connection().address().isThrough());
+        routes.connected(now.connection());
         providers.connected();
       } else if (event instanceof PeerEvent.Disconnected) {
         neighbours.changed();

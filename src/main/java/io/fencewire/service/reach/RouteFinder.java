@@ -98,14 +98,16 @@ final class RouteFinder {
   }
 
   /** A peer has connected, whichever end found the route. */
-  void connected(PeerId peer, boolean isRelayed) {
-    if (isRelayed) {
+  void connected(PeerConnection connection) {
+    PeerId peer = connection.peer();
+    if (connection.address().isThrough()) {
       relayed.add(peer);
     } else {
       relayed.remove(peer);
     }
     RunningLookup running = lookups.get(peer);
     if (running != null) {
+      running.circuits.connected(connection);
       running.connected();
     }
   }
