@@ -14,7 +14,6 @@ import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.matrix.Member;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ConnectionState;
-import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -35,7 +34,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
 /**
@@ -365,26 +363,13 @@ public final class RoutedNode {
   private Future<JsonObject> push(JsonObject command) {
     PeerId peer = PeerId.parse(command.getString("peer"));
     long begun = System.nanoTime();
-    AtomicInteger retries = new AtomicInteger();
     List<Future<?>> streams = new ArrayList<>();
     for (int i = 0; i < command.getInteger("streams"); i++) {
-      streams.add(open(peer, retries).compose(one -> push(one, command.getLong("bytes"))));
+      streams.add(
+          network.openStream(peer, SINK).compose(one -> push(one, command.getLong("bytes"))));
     }
     return Future.all(streams)
-        .map(done -> new JsonObject()
-            .put("seconds", (System.nanoTime() - begun) / 1e9)
-            .put("retries", retries.get()));
-  }
-
-  /** Retries once: beside other streams, a cold JVM may need over 5 s for a relayed connection. */
-  private Future<PeerStream> open(PeerId peer, AtomicInteger retries) {
-    return network.openStream(peer, SINK).recover(problem -> {
-      if (problem instanceof PeerException failed && failed.failure() == Failure.NOT_CONNECTED) {
-        retries.incrementAndGet();
-        return network.openStream(peer, SINK);
-      }
-      return Future.failedFuture(problem);
-    });
+        .map(done -> new JsonObject().put("seconds", (System.nanoTime() - begun) / 1e9));
   }
 
   private Future<?> push(PeerStream stream, long bytes) {
