@@ -51,7 +51,7 @@ final class CircuitGroup {
     for (PeerStream circuit : List.copyOf(pending)) {
       if (!carries(circuit, connection)) {
         pending.remove(circuit);
-        var unused = circuit.reset(0); // fails only for an invalid code
+        var unused = circuit.reset(0); // fails only if Vert.x has closed, with its sockets
       }
     }
   }
