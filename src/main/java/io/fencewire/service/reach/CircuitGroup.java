@@ -29,7 +29,7 @@ final class CircuitGroup {
     pending.add(circuit);
     return handshake.get().transform(answer -> {
       if (!pending.remove(circuit)) {
-        return Future.failedFuture(CANCELLED); // no timeout, so the dial limit stays
+        return Future.failedFuture(CANCELLED); // no timeout, so the dial limit does not fall
       }
       if (answer.failed()) {
         return Future.failedFuture(answer.cause());
