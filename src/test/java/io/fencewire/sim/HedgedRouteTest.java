@@ -64,6 +64,36 @@ class HedgedRouteTest {
     assertStreamsSurvive(2);
   }
 
+  /** Busy roles delay the promotion, so the connection is LIVE just before the lookup begins. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLookupFindsAPeerThatHasJustConnected(long seed) {
+    startNodes(seed);
+    SimNet.SharedLink fast = new SimNet.SharedLink(1L << 30);
+    net.share(CALLER, fast, fast); // turns the jitter off
+    net.shape(0, new SimNet.Uplink(Long.MAX_VALUE, 20 * MILLI));
+    net.shape(1, new SimNet.Uplink(Long.MAX_VALUE, 20 * MILLI));
+    openWithoutStall(CALLER, TARGET);
+    run(220 * MILLI); // the handshake has begun
+    for (Actor actor : hosts.get(TARGET).jvm.actors()) {
+      if (actor.toString().endsWith("gossip") || actor.toString().endsWith("heartbeat")) {
+        actor.pause(1_200 * MILLI);
+      }
+    }
+    run(SECOND);
+    openWithoutStall(TARGET, CALLER);
+
+    assertStreamsSurvive(2);
+  }
+
+  private void openWithoutStall(int from, int to) {
+    on(
+        from,
+        peers -> peers.openStream(new ToyIdentity(to).peerId(), TOPIC).onSuccess(stream -> {
+          writers.add(() -> on(from, same -> stream.write(Buffer.buffer("x"))));
+        }));
+  }
+
   private void assertStreamsSurvive(int count) {
     run(10 * SECOND);
     assertThat(closes).isEmpty();

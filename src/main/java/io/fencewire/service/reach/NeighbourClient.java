@@ -86,6 +86,19 @@ final class NeighbourClient {
     listedAt = Long.MIN_VALUE;
   }
 
+  /** Whether a peer has a LIVE connection. The servers confirm a cached one: it may be closing. */
+  Future<Boolean> isConnected(PeerId peer) {
+    return peers()
+        .compose(cached -> hasLive(cached, peer) ? network.peers() : Future.succeededFuture(cached))
+        .map(all -> hasLive(all, peer));
+  }
+
+  private static boolean hasLive(List<PeerStatus> all, PeerId peer) {
+    return all.stream()
+        .filter(one -> one.state() == ConnectionState.LIVE)
+        .anyMatch(one -> one.connection().peer().equals(peer));
+  }
+
   /** All neighbours, shuffled. */
   Future<List<PeerId>> all() {
     return peers().map(all -> {

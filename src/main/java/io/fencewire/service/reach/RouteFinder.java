@@ -313,7 +313,13 @@ final class RouteFinder {
     RunningLookup running = new RunningLookup(peer);
     lookups.put(peer, running);
     neighbours
-        .all()
+        .isConnected(peer)
+        .compose(isConnected -> {
+          if (isConnected) {
+            running.connected(); // since the caller looked, so no event will end this lookup
+          }
+          return neighbours.all();
+        })
         .onSuccess(running::begin)
         .onFailure(problem -> running.end(false, "the node is stopping"));
     return running.await(retryMillis, waitMillis);
