@@ -316,7 +316,7 @@ final class RouteFinder {
         .isConnected(peer)
         .compose(isConnected -> {
           if (isConnected) {
-            running.connected(); // since the caller looked, so no event will end this lookup
+            running.connected(); // its Connected event came before this lookup
           }
           return neighbours.all();
         })
