@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The auditor's record of one connection, as reported by both ends. */
@@ -86,8 +87,13 @@ final class AuditedConnection {
         .anyMatch(end -> end.connection != null && end.connection.address().isThrough(node));
   }
 
-  /** Whether it was relayed. */
-  private boolean isRelayed() {
+  /** When each end reported it as LIVE. */
+  LongStream liveTimes() {
+    return ends.stream().filter(end -> end.connection != null).mapToLong(end -> end.liveAt);
+  }
+
+  /** Whether it was relayed. Only a connection that was LIVE reports its route. */
+  boolean isRelayed() {
     return ends.stream()
         .anyMatch(end -> end.connection != null && end.connection.address().isThrough());
   }

@@ -18,13 +18,11 @@ import java.util.Set;
  *
  * @param shutdownAt when the devnet began to shut down
  * @param rival whether the same two nodes had another connection at the same time
- * @param relayLost whether its relay lost one of the two ends at that time
+ * @param circuitEnded whether its relay circuit had a reason to end: the relay lost one of the two
+ *     ends, or the dial was cancelled
  * @param machine the machine's lag over time
  */
-record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLag machine) {
-  /** How far apart two closes may be that count as made at the same moment, in nanoseconds. */
-  static final long SAME_MOMENT_NANOS = 2_000_000_000L;
-
+record CloseChecker(long shutdownAt, boolean rival, boolean circuitEnded, MachineLag machine) {
   /** The effects of machine lag on a connection between correct nodes. */
   enum Excuse {
     /** One end said why it closes, and the other found the socket closed before it read that. */
@@ -52,7 +50,7 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
 
   /** Why it is not explained; empty if it is. */
   Optional<String> objection(AuditedConnection session) {
-    if (isAttemptCutShort(session) || isCutByRelayLoss(session)) {
+    if (isAttemptCutShort(session) || isCutWithCircuit(session)) {
       return Optional.empty();
     }
     if (session.ends().size() < 2) {
@@ -80,9 +78,9 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
         && (close.reason() == CloseReason.LOOKED || objectionTo(close).isEmpty());
   }
 
-  /** Whether its relay lost an end, and each end says so or had a good reason of its own. */
-  private boolean isCutByRelayLoss(AuditedConnection session) {
-    return relayLost
+  /** Whether its circuit ended, and each end says so or had a good reason of its own. */
+  private boolean isCutWithCircuit(AuditedConnection session) {
+    return circuitEnded
         && session.ends().stream()
             .map(End::close)
             .allMatch(close -> close != null
@@ -98,9 +96,7 @@ record CloseChecker(long shutdownAt, boolean rival, boolean relayLost, MachineLa
   }
 
   private Optional<String> objectionToBoth(Close one, Close other) {
-    long first = Math.min(one.at(), other.at());
-    long last = Math.max(one.at(), other.at());
-    if (last - first - machine.loops().within(first, last) > SAME_MOMENT_NANOS) {
+    if (!machine.isSameMoment(one.at(), other.at())) {
       return Optional.of("each end closed it for itself, at different times");
     }
     return objectionTo(one).or(() -> objectionTo(other));

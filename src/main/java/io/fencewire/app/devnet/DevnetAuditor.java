@@ -191,7 +191,10 @@ public final class DevnetAuditor {
       closes.merge(close.reason(), 1, Integer::sum);
     }
     CloseChecker judge = new CloseChecker(
-        shutdownAt, hasRival(session), hasLostItsRelay(session, close.at()), machine);
+        shutdownAt,
+        hasRival(session),
+        hasLostItsRelay(session, close.at()) || isCancelledDial(session),
+        machine);
     judge
         .objection(session)
         .ifPresent(objection -> judge
@@ -213,12 +216,24 @@ public final class DevnetAuditor {
     return sessions.values().stream()
         .filter(session::runsOver)
         .flatMap(link -> link.closed().stream())
-        .anyMatch(close -> {
-          long first = Math.min(close.at(), at);
-          long last = Math.max(close.at(), at);
-          return last - first - machine.loops().within(first, last)
-              <= CloseChecker.SAME_MOMENT_NANOS;
-        });
+        .anyMatch(close -> machine.isSameMoment(close.at(), at));
+  }
+
+  /** A new relayed connection cancels the other relay dials of its pair: it resets their circuits. */
+  private boolean isCancelledDial(AuditedConnection session) {
+    return !session.wasLive()
+        && session.ends().stream()
+            .map(End::close)
+            .anyMatch(close -> close != null
+                && close.reason() == CloseReason.SOCKET_FAILED
+                && hasConnectedByRelay(session, close.at()));
+  }
+
+  private boolean hasConnectedByRelay(AuditedConnection session, long at) {
+    return sessions.values().stream()
+        .filter(other -> other.isRelayed() && other.hasPairOf(session))
+        .flatMapToLong(AuditedConnection::liveTimes)
+        .anyMatch(liveAt -> machine.isSameMoment(liveAt, at));
   }
 
   private void inconsistent(int node, String what, long session) {

@@ -21,10 +21,18 @@ record MachineLag(ThreadLagMonitor loops, ThreadLagMonitor hearing, ThreadLagMon
   static final String HANDSHAKES = "fencewire-handshakes";
 
   private static final long POLL_MILLIS = 50;
+  private static final long SAME_MOMENT_NANOS = 2_000_000_000L;
 
   /** Starts with no lag. */
   MachineLag() {
     this(new ThreadLagMonitor(), new ThreadLagMonitor(), new ThreadLagMonitor());
+  }
+
+  /** Whether two events count as simultaneous. The lag between them is subtracted. */
+  boolean isSameMoment(long one, long other) {
+    long first = Math.min(one, other);
+    long last = Math.max(one, other);
+    return last - first - loops.within(first, last) <= SAME_MOMENT_NANOS;
   }
 
   /** Starts to probe every event loop. Call it on the auditor's. */

@@ -278,6 +278,70 @@ class DevnetAuditorTest {
     story.closes(other, CloseReason.SOCKET_FAILED, CloseOrigin.SOCKET);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SOCKET_FAILED, SOCKET, 0",
+    "ALREADY_CONNECTED, SERVER, 0",
+    "ALREADY_CONNECTING, SERVER, 0",
+    "TIE_BREAK, SERVER, 0",
+    "PROTOCOL_VIOLATION, SERVER, 1"
+  })
+  void aRelayedConnectionExplainsTheDialsThatItCancels(
+      CloseReason acceptor, CloseOrigin origin, int unexplained) {
+    connectByRelay(1);
+    story.tells(1, new Abandoned(2, identity(0), acceptor, origin));
+    failDial();
+    assertThat(story.auditor.unexplained()).isEqualTo(unexplained);
+  }
+
+  @Test
+  void aDialMayBeCancelledBeforeTheAcceptorKnowsTheDialer() {
+    connectByRelay(1);
+    failDial().isNotStrange();
+  }
+
+  @Test
+  void aDirectConnectionCancelsNoDial() {
+    story.connect(1, 0, 1);
+    failDial().hasOneUnexplainedClose("only one end tells it");
+  }
+
+  @Test
+  void aRelayedConnectionOfAnotherPairCancelsNoDial() {
+    connectByRelay(2);
+    failDial().hasOneUnexplainedClose("only one end tells it");
+  }
+
+  @Test
+  void anOldRelayedConnectionCancelsNoDial() {
+    connectByRelay(1);
+    story.later(3 * SECOND);
+    failDial().hasOneUnexplainedClose("only one end tells it");
+  }
+
+  @Test
+  void aLiveConnectionIsNoCancelledDial() {
+    connectByRelay(1);
+    story
+        .live(2, 1, 0, Direction.INBOUND)
+        .oneCloses(2, CloseReason.SOCKET_FAILED, CloseOrigin.SOCKET);
+    failDial().hasOneUnexplainedClose("neither end closed it");
+  }
+
+  private void connectByRelay(int peer) {
+    story
+        .tells(0, new PeerEvent.Connected(Story.relayed(1, 0, peer, 3, Direction.OUTBOUND)))
+        .tells(peer, new PeerEvent.Connected(Story.relayed(1, peer, 0, 3, Direction.INBOUND)));
+  }
+
+  /** The socket of node 0 fails in a handshake with node 1, and the auditor checks that. */
+  private Story failDial() {
+    return story
+        .tells(0, new Abandoned(2, identity(1), CloseReason.SOCKET_FAILED, CloseOrigin.SOCKET))
+        .later(DevnetAuditor.GRACE_NANOS + 1)
+        .sweep();
+  }
+
   @Test
   void aConnectionIsJudgedOnce() {
     story.connect(1, 0, 1).rotate(1);
