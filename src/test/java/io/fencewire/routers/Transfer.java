@@ -49,7 +49,6 @@ final class Transfer {
     report.say(String.format(
         "%d streams between each of %d pairs: %d MiB in %.1f s; slowest ping between relays %.1f ms",
         STREAMS, PAIRS, bytes >> 20, seconds, slowestPing));
-    report.check("all streams are complete", true);
     report.check("the relays' own pings stay below 100 ms", slowestPing < PING_MILLIS);
     return report.holds();
   }
@@ -67,7 +66,7 @@ final class Transfer {
         new JsonObject().put("peer", to.identity()).put("streams", streams).put("bytes", bytes));
   }
 
-  /** Answers how long the slowest took. */
+  /** Returns the slowest one's seconds. Throws if a stream fails, or its length or checksum is wrong. */
   private double await(List<CompletableFuture<JsonObject>> all) {
     List<Place> relays =
         site.places().stream().filter(place -> place.kind().isDialable()).toList();
