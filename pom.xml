@@ -995,7 +995,7 @@
     </profile>
 
     <!--
-      Real threads and sockets at full size: mvn -Pstorm verify, some 10 minutes. Sizes are
+      Real threads and sockets at full size: mvn -Pstorm verify, which takes hours. Sizes are
       properties, as in -Dstorm.cycles=10000; docs/TESTING.md names them all.
     -->
     <profile>
