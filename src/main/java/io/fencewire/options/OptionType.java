@@ -205,7 +205,7 @@ record OptionType<T>(
   /** A size of at least {@code least} bytes. A plain number means bytes. */
   static OptionType<Integer> size(int least) {
     return new OptionType<>(
-        "a size from " + QuantityFormatter.text(least) + " to below 2 GiB, such as 256KiB or 64MiB",
+        "a size from " + QuantityFormatter.text(least) + " to below 2 GiB, such as 2MiB or 64MiB",
         String::strip,
         value -> {
           long bytes = bytes(value);

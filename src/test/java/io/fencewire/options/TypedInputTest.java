@@ -42,6 +42,12 @@ class TypedInputTest {
   }
 
   @Test
+  void aRefusedSizeSuggestsValidOnes() {
+    assertThatThrownBy(() -> gossip("journal", "256KiB"))
+        .hasMessageContaining("from 1MiB to below 2 GiB, such as 2MiB or 64MiB");
+  }
+
+  @Test
   void aTildeIsTheHomeDirectory() {
     Path expanded = Path.of(System.getProperty("user.home"), "m");
 
