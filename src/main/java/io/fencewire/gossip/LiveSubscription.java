@@ -9,6 +9,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.replica.DeliveryQueue;
 import io.fencewire.storage.replica.LocalStore;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One subscriber of live messages. It gets each log in its author's order, with backpressure, and a
@@ -85,7 +87,7 @@ final class LiveSubscription {
     private long batch;
     private long message;
 
-    // Before it starts: the number after the last message that was too old for it, if known.
+    // Before it starts: the first message that may be new for it; 0 if that is not known.
     private long skipped;
 
     private Offset(long batch, long message) {
@@ -139,11 +141,32 @@ final class LiveSubscription {
     return disk;
   }
 
-  /** Reads on in a log, as far as that is settled and there is credit. */
+  /** The log's lowest batch, if that is newer than the subscription. From there on, a loss is a gap. */
+  private LogState.@Nullable Arrival firstOwed(LogState log) {
+    LogState.Arrival lowest = log.lowest();
+    return lowest != null && lowest.publishedAt() - since > 0 ? lowest : null;
+  }
+
+  /** Starts on a log. If it has read the author's previous run, all of this one is expected. */
+  void begin(LogState log, @Nullable LogState previous) {
+    Offset before = previous != null && LogRunNumber.isEarlier(previous.id(), log.id())
+        ? offsets.get(previous.id())
+        : null;
+    Offset offset = new Offset(1, 0);
+    offset.skipped = before != null && before.message != 0 ? 1 : 0;
+    offsets.put(log.id(), offset);
+  }
+
+  /** Reads on in a log that it has begun, as far as that is settled and there is credit. */
   void read(LogState log) {
-    Offset offset = offsets.computeIfAbsent(log.id(), none -> new Offset(1, 0));
+    Offset offset = Objects.requireNonNull(offsets.get(log.id()));
+    LogState.Arrival owed = firstOwed(log);
     long settled = log.settledFrom(offset.batch);
     while (hasCredit()) {
+      if (offset.message == 0 && owed != null && offset.batch == owed.batch()) {
+        offset.message =
+            offset.skipped == 0 ? owed.message() : Math.min(offset.skipped, owed.message());
+      }
       CachedBatch entry = log.heldFrom(offset.batch);
       long held = entry == null ? RangeSet.NONE : entry.number();
       long stored = held == offset.batch || offset.message == 0
@@ -160,6 +183,9 @@ final class LiveSubscription {
         return;
       }
       long next = Math.min(Math.min(held, stored), settled + 1);
+      if (offset.message == 0 && owed != null && offset.batch < owed.batch()) {
+        next = Math.min(next, owed.batch());
+      }
       for (LogState.Refused bad : log.refused(offset.batch, next)) {
         if (offset.message != 0) { // bad ones are stepped over in silence
           reportGap(log.id(), bad.first(), offset, late);

@@ -44,6 +44,7 @@ final class LogState {
   private final long firstAt;
   private final long begunAt;
   private final LogUpstreamLink source = new LogUpstreamLink();
+  private @Nullable Arrival lowest;
 
   // All up to this one are settled; of those after it, the ones whose bit is set.
   private long settled;
@@ -81,6 +82,7 @@ final class LogState {
     this.firstAt = now;
     this.begunAt = now - first.age() * 1_000_000;
     this.activeAt = now;
+    this.lowest = new Arrival(first, now);
   }
 
   /** A log that was here before this start of the node. What is missing in it may still come. */
@@ -135,6 +137,26 @@ final class LogState {
   /** When that batch was published, by the age that the forwarding nodes reported. */
   long begunAt() {
     return begunAt;
+  }
+
+  /** A batch that has reached this node, with the number of its first message. */
+  record Arrival(long batch, long message, long publishedAt) {
+    Arrival(Batch batch, long now) {
+      this(batch.number(), batch.first(), now - batch.age() * 1_000_000);
+    }
+  }
+
+  /** A correctly signed batch has arrived, and is not validated yet. */
+  void arrived(Batch batch, long now) {
+    if (lowest != null && batch.number() < lowest.batch()) {
+      lowest = new Arrival(batch, now);
+    }
+  }
+
+  /** The lowest batch that has arrived; null if the log was restored from the folder. */
+  @Nullable
+  Arrival lowest() {
+    return lowest;
   }
 
   /** All batches up to this one are settled: subscribers may read so far. */

@@ -132,9 +132,16 @@ final class SubscriptionRegistry {
   private void readAll(LiveSubscription one, long now) {
     for (LogState log : logs.of(one.topic())) {
       if (isDue(one, log, now)) {
-        one.read(log);
+        read(one, log);
       }
     }
+  }
+
+  private void read(LiveSubscription one, LogState log) {
+    if (!one.hasBegun(log)) {
+      one.begin(log, logs.before(log));
+    }
+    one.read(log);
   }
 
   /** Ends the turn: delivers what is new in these logs. */
@@ -164,7 +171,7 @@ final class SubscriptionRegistry {
       before = logs.before(next);
     }
     while (next != null && isDue(one, next, now)) {
-      one.read(next);
+      read(one, next);
       next = one.isAtEnd(next) ? logs.after(next) : null;
     }
   }

@@ -187,7 +187,11 @@ final class ValidationPipeline {
     Batch batch = candidate.batch;
     LogState known = logs.get(batch.log());
     if (known != null) {
-      return known.topic().equals(batch.topic()) ? known : null;
+      if (!known.topic().equals(batch.topic())) {
+        return null;
+      }
+      known.arrived(batch, now);
+      return known;
     }
     if (logs.mayHaveForgotten(batch, now)) {
       counters.add(GossipCounter.STALE);

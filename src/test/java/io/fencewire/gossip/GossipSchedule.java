@@ -453,7 +453,8 @@ final class GossipSchedule {
         continue;
       }
       long should = first.getOrDefault(log, Long.MAX_VALUE);
-      if (isCalm() && should < Long.MAX_VALUE) {
+      boolean isAllSeen = nodes.size() == 2 && !restarts && !cuts && !instances && !lossy;
+      if ((isCalm() || (isAllSeen && listener.since == 0)) && should < Long.MAX_VALUE) {
         for (long number = should;
             number < (begun == 0 ? Long.MAX_VALUE : begun)
                 && number <= entry.getValue().lastKey();

@@ -21,4 +21,9 @@ class GossipSchedulesTest {
             .findFirst())
         .isEmpty();
   }
+
+  @Test
+  void aValidatorTimeoutAtTheStartOfALogIsReported() {
+    assertThat(new GossipSchedule(1012).run()).isEmpty();
+  }
 }
