@@ -24,7 +24,13 @@ enum Ending {
       expect(CloseReason.DIAL_TIMEOUT, node.dial(listener.getLocalPort()));
     }
   }),
-  DIALING_BY_RESET(node -> expect(CloseReason.DIAL_FAILED, node.dial(closedPort()))),
+  DIALING_BY_RESET(node -> {
+    // Bound, but not listening. A free port could become the dial's own source port.
+    try (Socket reserved = new Socket()) {
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      expect(CloseReason.DIAL_FAILED, node.dial(reserved.getLocalPort()));
+    }
+  }),
 
   HANDSHAKING_BY_US(node -> {
     try (Visitor visitor = node.call()) {
@@ -166,12 +172,6 @@ enum Ending {
     socket.connect(
         new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort()), 1_000);
     return socket;
-  }
-
-  private static int closedPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private static void resetNext(ServerSocket listener) {
