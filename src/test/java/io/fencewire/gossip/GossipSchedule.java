@@ -43,6 +43,7 @@ final class GossipSchedule {
   private final List<Node> nodes = new ArrayList<>();
   private final Set<Node> plain = new LinkedHashSet<>();
   private final Set<Node> judges = new LinkedHashSet<>();
+  private final Set<Node> slowSigners = new HashSet<>();
   private final Map<Node, Node> siblings = new LinkedHashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
   private final List<Said> said = new ArrayList<>();
@@ -117,7 +118,7 @@ final class GossipSchedule {
     int count = 2 + random.nextInt(5);
     for (int i = 0; i < count; i++) {
       Node node = world.node(small ? 1 << 20 : 64 << 20);
-      if (seed % 4 == 3) {
+      if (signsOnWorkers()) {
         node.signsInTurn = world.random::nextBoolean;
       }
       if (i >= 2 && oneIn(8)) {
@@ -151,6 +152,10 @@ final class GossipSchedule {
       world.lossy = 0.05;
       world.lostTurns = 0.02;
     }
+  }
+
+  private boolean signsOnWorkers() {
+    return seed % 4 == 3;
   }
 
   private static boolean isBad(Bytes text) {
@@ -225,6 +230,9 @@ final class GossipSchedule {
       }
       case 8 -> {
         node.judgingNanos = oneIn(3) ? random.nextLong(2_000) * MILLI : 100_000;
+        if (signsOnWorkers() && node.judgingNanos > MILLI) {
+          slowSigners.add(node);
+        }
         tell("judging at " + name(node) + " takes " + node.judgingNanos / MILLI);
       }
       default -> publish(siblings.containsKey(node) && oneIn(2) ? siblings.get(node) : node);
@@ -335,7 +343,8 @@ final class GossipSchedule {
 
   private String problem() {
     for (Said one : said) {
-      boolean late = slowLinks && one.answers.isEmpty(); // there was no room in time
+      // Past its deadline a publish gets no answer: its caller has had a timeout.
+      boolean late = (slowLinks || slowSigners.contains(one.node)) && one.answers.isEmpty();
       if (one.answers.size() != 1 && !one.over.get() && !late) {
         return one.answers.size() + " answers to what " + name(one.node) + " said at " + one.at;
       }
@@ -365,9 +374,16 @@ final class GossipSchedule {
 
   private String items(Listener listener) {
     Set<String> heard = new HashSet<>();
+    // A replay's fetches bypass the cache, so it may get an item from two logs. MessageStream drops
+    // the second.
     for (String text : listener.reader.texts) {
-      if (!heard.add(text) && !restarts && !instances) {
+      if (!heard.add(text) && !restarts && !instances && !listener.all) {
         return "heard twice: " + text.strip();
+      }
+    }
+    for (List<Long> numbers : listener.reader.numbers.values()) {
+      if (Set.copyOf(numbers).size() < numbers.size()) {
+        return "heard twice from one log: " + numbers;
       }
     }
     for (Said one : said) {
@@ -375,6 +391,7 @@ final class GossipSchedule {
       if (isCalm()
           && !lossy
           && good
+          && !one.answers.isEmpty()
           && one.topic.equals(ITEMS)
           && one.at > listener.since
           && !heard.containsAll(one.texts)) {

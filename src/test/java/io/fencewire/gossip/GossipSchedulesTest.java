@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Whatever happens to a network, each subscriber hears each message once and in order, or is told.
@@ -22,8 +24,15 @@ class GossipSchedulesTest {
         .isEmpty();
   }
 
-  @Test
-  void aValidatorTimeoutAtTheStartOfALogIsReported() {
-    assertThat(new GossipSchedule(1012).run()).isEmpty();
+  @ParameterizedTest
+  @CsvSource({
+    "329, a replay fetches one transaction from two logs",
+    "447, a publish times out behind slow signatures",
+    "459, a gap waits for a JVM that has left and for the second JVM of a peer",
+    "1012, a validator times out at the start of a log",
+    "1527, a transaction times out before it is published"
+  })
+  void aRareScheduleKeepsThePromise(long seed, String what) {
+    assertThat(new GossipSchedule(seed).run()).as(what).isEmpty();
   }
 }

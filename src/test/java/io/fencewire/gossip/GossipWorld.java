@@ -201,7 +201,11 @@ final class GossipWorld {
   void leave(Node one) {
     List.copyOf(one.ends.values()).forEach(end -> end.wire.cut());
     nodes.remove(one);
-    nodes.stream().filter(other -> other.id.equals(one.id)).forEach(other -> other.lose(one));
+    Runnable lose = () ->
+        nodes.stream().filter(other -> other.id.equals(one.id)).forEach(other -> other.lose(one));
+    lose.run();
+    // A frame in flight restores its link, until SiblingLinks times it out.
+    after(one.instance.silenceNanos(), lose);
   }
 
   /** A connection between two, LIVE at both ends from now on; null if there is one. */
@@ -422,6 +426,14 @@ final class GossipWorld {
               : nodes.stream().filter(other -> other.jvm().equals(address.jvm())))
           .findFirst()
           .orElse(null);
+    }
+
+    /** The instance of this node that has that store in memory; else this one. */
+    Node instanceWith(long store) {
+      return nodes.stream()
+          .filter(other -> other.id.equals(id) && other.jvm().equals("jvm" + store))
+          .findFirst()
+          .orElse(this);
     }
 
     /** Gives a new node a folder of so many bytes. */

@@ -77,11 +77,12 @@ final class SimReplicationPort implements ReplicationPort {
     Consumer<Runnable> late = turnAfter(60_000);
     SyncReply unreachable = new SyncFailure(FailureKind.UNREACHABLE, "no connection");
     world.after(5 * MILLI, () -> {
-      GossipWorld.Node other = node.reach(request.to());
-      if (other == null) {
+      GossipWorld.Node reached = node.reach(request.to());
+      if (reached == null) {
         soon.accept(() -> reply.accept(unreachable));
         return;
       }
+      GossipWorld.Node other = reached.instanceWith(request.store());
       ReplicaAddress from = new ReplicaAddress(node.id, other.id.equals(node.id) ? node.jvm() : "");
       other.turn(() -> other
           .replication()
