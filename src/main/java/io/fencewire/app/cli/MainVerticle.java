@@ -2,16 +2,20 @@ package io.fencewire.app.cli;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Deploys a node, then its admin port. So an open admin port always has a node behind it. */
 final class MainVerticle extends VerticleBase {
   private final NodeOptions node;
   private final AdminOptions admin;
+  private @Nullable AdminVerticle adminVerticle;
 
   MainVerticle(NodeOptions node, AdminOptions admin) {
     this.node = node;
@@ -20,11 +24,19 @@ final class MainVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    Future<?> started = vertx.deployVerticle(new NodeVerticle(node, null));
-    return admin.enabled() ? started.compose(up -> deployAdmin()) : started;
+    // The node's servers take the loops after this one, so it is the last that they reach.
+    int loop = VertxInternals.loopIndex(context);
+    Future<?> started =
+        vertx.deployVerticle(new PinnedVerticle(new NodeVerticle(node, null), loop + 1));
+    return admin.enabled() ? started.compose(up -> deployAdmin(loop)) : started;
   }
 
-  private Future<?> deployAdmin() {
-    return vertx.deployVerticle(new AdminVerticle(admin, List.of(node.node()), config()));
+  private Future<?> deployAdmin(int loop) {
+    adminVerticle = new AdminVerticle(admin, List.of(node.node()), config());
+    return vertx.deployVerticle(new PinnedVerticle(adminVerticle, loop));
+  }
+
+  int adminPort() {
+    return Objects.requireNonNull(adminVerticle, "the admin port is not open").port();
   }
 }
