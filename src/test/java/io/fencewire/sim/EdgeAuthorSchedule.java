@@ -33,6 +33,7 @@ public final class EdgeAuthorSchedule implements Schedule {
     int count = choices.oneIn(20) ? 20 : (int) choices.among(1, 1, 2, 3);
     ReplicaNetwork network = new ReplicaNetwork(world, 2 + count, Set.of());
     network.net.hideFrom(1);
+    network.isPrivate = choices.oneIn(2);
     JournalOptions folder = network.journalOptions(true);
     boolean expires = choices.oneIn(2);
     addHost(network, false, count, expires ? FleetSchedule.expiring(folder) : JournalOptions.NONE)

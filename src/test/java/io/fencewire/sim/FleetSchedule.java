@@ -42,6 +42,7 @@ public final class FleetSchedule implements Schedule {
     World world = new World(choices, trace);
     ReplicaNetwork network = new ReplicaNetwork(world, 1 + OFFICES + EDGES_MAX, Set.of());
     network.net.hideFrom(1);
+    network.isPrivate = choices.oneIn(2);
     JournalOptions folder = network.journalOptions(true);
     JournalOptions ofHub =
         List.of(folder, JournalOptions.NONE, expiring(folder)).get(choices.pick(3));
@@ -96,6 +97,7 @@ public final class FleetSchedule implements Schedule {
         isEdge);
     List<ReplicaHost> hub = List.copyOf(network.hosts.subList(0, Math.min(1, number)));
     ReplicaHost host = new ReplicaHost(network, node, node.name(), number, hub, journal);
+    host.member = network.isPrivate ? new FleetMembership(host) : null;
     network.net.shape(number, ReplicaNetwork.NORMAL_LINK);
     network.hosts.add(host);
     return host;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The membership of a {@link ReplicaHost}. It outlasts restarts, and checks rules M1, M3 and M7. */
-final class MemberHost {
+final class MemberHost implements SimMembership {
   /** An undisturbed node has saved and applied a policy after this time. */
   static final long APPLY_NANOS = 2 * SECOND;
 
@@ -56,7 +56,8 @@ final class MemberHost {
     host.skewClock(skewMillis);
   }
 
-  PrivateNetwork network() {
+  @Override
+  public PrivateNetwork network() {
     return network.id;
   }
 
@@ -95,8 +96,8 @@ final class MemberHost {
     return ignoresPolicy;
   }
 
-  /** Opens the membership for one run. */
-  MembershipStore open() {
+  @Override
+  public MembershipStore open() {
     MembershipStore store;
     try {
       store = Objects.requireNonNull(MembershipStore.open(

@@ -35,7 +35,7 @@ final class ReplicaHost {
 
   /** Null in an open network. */
   @Nullable
-  MemberHost member;
+  SimMembership member;
 
   private final ReplicaNetwork network;
   private final World world;
@@ -117,10 +117,10 @@ final class ReplicaHost {
       disturb(0);
       checkAcknowledged();
       app = new ReplicaApp(network, this, context);
-      if (member == null) {
-        app.start(plan);
+      if (member instanceof MemberHost checked) {
+        checked.started(app);
       } else {
-        member.started(app);
+        app.start(plan);
       }
     });
   }
@@ -251,8 +251,8 @@ final class ReplicaHost {
   private void written(Batch batch) {
     network.ledger.saw(batch);
     storage.written(batch);
-    if (member != null) {
-      member.written(batch);
+    if (member instanceof MemberHost checked) {
+      checked.written(batch);
     }
   }
 

@@ -32,6 +32,9 @@ final class ReplicaNetwork {
   /** Multiplies all sizes. Large messages use up a reader's credit, and need fragments. */
   final int scale;
 
+  /** Whether {@link FleetSchedule#add} makes members of a private network. */
+  boolean isPrivate;
+
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private boolean isHealed;
   private long settledAt = Long.MAX_VALUE;

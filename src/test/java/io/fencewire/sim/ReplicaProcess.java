@@ -76,7 +76,7 @@ final class ReplicaProcess implements SimServers.Deployer {
   void start(long start, Consumer<SimContext> application) {
     String node = host.node.name();
     SigningIdentity identity = host.node.identity();
-    MemberHost member = host.member;
+    SimMembership member = host.member;
     GossipOptions gossip = new GossipOptions(
         host.memoryBytes,
         GossipOptions.VALIDATE,

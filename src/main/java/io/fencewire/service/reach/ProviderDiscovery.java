@@ -103,7 +103,10 @@ final class ProviderDiscovery {
   /** The server checks it again before a request leaves. */
   private boolean mayProvide(PeerId node, Service service) {
     PolicyState policy = bus.policy();
-    return policy == null || policy.handlerDenial(node, service.topic()) == null;
+    // An edge node's offer names no topic of its own. It stands for that of all replicas.
+    Service meant =
+        service.topic().startsWith(FindProviders.EDGE) ? FindProviders.REPLICA : service;
+    return policy == null || policy.handlerDenial(node, meant.topic()) == null;
   }
 
   /** A JVM with a store may have no server, and so no reach verticle. */

@@ -1,0 +1,67 @@
+package io.fencewire.sim;
+
+import io.fencewire.peer.RoleRights;
+import io.fencewire.policy.Invitation;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.PrivateNetwork;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.service.members.MembershipFolder;
+import io.fencewire.service.members.MembershipStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+
+/** A membership by one shared invitation, under a policy that never changes. */
+final class FleetMembership implements SimMembership {
+  private static final int INVITATION_KEY = 102;
+
+  private final SigningIdentity root = new ToyIdentity(100);
+  private final PrivateNetwork network = new PrivateNetwork("simulated", root.peerId());
+  private final MembershipFolder folder = MembershipFolder.inMemory();
+  private final ReplicaHost host;
+
+  FleetMembership(ReplicaHost host) {
+    this.host = host;
+  }
+
+  @Override
+  public PrivateNetwork network() {
+    return network;
+  }
+
+  /** Only the hub's invitation carries the policy. */
+  @Override
+  public MembershipStore open() {
+    Invitation invitation = new Invitation(
+        network,
+        Bytes.wrap(ByteBuffer.allocate(32).putInt(INVITATION_KEY).array()),
+        PolicyVersion.NONE,
+        List.of(),
+        host.dialled.isEmpty() ? policy().bytes() : Bytes.EMPTY);
+    try {
+      return Objects.requireNonNull(MembershipStore.open(
+          folder,
+          invitation,
+          seed -> new ToyIdentity(ByteBuffer.wrap(seed).getInt()),
+          host.node.identity(),
+          host.journal.folder() != null));
+    } catch (IOException problem) {
+      throw new UncheckedIOException(problem);
+    }
+  }
+
+  /** The role has only the rights that the applications use. */
+  private Policy policy() {
+    SigningIdentity owner = new ToyIdentity(101);
+    List<String> stock = List.of("stock");
+    return PolicyEditor.first(network, root, owner.peerId())
+        .setRole(new RoleRights("shop", List.of("busy", "quiet"), stock, stock))
+        .add(new ToyIdentity(INVITATION_KEY).peerId(), true, "fleet", "shop")
+        .sign(owner);
+  }
+}
