@@ -190,8 +190,8 @@ final class LiveSubscription {
         if (offset.message != 0) { // bad ones are stepped over in silence
           reportGap(log.id(), bad.first(), offset, late);
           offset.message = Math.max(offset.message, bad.behind());
-        } else if (bad.first() == offset.skipped) {
-          offset.skipped = bad.behind();
+        } else if (bad.first() <= offset.skipped) {
+          offset.skipped = Math.max(offset.skipped, bad.behind());
         }
       }
       offset.batch = next;

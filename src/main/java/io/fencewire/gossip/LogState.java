@@ -29,6 +29,9 @@ final class LogState {
   /** After this many rejected batches in a row the log is muted. */
   static final int REJECTED_MAX = 16;
 
+  /** So many runs of refused batches are kept. A subscriber that is further behind gets gaps. */
+  private static final int REFUSED_MAX = 4_096;
+
   /** A log of an earlier run of the node began at least so long ago. */
   private static final long OLD_NANOS = 1_000_000_000L;
 
@@ -63,6 +66,7 @@ final class LogState {
   private long heldMessages;
   private long heldBytes;
 
+  // By the last batch of each run.
   private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
   private long activeAt;
@@ -208,6 +212,10 @@ final class LogState {
     if (last != null) {
       return last.batch().first() + last.batch().count();
     }
+    Refused run = refused.get(seen);
+    if (run != null) {
+      return run.behind();
+    }
     return dropped == seen ? behindDropped : 0;
   }
 
@@ -247,9 +255,14 @@ final class LogState {
     if (refused.isEmpty()) {
       refused = new TreeMap<>();
     }
-    refused.put(batch.number(), new Refused(untold, batch.first() + batch.count()));
-    refused.headMap(settled() - WINDOW).clear();
-    if (refused.size() > 4 * WINDOW) { // a backlog holds settled() back
+    long first = untold;
+    Refused previous = refused.get(batch.number() - 1);
+    if (previous != null && previous.behind() == untold) {
+      refused.remove(batch.number() - 1);
+      first = previous.first();
+    }
+    refused.put(batch.number(), new Refused(first, batch.first() + batch.count()));
+    if (refused.size() > REFUSED_MAX) {
       refused.pollFirstEntry();
     }
     giveUp(batch.number());
@@ -349,14 +362,14 @@ final class LogState {
   }
 
   /**
-   * The messages of a refused batch, which subscribers skip.
+   * The messages of consecutive refused batches, which subscribers skip.
    *
    * @param first the number of the first message that is skipped without a gap
    * @param behind the number after its last one
    */
   record Refused(long first, long behind) {}
 
-  /** What was refused from one number on and before another, in its order. */
+  /** The refused runs that end from one number on and before another, in their order. */
   Collection<Refused> refused(long from, long before) {
     return refused.subMap(from, before).values();
   }

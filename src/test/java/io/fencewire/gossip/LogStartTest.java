@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.Batch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a live subscriber is told when it misses the first messages of a log. */
@@ -97,6 +98,44 @@ class LogStartTest {
 
     assertThat(reader.texts).containsExactly("3");
     assertThat(reader.gaps).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ACCEPT", "IGNORE", "REJECT", "EXPIRED"})
+  void aLossAfterTheLastOldMessageIsAGapWhateverThatWasJudged(ValidationResult last) {
+    world.connect(author, node);
+    publish("1");
+    node.validator = question -> last;
+    publish("2");
+    Reader reader = subscribe();
+    node.validator = question -> ValidationResult.EXPIRED;
+    publish("3");
+    node.validator = question -> ValidationResult.ACCEPT;
+    publish("4");
+
+    assertThat(reader.texts).containsExactly("4");
+    assertThat(gaps(reader)).containsExactly("3-3 LOST");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 2 * LogState.WINDOW})
+  void ignoredBatchesAreNoGapForASubscriberFarBehind(int acceptOneIn) {
+    Node large = world.node(64 * CACHE);
+    world.connect(author, large);
+    Reader reader = large.subscribe(TOPIC);
+    reader.pause();
+    overflowCache(large, TOPIC); // uses up its credit
+    for (int i = 1; i <= 2 * LogState.WINDOW; i++) {
+      boolean isAccepted = i % acceptOneIn == 0;
+      large.validator = question -> isAccepted ? ValidationResult.ACCEPT : ValidationResult.IGNORE;
+      author.publish(TOPIC, "order");
+      world.run(200);
+    }
+    reader.resume();
+    world.run(5_000);
+
+    assertThat(reader.texts).filteredOn("order"::equals).hasSize(2 * LogState.WINDOW / acceptOneIn);
+    assertThat(gaps(reader)).isEmpty();
   }
 
   private Reader evictWhilePaused() {
