@@ -33,10 +33,11 @@ class QuietJoinTest {
 
   /**
    * Hazelcast takes a free port here, and threads stand still on a busy machine. Vert.x closes a
-   * port a moment after it has dismissed those who take its connections.
+   * port a moment after it has dismissed those who take its connections. Hazelcast retries a migration
+   * to a member that is still starting.
    */
-  private static final Pattern USUAL =
-      Pattern.compile("seed port is 0|has been blocked for|Failed to register an accepted channel");
+  private static final Pattern USUAL = Pattern.compile(
+      "seed port is 0|has been blocked for|Failed to register an accepted channel|Migration|partition table");
 
   @Test
   void nothingIsLoggedAboveInfo() {
