@@ -29,7 +29,7 @@ final class LogState {
   /** After this many rejected batches in a row the log is muted. */
   static final int REJECTED_MAX = 16;
 
-  /** So many runs of refused batches are kept. A subscriber that is further behind gets gaps. */
+  /** At most so many runs of refused batches are kept. A subscriber that is further behind gets gaps. */
   private static final int REFUSED_MAX = 4_096;
 
   /** A log of an earlier run of the node began at least so long ago. */
@@ -262,10 +262,17 @@ final class LogState {
       first = previous.first();
     }
     refused.put(batch.number(), new Refused(first, batch.first() + batch.count()));
-    if (refused.size() > REFUSED_MAX) {
+    trimRefused();
+    giveUp(batch.number());
+  }
+
+  /** Keeps the runs in the window and among cached batches, so the cache bounds their memory. */
+  private void trimRefused() {
+    long beforeCache = held.isEmpty() ? Long.MAX_VALUE : held.firstKey() - 1;
+    long keepFrom = Math.min(settled() - WINDOW, beforeCache);
+    while (refused.size() > REFUSED_MAX || (!refused.isEmpty() && refused.firstKey() < keepFrom)) {
       refused.pollFirstEntry();
     }
-    giveUp(batch.number());
   }
 
   /** A batch is lost to subscribers. */
@@ -434,6 +441,9 @@ final class LogState {
     behindDropped =
         Math.max(behindDropped, entry.batch().first() + entry.batch().count());
     numbers.remove(number, number);
+    if (!refused.isEmpty()) {
+      trimRefused();
+    }
   }
 
   /** A cached batch has become void. */
