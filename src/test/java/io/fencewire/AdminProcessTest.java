@@ -35,9 +35,9 @@ class AdminProcessTest {
         Jvm on = Jvm.start(without, "-conf", conf("on", true, 0).encode())) {
       off.await("listening");
       off.terminate();
-      off.exitCode(60);
+      off.exitCode(20);
 
-      assertThat(on.exitCode(60)).isEqualTo(2);
+      assertThat(on.exitCode(20)).isEqualTo(2);
       assertThat(on.said())
           .singleElement()
           .asString()
@@ -51,7 +51,7 @@ class AdminProcessTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Jvm late = Jvm.start(
             List.of(), "-conf", conf("late", true, taken.getLocalPort()).encode())) {
-      assertThat(late.exitCode(60)).isEqualTo(1);
+      assertThat(late.exitCode(20)).isEqualTo(1);
       assertThat(late.said())
           .last()
           .asString()
@@ -68,7 +68,7 @@ class AdminProcessTest {
         line = on.await("2"); // a line of the log begins with its year
       }
       on.terminate();
-      on.exitCode(60);
+      on.exitCode(20);
 
       assertThat(on.said()).isNotEmpty().noneMatch(said -> said.contains(" WARN "));
     }

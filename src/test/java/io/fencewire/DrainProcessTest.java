@@ -70,7 +70,7 @@ class DrainProcessTest {
     worker.terminate();
 
     assertThat(await(answer)).hasToString("0");
-    assertThat(worker.exitCode(60)).isEqualTo(TERMINATED);
+    assertThat(worker.exitCode(10)).isEqualTo(TERMINATED);
   }
 
   private Jvm start(int number) {
@@ -87,7 +87,7 @@ class DrainProcessTest {
 
   private static void terminate(Jvm worker, RollingRestart load) {
     worker.terminate();
-    assertThat(worker.exitCode(60)).isEqualTo(TERMINATED);
+    assertThat(worker.exitCode(30)).isEqualTo(TERMINATED);
     worker.said().stream()
         .filter(line -> line.startsWith("begun "))
         .forEach(line -> load.begun(line.substring("begun ".length())));

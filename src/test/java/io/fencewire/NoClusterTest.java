@@ -45,7 +45,7 @@ class NoClusterTest {
         conf.encode())) {
       node.await("started");
       node.terminate();
-      node.exitCode(60);
+      node.exitCode(20);
     }
     assertThat(ofThese(loaded, NodeVerticle.class.getName())).isNotEmpty();
     assertThat(ofThese(loaded, "com.hazelcast.", "io.vertx.spi.cluster.hazelcast."))

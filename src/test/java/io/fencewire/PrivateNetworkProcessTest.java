@@ -63,7 +63,7 @@ class PrivateNetworkProcessTest {
         output.add(Files.readString(flight));
         for (Jvm node : List.of(anna, hub)) {
           node.terminate();
-          node.exitCode(60);
+          node.exitCode(30);
           output.addAll(node.said());
         }
       }

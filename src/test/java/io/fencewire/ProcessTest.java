@@ -33,12 +33,12 @@ class ProcessTest {
             Jvm.start(List.of(), "-conf", conf("late", taken.getLocalPort()).encode());
         Jvm keyless = Jvm.start(
             List.of(), "-conf", conf("keyless", 0).put("key", broken.toString()).encode())) {
-      assertThat(late.exitCode(60)).isEqualTo(1);
+      assertThat(late.exitCode(20)).isEqualTo(1);
       assertThat(late.said())
           .singleElement()
           .asString()
           .startsWith("fencewire: can't listen at 127.0.0.1:" + taken.getLocalPort());
-      assertThat(keyless.exitCode(60)).isEqualTo(1);
+      assertThat(keyless.exitCode(20)).isEqualTo(1);
       assertThat(keyless.said())
           .singleElement()
           .asString()
@@ -65,7 +65,7 @@ class ProcessTest {
 
         alpha.terminate();
 
-        assertThat(alpha.exitCode(60)).isEqualTo(TERMINATED);
+        assertThat(alpha.exitCode(15)).isEqualTo(TERMINATED); // 10 s of linger, 5 s of shutdown
         assertThat(beta.await("disconnected " + token)).contains("SHUTDOWN");
       }
     }
@@ -84,8 +84,8 @@ class ProcessTest {
       twice.await("stopping");
       twice.terminate();
 
-      assertThat(twice.exitCode(4)).isEqualTo(TERMINATED); // before the shutdown timeout
-      assertThat(once.exitCode(60)).isEqualTo(TERMINATED);
+      assertThat(twice.exitCode(2)).isEqualTo(TERMINATED);
+      assertThat(once.exitCode(5)).isEqualTo(TERMINATED);
     }
   }
 

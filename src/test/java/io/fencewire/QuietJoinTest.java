@@ -31,13 +31,16 @@ class QuietJoinTest {
   private static final Buffer BODY = Buffer.buffer("42");
   private static final int TIMES = 5;
 
-  /**
-   * Hazelcast takes a free port here, and threads stand still on a busy machine. Vert.x closes a
-   * port a moment after it has dismissed those who take its connections. Hazelcast retries a migration
-   * to a member that is still starting.
-   */
-  private static final Pattern USUAL = Pattern.compile(
-      "seed port is 0|has been blocked for|Failed to register an accepted channel|Migration|partition table");
+  /** Warnings of libraries that Fencewire does not cause. */
+  private static final Pattern USUAL = Pattern.compile(String.join(
+      "|",
+      "seed port is 0", // Hazelcast takes a free port
+      "has been blocked for", // a busy machine
+      "Failed to register an accepted channel", // Vert.x closes a port after its acceptors
+      // Hazelcast migrates to a member that is still starting, and retries.
+      "before startup is completed",
+      "startup is not completed yet",
+      "(Failure while executing|Migration failed:) MigrationInfo"));
 
   @Test
   void nothingIsLoggedAboveInfo() {
