@@ -10,11 +10,8 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 
 /** A membership by one shared invitation, under a policy that never changes. */
 final class FleetMembership implements SimMembership {
@@ -43,16 +40,7 @@ final class FleetMembership implements SimMembership {
         PolicyVersion.NONE,
         List.of(),
         host.dialled.isEmpty() ? policy().bytes() : Bytes.EMPTY);
-    try {
-      return Objects.requireNonNull(MembershipStore.open(
-          folder,
-          invitation,
-          seed -> new ToyIdentity(ByteBuffer.wrap(seed).getInt()),
-          host.node.identity(),
-          host.journal.folder() != null));
-    } catch (IOException problem) {
-      throw new UncheckedIOException(problem);
-    }
+    return SimMembership.openStore(host, folder, invitation);
   }
 
   /** The role has only the rights that the applications use. */

@@ -13,9 +13,6 @@ import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -98,17 +95,7 @@ final class MemberHost implements SimMembership {
 
   @Override
   public MembershipStore open() {
-    MembershipStore store;
-    try {
-      store = Objects.requireNonNull(MembershipStore.open(
-          folder,
-          invitation,
-          seed -> new ToyIdentity(ByteBuffer.wrap(seed).getInt()),
-          host.node.identity(),
-          host.journal.folder() != null));
-    } catch (IOException problem) {
-      throw new UncheckedIOException(problem);
-    }
+    MembershipStore store = SimMembership.openStore(host, folder, invitation);
     state = store.state();
     app = null;
     if (ignoresPolicy) {
