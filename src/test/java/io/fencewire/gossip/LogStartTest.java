@@ -117,6 +117,21 @@ class LogStartTest {
     assertThat(gaps(reader)).containsExactly("3-3 LOST");
   }
 
+  @Test
+  void ignoredBatchesBeforeAndAfterTheSubscriptionAreNoGap() {
+    world.connect(author, node);
+    publish("1");
+    node.validator = question -> ValidationResult.IGNORE;
+    publish("2");
+    Reader reader = subscribe();
+    publish("3");
+    node.validator = question -> ValidationResult.ACCEPT;
+    publish("4");
+
+    assertThat(reader.texts).containsExactly("4");
+    assertThat(gaps(reader)).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 2 * LogState.WINDOW})
   void ignoredBatchesAreNoGapForASubscriberFarBehind(int acceptOneIn) {

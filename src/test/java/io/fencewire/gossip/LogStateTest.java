@@ -53,6 +53,18 @@ class LogStateTest {
     assertThat(log.refused(1, Long.MAX_VALUE).size()).isLessThanOrEqualTo(LogState.WINDOW + 2);
   }
 
+  @Test
+  void refusedRangesAreLimitedAlsoAmongCachedBatches() {
+    LogState log = new LogState(batch(1), null, 0);
+
+    for (int number = 1; number < 10_000; number += 2) {
+      accept(log, batch(number));
+      log.refuse(batch(number + 1), false);
+    }
+
+    assertThat(log.refused(1, Long.MAX_VALUE)).hasSize(4_096);
+  }
+
   private static CachedBatch accept(LogState log, Batch batch) {
     CachedBatch entry = new CachedBatch(
         log, batch, 0, 0, List.of(), CachedBatch.Use.ALL, List.of(), RetentionClass.WANTED);
