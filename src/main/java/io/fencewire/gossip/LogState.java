@@ -29,7 +29,7 @@ final class LogState {
   /** After this many rejected batches in a row the log is muted. */
   static final int REJECTED_MAX = 16;
 
-  /** At most so many runs of refused batches are kept. A subscriber that is further behind gets gaps. */
+  /** The most ranges of refused batches that a log keeps. */
   private static final int REFUSED_MAX = 4_096;
 
   /** A log of an earlier run of the node began at least so long ago. */
@@ -66,7 +66,7 @@ final class LogState {
   private long heldMessages;
   private long heldBytes;
 
-  // By the last batch of each run.
+  // The key is the last batch of a range.
   private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
   private long activeAt;
@@ -266,7 +266,7 @@ final class LogState {
     giveUp(batch.number());
   }
 
-  /** Keeps the runs in the window and among cached batches, so the cache bounds their memory. */
+  /** Drops the refused ranges that are older than both the window and the cached batches. */
   private void trimRefused() {
     long beforeCache = held.isEmpty() ? Long.MAX_VALUE : held.firstKey() - 1;
     long keepFrom = Math.min(settled() - WINDOW, beforeCache);
@@ -376,7 +376,7 @@ final class LogState {
    */
   record Refused(long first, long behind) {}
 
-  /** The refused runs that end from one number on and before another, in their order. */
+  /** The refused ranges whose last batch is in {@code [from, before)}, in order. */
   Collection<Refused> refused(long from, long before) {
     return refused.subMap(from, before).values();
   }

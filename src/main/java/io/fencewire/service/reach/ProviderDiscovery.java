@@ -103,7 +103,7 @@ final class ProviderDiscovery {
   /** The server checks it again before a request leaves. */
   private boolean mayProvide(PeerId node, Service service) {
     PolicyState policy = bus.policy();
-    // An edge node's offer names no topic of its own. It stands for that of all replicas.
+    // The policy does not know the name of an edge offer. So check the right of a replica.
     Service meant =
         service.topic().startsWith(FindProviders.EDGE) ? FindProviders.REPLICA : service;
     return policy == null || policy.handlerDenial(node, meant.topic()) == null;
