@@ -104,6 +104,7 @@ class ResourceAttackTest {
     row.attack(node -> {
       long end = System.nanoTime() + Duration.ofSeconds(size(60, 1_800)).toNanos();
       Crowd.run("greedy peers", 128, 128, (thread, number) -> {
+        Node.lowerThreadPriority(); // remote attackers can't take the node's cores; R8 tests that
         while (System.nanoTime() - end < 0 && node.isAlive()) {
           try (Stranger peer = Stranger.insist(node, Key.draw(), address(number), 60_000)) {
             Duration left = Duration.ofNanos(end - System.nanoTime());
