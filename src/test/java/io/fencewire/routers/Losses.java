@@ -43,6 +43,7 @@ final class Losses {
   /** Asks so often, prints how that ended, and answers whether all is as it should be. */
   boolean run(long requests) {
     begin(0).forEach(CompletableFuture::join); // so that all have met, and their code is compiled
+    Site.awaitIdleCpu();
     List<CompletableFuture<JsonObject>> asking = begin(requests);
     while (!asking.stream().allMatch(CompletableFuture::isDone)) {
       Site.pause(PAUSE_SECONDS);

@@ -52,6 +52,9 @@ final class Pairs {
 
   private void ask(Place asker, Place asked, boolean hasCommon) {
     boolean before = isConnected(asker, asked, true) || isConnected(asker, asked, false);
+    if (!before) {
+      Site.awaitIdleCpu();
+    }
     JsonObject told =
         asker.ask("ask", new JsonObject().put("peer", asked.identity()).put("times", TIMES));
     Spans later = isConnected(asker, asked, false) ? direct : relayed;

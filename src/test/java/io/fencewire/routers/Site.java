@@ -1,7 +1,9 @@
 package io.fencewire.routers;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +19,8 @@ final class Site implements AutoCloseable {
   private static final long FORM_SECONDS = 120;
   private static final int STEADY_SECONDS = 5;
   private static final int AT_ONCE = 3;
+  private static final long IDLE_SECONDS = 60;
+  private static final double IDLE_CPU_LOAD = 0.4;
 
   private final List<Place> places;
   private final Path folder;
@@ -40,6 +44,7 @@ final class Site implements AutoCloseable {
         start(places.get(i));
       }
       awaitFormed();
+      awaitIdleCpu();
     } catch (RuntimeException problem) {
       close();
       throw problem;
@@ -106,6 +111,20 @@ final class Site implements AutoCloseable {
       steady = now.equals(before) && now.values().stream().noneMatch(Set::isEmpty) ? steady + 1 : 0;
       before = now;
     }
+  }
+
+  /** Waits until the JVMs have compiled their hot code. Twelve compilers can fill all cores. */
+  static void awaitIdleCpu() {
+    OperatingSystemMXBean machine =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    machine.getCpuLoad(); // each call gives the load since the previous one
+    for (long second = 0; second < IDLE_SECONDS; second++) {
+      pause(1);
+      if (machine.getCpuLoad() < IDLE_CPU_LOAD) {
+        return;
+      }
+    }
+    System.out.println("The CPU is still busy after " + IDLE_SECONDS + " s. Times will be longer.");
   }
 
   static void pause(long seconds) {

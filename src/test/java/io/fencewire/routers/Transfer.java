@@ -12,6 +12,7 @@ final class Transfer {
   /** How many bytes a second each relay passes on. */
   static final long PASS = 4 * 1024 * 1024;
 
+  private static final long WARM_UP_BYTES = 16 * 1024 * 1024;
   private static final int STREAMS = 8;
   private static final int PAIRS = 8;
   private static final double PING_MILLIS = 100;
@@ -28,6 +29,9 @@ final class Transfer {
   boolean run(long bytes) {
     List<Place> hidden = site.hidden();
     Report report = new Report();
+    await(List.of(push(hidden.get(0), hidden.get(1), 1, WARM_UP_BYTES)));
+    Site.awaitIdleCpu();
+    slowestPing = 0;
     double seconds = await(List.of(push(hidden.get(0), hidden.get(1), 1, bytes)));
     double rate = bytes / seconds / PASS;
     report.say(String.format(
@@ -37,6 +41,7 @@ final class Transfer {
 
     // One at a time: on two cores, twelve cold JVMs need over 5 s for all these handshakes at once.
     for (int i = 0; i < PAIRS; i++) {
+      Site.awaitIdleCpu();
       await(List.of(pushPair(hidden, i, 1, 1)));
     }
     slowestPing = 0;
