@@ -165,6 +165,7 @@ class MemberRolesTest {
   }
 
   @Test
+  @Tag("slow")
   void aCallerThatIgnoresThePolicyIsDeniedByTheHandlersNode() {
     Node caller = net.join(net.options("caller"), "member");
     AtomicInteger jobs = new AtomicInteger();

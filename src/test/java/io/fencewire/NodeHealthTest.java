@@ -66,6 +66,7 @@ class NodeHealthTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeNeedsNoMicrometer() throws Exception {
     List<URL> path = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

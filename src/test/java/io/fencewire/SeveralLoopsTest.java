@@ -61,6 +61,7 @@ class SeveralLoopsTest {
   }
 
   @Test
+  @Tag("slow")
   void bothLoopsCarryPeersAndNoneIsConnectedTwice() throws Exception {
     crowd(1);
 

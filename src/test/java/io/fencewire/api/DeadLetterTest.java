@@ -226,6 +226,7 @@ class DeadLetterTest {
   }
 
   @Test
+  @Tag("slow")
   void largeMessagesThatFailHoldUpOnlyTheirAuthors() {
     Node node = start("shop");
     read(node, TEXT, new Reading(), this::bookUnlessBad);

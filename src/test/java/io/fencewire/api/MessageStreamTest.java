@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A subscriber, whose gossip is the test. */
@@ -177,6 +178,7 @@ class MessageStreamTest {
   }
 
   @Test
+  @Tag("slow")
   void aReplayAttachesAgainWithAllItsLogsGapsAndStarts() {
     answered();
     loop.turn(() -> PeerNetwork.of(vertx, "alpha").replay("t").handler(message -> {}));
@@ -215,6 +217,7 @@ class MessageStreamTest {
   }
 
   @Test
+  @Tag("slow")
   void gossipInAnotherJvmGetsTheStartTimeByItsOwnClock() {
     try (TestCluster cluster = new TestCluster()) {
       Vertx local = cluster.join();

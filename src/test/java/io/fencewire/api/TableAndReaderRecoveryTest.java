@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,7 @@ class TableAndReaderRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void keysThatAnotherAuthorRemovedMakeRoomAndStayRemoved() {
     Node node = start("shop", "1MiB");
     Latest<String> table = completeTable();

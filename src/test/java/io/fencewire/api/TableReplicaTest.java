@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables that copy from logs and from each other never call a wrong value sound. */
@@ -215,6 +216,7 @@ class TableReplicaTest {
   }
 
   @Test
+  @Tag("slow")
   void afterAnyOrderOfLogsAndSnapshotsEachKeyIsRightOrStale() {
     for (long seed = 0; seed < 60L * Integer.getInteger("sim.times", 1); seed++) {
       Random random = new Random(seed);

@@ -25,7 +25,7 @@ public final class Table implements BeforeAllCallback {
 
   private static final String ORDER = "WFIRPATCSM";
 
-  private static final String VERIFY = "shown by `mvn verify`";
+  private static final String VERIFY = "shown by `mvn verify` or `mvn -Pslow test`";
   private static final String PROOF = "shown by `mvn -Pproof verify`";
   private static final String STORM = "shown by `mvn -Pstorm verify`";
   private static final String MATRIX = "shown by `deploy/fault-matrix.sh`";

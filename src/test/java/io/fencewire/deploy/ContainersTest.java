@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class ContainersTest {
   }
 
   @Test
+  @Tag("slow")
   void eachCommandPassesTheLaunchersCheck() throws IOException {
     Files.copy(FOLDER.resolve("cluster.xml"), folder.resolve("cluster.xml"));
     Files.copy(Path.of("deploy", "bus.json"), folder.resolve("bus.json"));

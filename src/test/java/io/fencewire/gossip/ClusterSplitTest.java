@@ -111,6 +111,7 @@ class ClusterSplitTest {
   }
 
   @Test
+  @Tag("slow")
   void aNewNodeBehindTheRestartedOneGetsTheBacklogToo() {
     Scenario scenario = new Scenario(1, 0);
     scenario.join(1_200);

@@ -1344,6 +1344,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void longMessagesAreNotWrittenFasterThanPeersTakeThem() {
     world.nanosPerByte = 100; // 10 MB a second
     Node author = world.node(4 << 20);

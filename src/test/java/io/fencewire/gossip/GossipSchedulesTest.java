@@ -32,6 +32,7 @@ class GossipSchedulesTest {
     "1012, a validator times out at the start of a log",
     "1527, a transaction times out before it is published"
   })
+  @Tag("slow")
   void aRareScheduleKeepsThePromise(long seed, String what) {
     assertThat(new GossipSchedule(seed).run()).as(what).isEmpty();
   }

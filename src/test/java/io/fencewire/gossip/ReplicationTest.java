@@ -235,6 +235,7 @@ class ReplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void aCutTransferHoldsBackCaughtUpAndTheGapForTheGracePeriod() {
     publish(author, TOPIC, 2_000, PADDING);
     Wire wire = connect(author, shop);
@@ -255,6 +256,7 @@ class ReplicationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aSlowReaderGetsAHistoryTenTimesItsStore(boolean hasFolder) {
     store(author, 640, PADDING);
     Node small = hasFolder ? world.node(MIB).storing(MIB) : world.node(MIB);
@@ -271,6 +273,7 @@ class ReplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void idleNodesWithDifferentRetentionExchangeNothing() {
     for (int topic = 0; topic < 10_000; topic++) {
       publish(author, "topic " + topic, 1, " ".repeat(200));
@@ -328,6 +331,7 @@ class ReplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void manyReadersOfOneTopicShareTheirDiskReads() {
     store(author, 2_000, " ".repeat(100));
     List<Reader> readers =
@@ -565,6 +569,7 @@ class ReplicationTest {
   }
 
   @Test
+  @Tag("slow")
   void aSlowReaderWithoutAFolderPullsManyLogsOnce() {
     for (int i = 0; i < 100; i++) {
       Node writer = world.node(MIB);

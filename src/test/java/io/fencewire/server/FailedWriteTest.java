@@ -91,6 +91,7 @@ class FailedWriteTest implements SocketEvents {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void alsoIfBackpressurePausesTheReading(Transport transport) throws TimeoutException {
     pausesOften = true;
     whatAPeerSentBeforeItClosedIsRead(transport);

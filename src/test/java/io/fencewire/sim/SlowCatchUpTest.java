@@ -2,6 +2,7 @@ package io.fencewire.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowCatchUpTest {
   @ParameterizedTest
   @CsvSource({"1, 56000", "2, 56000", "1, 8000"})
+  @Tag("slow")
   void aLongHistoryCrossesTheLinkOnce(long seed, int messageSize) {
     assertThat(LinkSchedule.catchUpSlowly(seed, messageSize)).isNull();
   }

@@ -28,6 +28,7 @@ class SignatureStormTest {
       "7237005577332262213973186563042994240857116359379907606001950938285454250989");
 
   @Test
+  @Tag("slow")
   void ofThousandsNoneIsConfirmedThatBouncyCastleRefuses() {
     storm(3_000);
   }

@@ -168,6 +168,7 @@ class BridgeLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void aMessageAboveTheLimitClosesWithTooBig() {
     BridgeClient fragmented = node.connect();
     fragmented.send("reply", JsonObject.of("text", "x".repeat(BridgeSocket.MESSAGE_BYTES_MAX)));

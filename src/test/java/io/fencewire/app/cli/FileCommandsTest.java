@@ -205,6 +205,7 @@ class FileCommandsTest {
         "2 | receive --to /no/dir               | --to must be a directory that exists, not /no/dir",
         "2 | receive --listen 4130              | --listen: '4130' has no port",
       })
+  @Tag("slow")
   void whatIsWrongIsNamed(int code, String line, String words) {
     CommandRun run = CommandRun.of(Map.of(), line.split(" +"));
     assertThat(run.code()).as(run.toString()).isEqualTo(code);

@@ -149,6 +149,7 @@ class SendDelayerTest {
   }
 
   @Test
+  @Tag("slow")
   void onlySoManyAreHeldBackAtATime() {
     SendDelayer late = late(1, 10_000 * HOUR_MILLIS);
     for (int i = 0; i < SendDelayer.HELD_MAX + 10; i++) {

@@ -109,6 +109,7 @@ class AbuseTest {
   }
 
   @Test
+  @Tag("slow")
   void aVictimThatACardNamesIsDialledOnce() {
     // Neither relays, so no true route appears when the nodes discover each other.
     Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("reach.pass", 0)));

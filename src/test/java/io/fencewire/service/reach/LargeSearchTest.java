@@ -19,6 +19,7 @@ class LargeSearchTest {
   private static final double LATE_MAX = 0.001;
 
   @Test
+  @Tag("slow")
   void aHundredNodesFindEachOther() {
     assertThat(late(asked(100, true, 50))).isZero();
   }

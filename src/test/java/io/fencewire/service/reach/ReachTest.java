@@ -107,6 +107,7 @@ class ReachTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatCanBeDialledIsDialled() {
     Node alice = hidden(hub);
     Node bob = beside(hub, 30);

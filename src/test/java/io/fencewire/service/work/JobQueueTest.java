@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -225,6 +226,7 @@ class JobQueueTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NOT_CONNECTED", "PEER_GONE", "TIMEOUT", "NO_HANDLER"})
+  @Tag("slow")
   void theOnlyWorkerIsUsedSoonAfterALongOutage(Failure failure) {
     for (int second = 0; second < 600; second++) {
       caller.request(5);

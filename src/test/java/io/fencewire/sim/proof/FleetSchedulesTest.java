@@ -2,11 +2,13 @@ package io.fencewire.sim.proof;
 
 import static io.fencewire.sim.proof.ScheduleAssertions.assertNoViolation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A fleet of edge nodes does not fill its hub's relay. */
 class FleetSchedulesTest {
   @Test
+  @Tag("slow")
   void noScheduleBreaksARule() {
     assertNoViolation(Schedules.named("fleet"), 2);
   }

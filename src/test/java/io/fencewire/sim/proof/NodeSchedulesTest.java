@@ -7,6 +7,7 @@ import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Silence;
 import io.fencewire.sim.Trace;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ class NodeSchedulesTest {
   }
 
   @Test
+  @Tag("slow")
   void noScheduleBreaksARule() {
     Finding finding =
         new Campaign(Schedules.named("node"), THREADS).run(0, SCHEDULES).finding();
@@ -33,6 +35,7 @@ class NodeSchedulesTest {
   }
 
   @Test
+  @Tag("slow")
   void oneSeedIsOneCourse() {
     Schedule schedule = Schedules.named("node").get();
     for (long seed = 0; seed < TWICE; seed++) {

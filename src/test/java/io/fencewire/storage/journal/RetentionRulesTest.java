@@ -201,6 +201,7 @@ class RetentionRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void theMostRulesStayWithinTheirSum() throws IOException {
     StoreFixture store = new StoreFixture(33 * MIB);
     store.restart(IntStream.rangeClosed(1, 32)
