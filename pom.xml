@@ -61,7 +61,9 @@
     <test.uncompiled>io/fencewire/browser/**</test.uncompiled>
     <!-- Most code of a test runs for the first time and the last: to compile it well doesn't pay. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit>
-    <test.argLine>${test.jit} -Xmx1g -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf -Dio.netty.leakDetection.level=paranoid -Dhazelcast.logging.type=slf4j</test.argLine>
+    <!-- Tracks every buffer, but takes no stack trace at each read and write. -->
+    <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.leaks>
+    <test.argLine>${test.jit} -Xmx1g -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf ${test.leaks} -Dhazelcast.logging.type=slf4j</test.argLine>
   </properties>
 
   <!-- The order matters: the first import wins, and the Vert.x BOM manages JUnit, SLF4J and Netty too. -->
