@@ -21,6 +21,7 @@ import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.OwnerSession;
 import io.fencewire.service.members.OwnerStore;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,36 @@ class NetworkOwnerTest {
     assertThat(stateOf(till)).isEqualTo(MemberState.REMOVED);
     assertThatThrownBy(() -> await(net.owner.invite("bob", "member")))
         .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void aCommandConfirmsItsOwnPolicyIfTheSaveEndsEarly() throws IOException {
+    NetworkOwner owner =
+        await(NetworkOwner.open(new EarlyWorkerVertx(net.vertx), net.ownerFolder()));
+    await(owner.invite("till", "member"));
+    Path hubPolicy;
+    try (Stream<Path> files = Files.walk(folder)) {
+      hubPolicy = files
+          .filter(file -> file.endsWith("membership") && !file.startsWith(net.ownerFolder()))
+          .findFirst()
+          .orElseThrow();
+    }
+    Files.delete(hubPolicy);
+    Files.createDirectories(hubPolicy.resolve("blocks the next save"));
+
+    assertThatThrownBy(() -> await(owner.with(PURGE).remove("till")))
+        .hasMessageContaining("policy 1.3 is signed, but no member has confirmed it");
+  }
+
+  @Test
+  void aRecoveryConfirmsItsOwnPolicyIfTheSaveEndsEarly() {
+    Vertx early = new EarlyWorkerVertx(net.vertx);
+    String root = net.ownerFolder() + "/root.key";
+
+    await(NetworkOwner.recover(early, net.ownerFolder(), root, new OwnerOptions()));
+
+    assertThat(net.policy(net.hub).current().version()).hasToString("2.1");
   }
 
   @Test

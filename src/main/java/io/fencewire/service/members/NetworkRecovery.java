@@ -76,8 +76,10 @@ public final class NetworkRecovery {
                 saveKey.call();
                 return OwnerStore.create(folder, next, manifests, bootstrap, owner::verify);
               })
-              .onSuccess(saved -> state.adopt(next, manifests))
-              .compose(saved -> publisher.confirm())
+              .compose(saved -> {
+                state.adopt(next, manifests);
+                return publisher.confirm();
+              })
               .map(new OwnerReport(
                   next.version().toString(), true, 0, List.of(), List.of(), List.of()));
         });

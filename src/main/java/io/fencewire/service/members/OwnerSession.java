@@ -396,20 +396,21 @@ public final class OwnerSession {
 
   /** Signs, stores and delivers a draft. One without a change is not signed. */
   private Future<Void> publish(PolicyEditor draft, List<Manifest> manifests) {
-    return checkFork()
-        .compose(same -> {
-          Policy next = draft.isSameAs(store.policy()) ? store.policy() : draft.sign(key);
-          List<Manifest> all = Stream.concat(
-                  manifests.stream(), state.current().manifests().values().stream())
-              .toList();
-          return vertx
-              .executeBlocking(() -> {
-                store.save(next, all);
-                return next;
-              })
-              .onSuccess(saved -> state.adopt(next, all));
-        })
-        .compose(saved -> isOnline ? publisher.confirm() : Future.succeededFuture());
+    return checkFork().compose(same -> {
+      Policy next = draft.isSameAs(store.policy()) ? store.policy() : draft.sign(key);
+      List<Manifest> all = Stream.concat(
+              manifests.stream(), state.current().manifests().values().stream())
+          .toList();
+      return vertx
+          .executeBlocking(() -> {
+            store.save(next, all);
+            return next;
+          })
+          .compose(saved -> {
+            state.adopt(next, all);
+            return isOnline ? publisher.confirm() : Future.succeededFuture();
+          });
+    });
   }
 
   private Future<?> remember() {
