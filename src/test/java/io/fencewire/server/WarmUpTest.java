@@ -36,9 +36,16 @@ class WarmUpTest {
 
   @Test
   void theKeyIsUsedBeforeTheServerListensAndOnNoEventLoop() {
-    await(vertx.deployVerticle(server(new Watched(true))));
+    SigningIdentity key = new Watched(true) {}; // a class that this JVM has not warmed up
+    String first = await(vertx.deployVerticle(server(key)));
 
     assertThat(onEventLoop).hasSizeGreaterThanOrEqualTo(40).containsOnly(false);
+
+    await(vertx.undeploy(first));
+    onEventLoop.clear();
+    await(vertx.deployVerticle(server(key)));
+
+    assertThat(onEventLoop).as("a later start signs once").containsExactly(false, false);
   }
 
   @Test
@@ -60,7 +67,7 @@ class WarmUpTest {
   }
 
   /** Notes where it is used. */
-  private final class Watched implements SigningIdentity {
+  private class Watched implements SigningIdentity {
     private final boolean verifies;
 
     private Watched(boolean verifies) {

@@ -30,6 +30,14 @@ public final class HandshakeWarmUp {
   /** After so many, one takes a third of a millisecond at the most. */
   private static final int SIGNATURES = 20;
 
+  /** Whether this JVM has warmed up a class of identity. */
+  private static final ClassValue<AtomicBoolean> IS_WARM = new ClassValue<>() {
+    @Override
+    protected AtomicBoolean computeValue(Class<?> type) {
+      return new AtomicBoolean();
+    }
+  };
+
   /**
    * After so many records the JVM switches to its fast AES-GCM code. Until then a full record takes
    * 25 times as long, and without a warm-up that lasts for 80 MiB.
@@ -66,9 +74,10 @@ public final class HandshakeWarmUp {
     }
   }
 
-  /** Signs and verifies, as the challenge handshake does. */
+  /** Signs and verifies, as the challenge handshake does. In a warm JVM it only checks the key. */
   public static void of(SigningIdentity identity) {
-    for (int i = 0; i < SIGNATURES; i++) {
+    int signatures = IS_WARM.get(identity.getClass()).getAndSet(true) ? 1 : SIGNATURES;
+    for (int i = 0; i < signatures; i++) {
       byte[] message = ByteBuffer.allocate(2 * Long.BYTES).putInt(i).array();
       if (!identity.verify(identity.peerId(), message, identity.sign(message))) {
         throw new IllegalStateException(identity + " can't verify what it has signed");
