@@ -232,13 +232,8 @@ final class Node implements AutoCloseable {
     run("taskset", "--all-tasks", "--cpu-list", "--pid", "0", Long.toString(pid()));
   }
 
-  /** Gives the calling thread, and the threads that it starts, the lowest CPU priority. */
-  static void lowerThreadPriority() throws IOException {
-    String thread = Path.of("/proc/thread-self").toRealPath().getFileName().toString();
-    run("renice", "-n", "19", "-p", thread);
-  }
-
-  private static void run(String... command) throws IOException {
+  /** Runs a command, and fails unless it exits with 0. */
+  static void run(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8);
     int code = process.onExit().join().exitValue();

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,7 @@ class ResourceAttackTest {
     row.attack(node -> {
       long end = System.nanoTime() + Duration.ofSeconds(size(60, 1_800)).toNanos();
       Crowd.run("greedy peers", 128, 128, (thread, number) -> {
-        Node.lowerThreadPriority(); // remote attackers can't take the node's cores; R8 tests that
+        lowerThreadPriority(); // remote attackers use their own CPUs. R8 tests a starved node
         while (System.nanoTime() - end < 0 && node.isAlive()) {
           try (Stranger peer = Stranger.insist(node, Key.draw(), address(number), 60_000)) {
             Duration left = Duration.ofNanos(end - System.nanoTime());
@@ -121,6 +122,12 @@ class ResourceAttackTest {
       });
       row.note("%d MiB of heap at the end", node.heap() / MIB);
     });
+  }
+
+  /** Gives the calling thread, and the threads that it starts, the lowest CPU priority. */
+  private static void lowerThreadPriority() throws IOException {
+    String thread = Path.of("/proc/thread-self").toRealPath().getFileName().toString();
+    Node.run("renice", "-n", "19", "-p", thread);
   }
 
   /**
