@@ -37,15 +37,19 @@ class WarmUpTest {
   @Test
   void theKeyIsUsedBeforeTheServerListensAndOnNoEventLoop() {
     SigningIdentity key = new Watched(true) {}; // a class that this JVM has not warmed up
-    String first = await(vertx.deployVerticle(server(key)));
+    await(vertx.deployVerticle(server(key)));
 
     assertThat(onEventLoop).hasSizeGreaterThanOrEqualTo(40).containsOnly(false);
+  }
 
-    await(vertx.undeploy(first));
+  @Test
+  void aLaterStartSignsAndVerifiesOnce() {
+    SigningIdentity key = new Watched(true);
+    await(vertx.undeploy(await(vertx.deployVerticle(server(key)))));
     onEventLoop.clear();
     await(vertx.deployVerticle(server(key)));
 
-    assertThat(onEventLoop).as("a later start signs once").containsExactly(false, false);
+    assertThat(onEventLoop).containsExactly(false, false);
   }
 
   @Test
