@@ -10,8 +10,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Ends each ordered blocking task just after its future gets the first listener. That listener is
- * queued on the event loop, so a second one runs before it. A real worker does this rarely.
+ * Makes the second listener of {@code executeBlocking(task)} run before the first, which a real worker
+ * does rarely. The task ends right after the first listener is added, so that one is queued on the
+ * event loop. The second finds a completed future, and runs at once.
  */
 @SuppressWarnings("deprecation") // the wrapper inherits deprecated methods
 final class EarlyWorkerVertx extends VertxWrapper {
