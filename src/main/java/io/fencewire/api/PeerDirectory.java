@@ -35,6 +35,11 @@ import org.jspecify.annotations.Nullable;
 final class PeerDirectory {
   private static final long RELAYED_TTL_NANOS = 1_000_000_000L;
 
+  /** How long an application's stream waits for a route. Two satellite links need 7 s. */
+  private static final long STREAM_ROUTE_NANOS = 30_000_000_000L;
+
+  private static final long ANSWER_NANOS = ServerDirectory.ANSWER_MILLIS * 1_000_000;
+
   private final Vertx vertx;
   private final NodeBus bus;
   private final ServerDirectory servers;
@@ -91,11 +96,12 @@ final class PeerDirectory {
       locations.computeIfPresent( // it may have come, or there may be a better one
           peer,
           (same, location) -> location.isHere && location.usedUntil.isEmpty() ? location : null);
-      long until = nanoTime.getAsLong() + ServerDirectory.ANSWER_MILLIS * 1_000_000;
+      // The node's own services retry.
+      long routeNanos = TopicMessage.isInternal(topic) ? ANSWER_NANOS : STREAM_ROUTE_NANOS;
       return orReach(
           peer,
           topic,
-          until,
+          nanoTime.getAsLong() + routeNanos,
           Opened::failure,
           () -> sendViaServer(
               peer,
@@ -108,7 +114,7 @@ final class PeerDirectory {
                           + " is in another JVM of the node; open the stream there")),
               opened -> opened.failure() == Failure.NOT_CONNECTED,
               new Opened(Failure.NOT_CONNECTED, null, 0, 0),
-              until));
+              nanoTime.getAsLong() + ANSWER_NANOS));
     });
   }
 

@@ -381,7 +381,7 @@ public final class PeerNetwork {
 
   /**
    * Opens a bidirectional byte stream of any length to one peer. If the node has several JVMs, call
-   * it in the one that is connected to the peer.
+   * it in the one that is connected to the peer. Without a connection, it waits up to 30 s for one.
    *
    * @return completes when the peer's application has accepted the stream; fails with a
    *     {@link PeerException}

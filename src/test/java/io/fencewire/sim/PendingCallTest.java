@@ -1,0 +1,100 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.LinkNetwork.MILLI;
+import static io.fencewire.sim.LinkNetwork.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.PeerException;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.service.reach.ReachOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Two nodes behind NAT share a relay. A call waits for a route or a worker while one can come. */
+@SuppressWarnings("NullAway.Init")
+class PendingCallTest {
+  private static final int CALLER = 1;
+  private static final int TARGET = 2;
+  private static final PeerId TARGET_ID = new ToyIdentity(TARGET).peerId();
+  private static final PeerId UNKNOWN_ID = new ToyIdentity(9).peerId();
+  private static final String TOPIC = "bytes";
+
+  private final List<DrainHost> hosts = new ArrayList<>();
+  private final Buffer received = Buffer.buffer();
+  private World world;
+
+  static LongStream seeds() {
+    return LongStream.range(0, 3);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theFirstStreamOpensOnDistantLinks(long seed) {
+    startNodes(seed, 1_200 * MILLI);
+
+    Future<?> written = on(
+        CALLER,
+        peers -> peers.openStream(TARGET_ID, TOPIC).compose(one -> one.write(Buffer.buffer("x"))));
+    run(30 * SECOND);
+
+    assertThat(written.cause()).isNull();
+    assertThat(received).hasToString("x");
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aStreamToAnUnknownNodeFailsWhenTheLookupEnds(long seed) {
+    startNodes(seed, 20 * MILLI);
+
+    Future<?> opened = on(CALLER, peers -> peers.openStream(UNKNOWN_ID, TOPIC));
+    run(5 * SECOND);
+
+    assertNotConnected(opened, "no route was found");
+  }
+
+  private static void assertNotConnected(Future<?> call, String why) {
+    assertThat(call.cause())
+        .isInstanceOfSatisfying(
+            PeerException.class,
+            problem -> assertThat(problem.failure()).isEqualTo(Failure.NOT_CONNECTED))
+        .hasMessageContaining(why);
+  }
+
+  private void startNodes(long seed, long rttNanos) {
+    world = new World(new SeededChoices(seed), Trace.silent());
+    SimNet net = new SimNet(world, new Weather(world), TARGET + 1, 1 << 20);
+    net.hideFrom(CALLER);
+    net.shape(0, new SimNet.Uplink(Long.MAX_VALUE, rttNanos / 2));
+    for (int address = 0; address <= TARGET; address++) {
+      DrainHost host = new DrainHost(world, net, address);
+      hosts.add(host);
+      Future<?> started = on(address, peers -> host.start(0, ReachOptions.DEFAULT));
+      run(10 * SECOND);
+      assertThat(started.succeeded()).isTrue();
+    }
+    on(TARGET, peers -> peers.onStream(TOPIC, stream -> stream.handler(received::appendBuffer)));
+    run(SECOND);
+  }
+
+  private Future<?> on(int address, Function<PeerNetwork, Future<?>> action) {
+    DrainHost host = hosts.get(address);
+    Promise<Object> result = Promise.promise();
+    host.main.post(
+        () -> action.apply(PeerNetwork.of(host.jvm.vertx(), host.node)).onComplete(result));
+    return result.future();
+  }
+
+  private void run(long nanos) {
+    world.runUntil(world.now() + nanos);
+    assertThat(world.violation()).isNull();
+  }
+}
