@@ -112,7 +112,8 @@ final class DrainHost implements SimServers.Deployer {
         }));
   }
 
-  private Future<Object> undeployAll() {
+  /** Undeploys all, the newest first. The process lives on. Call it on {@link #main}. */
+  Future<Object> undeployAll() {
     Deployment next = deployments.poll();
     return next == null
         ? Future.succeededFuture()

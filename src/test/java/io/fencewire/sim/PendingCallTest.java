@@ -4,6 +4,7 @@ import static io.fencewire.sim.LinkNetwork.MILLI;
 import static io.fencewire.sim.LinkNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.Asking;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.Failure;
@@ -12,6 +13,7 @@ import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,6 +29,7 @@ class PendingCallTest {
   private static final PeerId TARGET_ID = new ToyIdentity(TARGET).peerId();
   private static final PeerId UNKNOWN_ID = new ToyIdentity(9).peerId();
   private static final String TOPIC = "bytes";
+  private static final Duration HOUR = Duration.ofHours(1);
 
   private final List<DrainHost> hosts = new ArrayList<>();
   private final Buffer received = Buffer.buffer();
@@ -59,6 +62,40 @@ class PendingCallTest {
     run(5 * SECOND);
 
     assertNotConnected(opened, "no route was found");
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void callsThatWaitForARouteFailWhenTheirNodeStops(long seed) {
+    startNodes(seed, 20 * MILLI);
+    Future<?> opened = on(CALLER, peers -> peers.openStream(UNKNOWN_ID, TOPIC));
+    Future<?> asked = on(CALLER, peers -> peers.request(UNKNOWN_ID, TOPIC, Buffer.buffer(), HOUR));
+
+    stopCaller();
+
+    assertNotConnected(opened, "the node is stopping");
+    assertNotConnected(asked, "the node is stopping");
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void callsThatWaitForAWorkerFailWhenTheirNodeStops(long seed) {
+    startNodes(seed, 20 * MILLI);
+    Future<?> opened = on(CALLER, peers -> peers.openStream("unknown"));
+    Future<?> asked = on(
+        CALLER, peers -> peers.request("unknown", Buffer.buffer(), new Asking().setPatience(HOUR)));
+
+    stopCaller();
+
+    assertNotConnected(opened, "the node is stopping");
+    assertNotConnected(asked, "the node is stopping");
+  }
+
+  private void stopCaller() {
+    run(500 * MILLI);
+    Future<?> stopped = on(CALLER, peers -> hosts.get(CALLER).undeployAll());
+    run(2 * SECOND);
+    assertThat(stopped.succeeded()).isTrue();
   }
 
   private static void assertNotConnected(Future<?> call, String why) {

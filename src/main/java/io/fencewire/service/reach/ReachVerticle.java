@@ -146,6 +146,12 @@ public final class ReachVerticle extends VerticleBase {
         network.onStream(COME, onDemand::accept));
   }
 
+  @Override
+  public Future<?> stop() {
+    routes.close();
+    return Future.succeededFuture();
+  }
+
   private void find(io.vertx.core.eventbus.Message<DirectMessage> message) {
     if (message.body() instanceof Reach reach) {
       (reach.isForSync()

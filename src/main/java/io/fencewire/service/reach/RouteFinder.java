@@ -49,6 +49,8 @@ final class RouteFinder {
   /** Replication retries a full relay less often, so that applications get its free circuits. */
   private static final long SYNC_RETRY_MILLIS = 1_500;
 
+  private static final String STOPPING = "the node is stopping";
+
   private static final Set<CloseReason> LATE =
       Set.of(CloseReason.HANDSHAKE_TIMEOUT, CloseReason.SOCKET_CLOSED, CloseReason.SOCKET_FAILED);
 
@@ -66,6 +68,7 @@ final class RouteFinder {
   private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * LOOKUPS_MAX));
   private long failed;
   private long refused;
+  private boolean isClosed;
 
   RouteFinder(
       Context context,
@@ -110,6 +113,12 @@ final class RouteFinder {
       running.circuits.connected(connection);
       running.connected();
     }
+  }
+
+  /** Fails the running lookups, whose timers end with the verticle, and all later ones. */
+  void close() {
+    isClosed = true;
+    List.copyOf(lookups.values()).forEach(running -> running.end(false, STOPPING));
   }
 
   /** The number of running lookups. */
@@ -296,6 +305,9 @@ final class RouteFinder {
   }
 
   private Future<Reached> reach(PeerId peer, long retryMillis, long waitMillis) {
+    if (isClosed) {
+      return Future.succeededFuture(new Reached(false, STOPPING));
+    }
     RunningLookup known = lookups.get(peer);
     if (known != null) {
       return known.await(retryMillis, waitMillis);
@@ -321,7 +333,7 @@ final class RouteFinder {
           return neighbours.all();
         })
         .onSuccess(running::begin)
-        .onFailure(problem -> running.end(false, "the node is stopping"));
+        .onFailure(problem -> running.end(false, STOPPING));
     return running.await(retryMillis, waitMillis);
   }
 

@@ -22,6 +22,7 @@ final class DispatcherRegistry implements WorkerSelector {
   private final NodeBus bus;
   private final PeerId self;
   private final Map<Service, JobDispatcher> all = new BoundedMap<>(SERVICES_MAX, true);
+  private volatile boolean isClosed;
 
   DispatcherRegistry(Context context, NodeBus bus, PeerId self) {
     this.context = context;
@@ -38,6 +39,9 @@ final class DispatcherRegistry implements WorkerSelector {
       long timeoutNanos,
       Consumer<Choice> callback) {
     JobDispatcher dispatcher = of(service);
+    if (isClosed) {
+      dispatcher.close(); // it may be new
+    }
     dispatcher.choose(without, tries, age, timeoutNanos, choice -> {
       WorkerState worker = choice.worker();
       callback.accept(new Choice(
@@ -50,6 +54,12 @@ final class DispatcherRegistry implements WorkerSelector {
           (failure, transitNanos, isHandedBack) ->
               dispatcher.ended(choice, failure, transitNanos, isHandedBack)));
     });
+  }
+
+  /** Fails the queued requests of all services, and all later ones. */
+  void close() {
+    isClosed = true;
+    list().forEach(JobDispatcher::close);
   }
 
   /** The first request for a service creates its dispatcher. */

@@ -81,6 +81,11 @@ final class JobDispatcher implements JobQueue.Port {
     }
   }
 
+  /** Fails the queued requests, and all later ones. */
+  void close() {
+    dispatch(same -> same.close(now()));
+  }
+
   /**
    * Chooses a worker for a request.
    *

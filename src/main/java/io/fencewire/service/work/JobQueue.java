@@ -78,6 +78,7 @@ final class JobQueue {
   private int silent;
   private long hedges;
   private long assigned;
+  private boolean isClosed;
 
   /** The scope of a search: the peers alone, or the network too. */
   enum Reach {
@@ -249,7 +250,16 @@ final class JobQueue {
     settle(now);
   }
 
+  /** This node stops: queued and later requests fail, and no search begins. */
+  void close(long now) {
+    isClosed = true;
+    settle(now);
+  }
+
   private void settle(long now) {
+    while (isClosed && !queue.isEmpty()) {
+      queue.remove().callback.accept(Choice.none(Failure.NOT_CONNECTED, "the node is stopping"));
+    }
     serve(now);
     refuse(now);
     search(now);
@@ -362,7 +372,7 @@ final class JobQueue {
   }
 
   private boolean isWanted(long now) {
-    return !queue.isEmpty() || now - askedAt < SOON_NANOS;
+    return !isClosed && (!queue.isEmpty() || now - askedAt < SOON_NANOS);
   }
 
   private long searchAt() {

@@ -66,6 +66,7 @@ public final class WorkVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     WorkerSelector.all(vertx).remove(node);
+    dispatchers.close();
     return Future.succeededFuture();
   }
 
