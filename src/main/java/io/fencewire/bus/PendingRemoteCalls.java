@@ -1,5 +1,6 @@
 package io.fencewire.bus;
 
+import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.ReplyException;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests in flight to other JVMs. On the bus a request to a dead JVM waits for its whole timeout;
@@ -20,6 +22,7 @@ final class PendingRemoteCalls {
   private final Vertx vertx;
   private final Supplier<Set<String>> members;
   private final Map<String, Set<Promise<?>>> inFlight = new HashMap<>();
+  private @Nullable Context context;
   private boolean isPolling;
 
   /** Creates an empty set; {@code members} supplies the current JVMs. */
@@ -33,8 +36,16 @@ final class PendingRemoteCalls {
     inFlight.computeIfAbsent(jvm, any -> new LinkedHashSet<>()).add(answer);
     if (!isPolling) {
       isPolling = true;
-      vertx.setTimer(POLL_MILLIS, fired -> poll());
+      pollLater();
     }
+  }
+
+  /** On a caller's context, the timer would be cancelled when that verticle is undeployed. */
+  private void pollLater() {
+    if (context == null) {
+      context = VertxInternals.createEventLoopContext(vertx);
+    }
+    VertxInternals.setTimer(context, POLL_MILLIS, fired -> poll());
   }
 
   /** The reply has arrived. */
@@ -57,7 +68,7 @@ final class PendingRemoteCalls {
       inFlight.keySet().retainAll(present);
       isPolling = !inFlight.isEmpty();
       if (isPolling) {
-        vertx.setTimer(POLL_MILLIS, fired -> poll());
+        pollLater();
       }
     }
     lost.forEach(answer -> answer.tryFail(

@@ -91,6 +91,26 @@ class PendingCallTest {
     assertNotConnected(asked, "the node is stopping");
   }
 
+  /** Vert.x cancels the timers that were set on an undeployed verticle's context. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theJobQueueOutlivesAnUndeployedCaller(long seed) {
+    startNodes(seed, 20 * MILLI);
+    DrainHost host = hosts.get(CALLER);
+    SimContext verticle = host.jvm.newContext("application");
+    verticle.post(() -> PeerNetwork.of(host.jvm.vertx(), host.node)
+        .request("unknown", Buffer.buffer(), new Asking().setPatience(Duration.ofSeconds(1))));
+    run(100 * MILLI);
+    verticle.post(verticle::undeploy);
+    run(10 * SECOND);
+
+    Future<?> asked = on(
+        CALLER, peers -> peers.request("unknown", Buffer.buffer(), new Asking().setPatience(HOUR)));
+    run(10 * SECOND);
+
+    assertThat(asked.cause()).hasMessageContaining("NO_HANDLER");
+  }
+
   private void stopCaller() {
     run(500 * MILLI);
     Future<?> stopped = on(CALLER, peers -> hosts.get(CALLER).undeployAll());

@@ -72,13 +72,16 @@ final class JobDispatcher implements JobQueue.Port {
     if (millis < armed) {
       millisLeft = millis;
       armedAt = now;
-      timer.arm(millis, () -> {
-        synchronized (this) {
-          millisLeft = NEVER;
-        }
-        dispatch(same -> same.wake(now()));
-      });
+      // On the caller's context, the timer would be cancelled when that verticle is undeployed.
+      bus.run(context, () -> timer.arm(millis, this::wake));
     }
+  }
+
+  private void wake() {
+    dispatch(same -> {
+      millisLeft = NEVER;
+      same.wake(now());
+    });
   }
 
   /** Fails the queued requests, and all later ones. */
