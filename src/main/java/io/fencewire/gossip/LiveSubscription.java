@@ -190,7 +190,7 @@ final class LiveSubscription {
         if (offset.message != 0) { // bad ones are stepped over in silence
           reportGap(log.id(), bad.first(), offset, late);
           offset.message = Math.max(offset.message, bad.behind());
-        } else if (bad.first() <= offset.skipped) {
+        } else if (offset.skipped == 0 || bad.first() <= offset.skipped) {
           offset.skipped = Math.max(offset.skipped, bad.behind());
         }
       }

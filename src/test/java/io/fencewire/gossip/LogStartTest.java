@@ -153,6 +153,23 @@ class LogStartTest {
     assertThat(gaps(reader)).isEmpty();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"ACCEPT", "IGNORE", "REJECT", "EXPIRED"})
+  void aLossIsAGapIfTheOnlyOldMessageCameAfterTheSubscription(ValidationResult old) {
+    publish("1");
+    Reader reader = subscribe();
+    node.validator = question -> old;
+    world.connect(author, node);
+    world.run(5_000);
+    node.validator = question -> ValidationResult.EXPIRED;
+    publish("2");
+    node.validator = question -> ValidationResult.ACCEPT;
+    publish("3");
+
+    assertThat(reader.texts).containsExactly("3");
+    assertThat(gaps(reader)).containsExactly("2-2 LOST");
+  }
+
   private Reader evictWhilePaused() {
     world.connect(author, node);
     Reader reader = subscribe();
