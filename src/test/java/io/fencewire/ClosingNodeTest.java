@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Peers dial a node while it closes. */
+/** A node closes beside dialling peers and a running application. */
 class ClosingNodeTest {
   private final Vertx vertx = Vertx.vertx();
 
@@ -40,6 +40,16 @@ class ClosingNodeTest {
 
       assertThat(warnings.lines()).noneMatch(line -> line.contains("accepted channel"));
     }
+  }
+
+  @Test
+  void theApplicationsFirstTimerSurvives() {
+    long timer = vertx.setPeriodic(60_000, due -> {});
+    assertThat(timer).as("also the default of a long field").isZero();
+
+    await(await(Fencewire.start(vertx)).close());
+
+    assertThat(vertx.cancelTimer(timer)).as("the timer was still set").isTrue();
   }
 
   private static void dialUntilRefused(ListenAddress address, CountDownLatch dials) {

@@ -18,7 +18,7 @@ final class ReaderClaimExchange {
   private final LongSupplier nanoTime;
   private final ReaderClaimTracker tracker;
   private @Nullable MessageConsumer<ReaderClaim> consumer;
-  private long timer;
+  private long timer = -1;
   private boolean isRunning;
   private boolean isClosed;
 

@@ -51,7 +51,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   private Future<?> lastRequest = Future.succeededFuture(); // only used on the context
   private boolean isCommitQueued;
   private boolean isClosed;
-  private long timer;
+  private long timer = -1;
   private volatile boolean isStale;
   private volatile Runnable listener = () -> {};
 

@@ -34,7 +34,7 @@ public final class RoleAnnouncer {
   @SuppressWarnings("NullAway.Init")
   private MessageConsumer<BusRecord> shared;
 
-  private long timer;
+  private long timer = -1;
   private boolean ended = true;
 
   /**

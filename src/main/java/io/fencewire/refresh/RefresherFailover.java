@@ -31,7 +31,7 @@ final class RefresherFailover {
   @SuppressWarnings("NullAway.Init") // set by begin()
   private MessageConsumer<BusRecord> consumer;
 
-  private long timer;
+  private long timer = -1;
   private boolean leads;
   private int beats;
 

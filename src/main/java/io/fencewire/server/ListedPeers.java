@@ -34,7 +34,7 @@ public final class ListedPeers {
   private final Path file;
   private final Consumer<Set<PeerId>> taker;
   private String seen = "";
-  private long timer;
+  private long timer = -1;
   private boolean stopped;
 
   /** Gives each new list to {@code taker}, on the context that calls. */

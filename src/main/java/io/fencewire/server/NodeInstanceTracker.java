@@ -63,8 +63,8 @@ final class NodeInstanceTracker {
   private final LogRateLimiter limit = new LogRateLimiter();
   private @Nullable MessageConsumer<BusRecord> consumer;
   private @Nullable MessageConsumer<AskServers> questions;
-  private long lookTimer;
-  private long snapshotTimer;
+  private long lookTimer = -1;
+  private long snapshotTimer = -1;
 
   NodeInstanceTracker(
       Vertx vertx,

@@ -77,7 +77,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   private MessageConsumer<BusRecord> consumer;
 
   private @Nullable ListedPeers listed;
-  private long tickTimer;
+  private long tickTimer = -1;
   private Runnable stopWatchingPolicy = () -> {};
 
   /** A server of this node that proves itself with this identity. */

@@ -48,7 +48,7 @@ final class PeerSocket implements SocketPort {
   private @Nullable Throwable failure;
   private boolean ended;
   private @Nullable Throwable writeError;
-  private long drainTimer;
+  private long drainTimer = -1;
   private long drainedBytes;
 
   /** A socket that is not open yet; plain TCP if {@code tlsFactory} is null. Reports its close. */

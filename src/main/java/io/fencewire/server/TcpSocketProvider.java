@@ -46,7 +46,7 @@ final class TcpSocketProvider implements SocketProvider {
   private SocketDialer dialer;
   private @Nullable NetServer bound;
   private WorkerExecutor worker;
-  private long pollTimer;
+  private long pollTimer = -1;
   private boolean pollFailed;
 
   private final Set<PeerSocket> open = new HashSet<>();

@@ -197,7 +197,15 @@ public final class Actor {
     return timer.id;
   }
 
+  /** Simulated timer ids start at 1. Those of Vert.x start at 0, which a field has by default. */
+  static void checkTimerId(long id) {
+    if (id == 0) {
+      throw new AssertionError("timer 0 was never set here; in Vert.x it is the application's");
+    }
+  }
+
   boolean cancelTimer(long id) {
+    checkTimerId(id);
     boolean cancelled = timers.remove(id) != null;
     if (cancelled) {
       world.over();

@@ -115,6 +115,7 @@ final class SimJvm {
   }
 
   private boolean cancelTimer(long id) {
+    Actor.checkTimerId(id);
     Runnable canceller = timerCancellers.remove(id);
     if (canceller != null) {
       canceller.run();
