@@ -28,6 +28,9 @@ final class WorkerPool {
   /** While no worker is reachable, one is retried this often, however long the outage has been. */
   private static final double RETRY = 3 * SECOND;
 
+  /** An RTT estimate may exceed a job's latency. Free jobs would all go to that worker. */
+  private static final long COST_NANOS_MIN = 100_000;
+
   private final Map<PeerId, WorkerState> all = new LinkedHashMap<>();
   private final long epoch;
   private double settledAt;
@@ -136,7 +139,8 @@ final class WorkerPool {
    * @param transitNanos the part of its time that was spent on the network
    */
   void end(WorkerState worker, long begun, @Nullable Failure failure, long transitNanos, long now) {
-    double took = Math.max(1, now - begun - transitNanos);
+    long latency = Math.max(1, now - begun);
+    double took = Math.max(Math.min(latency, COST_NANOS_MIN), latency - transitNanos);
     double usual = failure == null ? 0 : average(WorkerState::usual);
     worker.end(time(begun), failure, took, usual, time(now));
     if (failure != null) {
