@@ -65,6 +65,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private final SingleTimer openTimer;
   private boolean answered;
   private boolean forgotten;
+  private volatile boolean isUndeployed;
   private @Nullable Handler<Throwable> exceptionHandler;
 
   // From the peer.
@@ -112,8 +113,12 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
         bus.addresses().stream(number),
         DirectMessage.class,
         message -> context.runOnContext(turn -> receive(message.body())));
-    consumer.endHandler(
-        gone -> end(Failure.REFUSED, label() + " was reset: its verticle was undeployed", 0));
+    consumer.endHandler(gone -> undeployed());
+  }
+
+  private void undeployed() {
+    isUndeployed = true;
+    end(Failure.REFUSED, label() + " was reset: its verticle was undeployed", 0);
   }
 
   /** A write that waits for credit. */
@@ -163,6 +168,9 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
     inTurn(() -> {
       token = connection;
       stream = answer.stream();
+      if (isUndeployed) {
+        undeployed(); // there was no connection to reset it on
+      }
       endUnlessAnswered("opening");
     });
     return opening.future();

@@ -87,6 +87,23 @@ class PeerStreamTest {
   }
 
   @Test
+  void aStreamIsResetIfItsVerticleIsUndeployedBeforeItHasARoute() {
+    await(beta.onStream("files", taken::add));
+    Promise<PeerStream> opened = Promise.promise();
+    String verticle = await(nodes.vertx.deployVerticle(context -> {
+      alpha.openStream(nodes.betaId(), "files").onComplete(opened);
+      return Future.succeededFuture();
+    }));
+    await(nodes.vertx.undeploy(verticle));
+
+    await(alpha.connect(nodes.betaAddress()));
+
+    assertThatThrownBy(() -> await(opened.future()))
+        .rootCause()
+        .hasMessageContaining("its verticle was undeployed");
+  }
+
+  @Test
   void whatIsWrittenArrivesAsItWasInBothDirections() {
     connect();
     Buffer there = random(3_000_000);
