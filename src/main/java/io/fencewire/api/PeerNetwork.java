@@ -80,7 +80,10 @@ public final class PeerNetwork {
         vertx, bus, requests, streams, new RttCache(this::peers, nanoTime), nanoTime);
   }
 
-  /** Returns the API of the node with this name. */
+  /**
+   * Returns the API of the node with this name. If a verticle calls this, the object must not be
+   * used after that verticle is undeployed.
+   */
   public static PeerNetwork of(Vertx vertx, String node) {
     return new PeerNetwork(given(vertx, "vertx"), new NodeBus(vertx, given(node, "node")));
   }
