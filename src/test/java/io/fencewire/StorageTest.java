@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node with a folder: disk failures, deleted topics, and another network's files. */
+@Tag("slow")
 class StorageTest {
   private static final Codec<String> TEXT = Codec.of(Buffer::buffer, Buffer::toString);
 
@@ -196,7 +197,6 @@ class StorageTest {
   }
 
   @Test
-  @Tag("slow")
   void eachFailedOperationIsReportedAndLosesNoAcknowledgedMessage() throws Exception {
     Node seed = start(in(folder.resolve("seed")));
     await(publish(seed, "orders", "old"));
@@ -340,7 +340,6 @@ class StorageTest {
   }
 
   @Test
-  @Tag("slow")
   void aSearchDoesNotDependOnTheDisk() {
     Node full = await(start(in(folder), "fsync log"::equals));
     Node asker = start(new FencewireOptions());

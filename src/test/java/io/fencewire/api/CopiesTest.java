@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Publishes, flushes and closes of real nodes that wait for other nodes. */
+@Tag("slow")
 class CopiesTest {
   private static final Duration SHORT = Duration.ofMillis(1_500);
   private static final Buffer ORDER = Buffer.buffer("order");
@@ -85,7 +86,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void aTimeoutSaysHowManyCopiesExistAndReplicationGoesOn() {
     Node till = connect(start("till"), using(start("hub")));
     await(till.network().publish("orders", ORDER, new PublishOptions()));
@@ -102,7 +102,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void aNodeThatDoesNotUseTheTopicCountsOnlyIfItIsNamed() {
     Node bystander = start("bystander");
     Node till = connect(start("till"), bystander);
@@ -117,7 +116,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void onlyNamedNodesCountAndOneWithoutAFolderNeverDoes() {
     Node memory = using(startInMemory());
     Node till = connect(connect(start("till"), using(start("hub"))), memory);
@@ -161,7 +159,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void aFlushAbandonsMoreHolesThanOneReplyCanList() {
     Node hub = using(start("hub"));
     await(hub.network()
@@ -181,7 +178,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void aRestartRemembersWhatHasACopyAndWhatHasNone() {
     Node hub = using(start("hub"));
     Node till = connect(start("till"), hub);
@@ -203,7 +199,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void theGaugeFollowsWithoutACallerThatWaits() {
     Node hub = start("hub");
     Node till = connect(startInMemory(), hub);
@@ -228,7 +223,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void evictingAMessageWithoutACopyIsLoggedAndFailsOneFlush() {
     Node till = start("till", "gossip.keep", "1MiB", "gossip.journal", "1MiB");
     for (int i = 0; i < 30; i++) {
@@ -245,7 +239,6 @@ class CopiesTest {
   }
 
   @Test
-  @Tag("slow")
   void closeWaitsUntilAPeerHasEverything() {
     Node server = startInMemory();
     Set<MessageId> received = ConcurrentHashMap.newKeySet();

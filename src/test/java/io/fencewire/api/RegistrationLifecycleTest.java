@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever a verticle registers runs on its context, and ends when it is undeployed. */
+@Tag("slow")
 class RegistrationLifecycleTest {
   private static final String TOPIC = "news";
   private static final Codec<String> TEXT = Codec.of(Buffer::buffer, Buffer::toString);

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables and named readers lose nothing through redeploys, node restarts and lack of space. */
+@Tag("slow")
 class TableAndReaderRecoveryTest {
   private static final Codec<String> TEXT = Codec.of(Buffer::buffer, Buffer::toString);
   private static final String LARGE = "x".repeat(100_000);
@@ -187,7 +188,6 @@ class TableAndReaderRecoveryTest {
   }
 
   @Test
-  @Tag("slow")
   void keysThatAnotherAuthorRemovedMakeRoomAndStayRemoved() {
     Node node = start("shop", "1MiB");
     Latest<String> table = completeTable();

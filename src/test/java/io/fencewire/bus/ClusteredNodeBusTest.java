@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node's bus does where Vert.x is clustered. */
+@Tag("slow")
 class ClusteredNodeBusTest {
   private static final int ANSWER_MILLIS = 20_000;
   private static final Judge QUESTION =
@@ -107,7 +108,6 @@ class ClusteredNodeBusTest {
   }
 
   @Test
-  @Tag("slow")
   void whoSubscribesWhileAMemberHangsHearsWhatIsPublishedInHisJvm() {
     NodeOptions options = IdleNode.options(
         "heard",
@@ -129,7 +129,6 @@ class ClusteredNodeBusTest {
   }
 
   @Test
-  @Tag("slow")
   void aValidatorInAnotherJvmJudgesAsSoonAsItIsReportedAsDone() {
     NodeBus bus = new NodeBus(one, "judged");
     Vertx other = cluster.join();
@@ -144,7 +143,6 @@ class ClusteredNodeBusTest {
 
   /** One that speaks JSON is any listener of Vert.x, and tells nobody. */
   @Test
-  @Tag("slow")
   void aValidatorInAnotherJvmThatSpeaksJsonIsFound() {
     NodeBus bus = new NodeBus(one, "judged in JSON");
     Vertx other = cluster.join();

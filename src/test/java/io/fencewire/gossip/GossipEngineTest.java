@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class GossipEngineTest {
   private final GossipWorld world = new GossipWorld(1);
   private final Node alice = world.node();
@@ -161,7 +162,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void whatBelongsToAForgottenLogIsNotHeardAgain() {
     Node small = world.node(1 << 20);
     Wire wire = world.connect(alice, small);
@@ -192,7 +192,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void whatIsSaidAfterAClockWasSetBackIsHeardThoughOlderLogsWereForgotten() {
     Node small = world.node(1 << 20);
     Wire wire = world.connect(alice, small);
@@ -215,7 +214,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void aTopicThatHasRestedIsHeardAtOnceHoweverManyThereAre() {
     Node small = world.node(1 << 20);
     Wire wire = world.connect(alice, small);
@@ -869,7 +867,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void whoSaysThatHeHasMuchAndDoesNotGiveItIsAskedOnce() {
     Node miser = world.node();
     world.misers.add(miser);
@@ -1103,7 +1100,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void howeverMuchPeersWithoutExtensionsSayWeSayNoMoreThanOursBear() {
     world.connect(alice, bob);
     Reader transactions = bob.subscribe("transactions");
@@ -1274,7 +1270,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void twentyAuthorsAreHeardByAllWhileLinksAreCut() {
     GossipWorld crowd = new GossipWorld(5);
     crowd.crowd(50, 8);
@@ -1344,7 +1339,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void longMessagesAreNotWrittenFasterThanPeersTakeThem() {
     world.nanosPerByte = 100; // 10 MB a second
     Node author = world.node(4 << 20);
@@ -1362,7 +1356,6 @@ class GossipEngineTest {
   }
 
   @Test
-  @Tag("slow")
   void longMessagesAreNotWrittenFasterThanPeersAskForThem() {
     world.nanosPerByte = 100;
     Node author = world.node(4 << 20);

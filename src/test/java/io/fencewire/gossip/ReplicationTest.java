@@ -49,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of anti-entropy and of cursors, one scripted case each, in simulated time. */
+@Tag("slow")
 class ReplicationTest {
   private static final int MIB = 1 << 20;
   private static final String PADDING = " ".repeat(16 * 1024);
@@ -235,7 +236,6 @@ class ReplicationTest {
   }
 
   @Test
-  @Tag("slow")
   void aCutTransferHoldsBackCaughtUpAndTheGapForTheGracePeriod() {
     publish(author, TOPIC, 2_000, PADDING);
     Wire wire = connect(author, shop);
@@ -256,7 +256,6 @@ class ReplicationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void aSlowReaderGetsAHistoryTenTimesItsStore(boolean hasFolder) {
     store(author, 640, PADDING);
     Node small = hasFolder ? world.node(MIB).storing(MIB) : world.node(MIB);
@@ -273,7 +272,6 @@ class ReplicationTest {
   }
 
   @Test
-  @Tag("slow")
   void idleNodesWithDifferentRetentionExchangeNothing() {
     for (int topic = 0; topic < 10_000; topic++) {
       publish(author, "topic " + topic, 1, " ".repeat(200));
@@ -294,7 +292,6 @@ class ReplicationTest {
   }
 
   @Test
-  @Tag("slow")
   void aHundredThousandDeadLogsAreListedOnceUnderConstantPublishing() {
     author.turn(() -> {
       for (int run = 1; run <= 100_000; run++) {
@@ -331,7 +328,6 @@ class ReplicationTest {
   }
 
   @Test
-  @Tag("slow")
   void manyReadersOfOneTopicShareTheirDiskReads() {
     store(author, 2_000, " ".repeat(100));
     List<Reader> readers =
@@ -569,7 +565,6 @@ class ReplicationTest {
   }
 
   @Test
-  @Tag("slow")
   void aSlowReaderWithoutAFolderPullsManyLogsOnce() {
     for (int i = 0; i < 100; i++) {
       Node writer = world.node(MIB);
@@ -645,7 +640,6 @@ class ReplicationTest {
   }
 
   @Test
-  @Tag("slow")
   void thousandsOfHolesAreNotPulledAgainAfterEachChange() {
     Node till = behindHoles(world.node(MIB).storing(64 * MIB), 4_000);
     till.sync.requests.clear();

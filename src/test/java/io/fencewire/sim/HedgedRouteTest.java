@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A lookup dials through two relays. The slower dial must not harm the connection of the faster. */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 class HedgedRouteTest {
   private static final int RELAYS = 2;
   private static final int CALLER = 2;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a WebSocket client holds ends with its socket, and nothing of other clients does. */
+@Tag("slow")
 class BridgeOwnershipTest {
   private static final String JOBS = "fencewire.alpha.json.handle.resize";
   private static final String ORDERS = "fencewire.alpha.json.continue.orders.billing";
@@ -56,7 +57,6 @@ class BridgeOwnershipTest {
   }
 
   @Test
-  @Tag("slow")
   void clientsComeAndGoBeyondTheLimit() {
     long subscriptions = node.gauge("gossip", "subscriptions");
     for (int i = 0; i < 2 * WebSocketBridge.CLIENTS_MAX; i++) {

@@ -33,10 +33,12 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The routes for topics, readers and tables. */
+@Tag("slow")
 class DataRoutesTest {
   private static final List<String> ODD_NAMES =
       List.of("a b", "a/b", "a+b", "100%", "%2F", ".", "..", "../x", "a;b&c=d?e#f", "чай 🍵");

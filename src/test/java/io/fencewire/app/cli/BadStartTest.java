@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every start that is refused before anything starts: exit code 2 and one line that names it. */
+@Tag("slow")
 class BadStartTest {
   private static final String MALFORMED = "<hazelcast";
   private static final String MISSPELT =
@@ -42,7 +43,6 @@ class BadStartTest {
 
   @ParameterizedTest
   @MethodSource("io.fencewire.BadStarts#options")
-  @Tag("slow")
   void anOptionThatIsWrongIsNamed(BadStarts.Start start) {
     String option = start.args().get(0);
     String value = start.args().get(1);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+@Tag("slow")
 class CommandParserTest {
   private static final Surroundings AROUND =
       new Surroundings(Map.of(), Map.of(), NodeVerticle.class.getName());
@@ -111,7 +112,6 @@ class CommandParserTest {
         "--input|/no/such/file|--input|/no/such/file|does not exist",
         "--report|/no/such/dir/r.json|--report|/no/such/dir/r.json|directory that exists",
       })
-  @Tag("slow")
   void aBadValueIsNamedInOneLineWithWhatWouldBeRight(
       String option, String value, String name, String named, String right) {
     assertThat(execute("devnet", option, value)).isEqualTo(2);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What was said before is there after a night in which all nodes are off. */
+@Tag("slow")
 class OldMessagesTest {
   private static final String TOPIC = "prices";
 
@@ -155,7 +156,6 @@ class OldMessagesTest {
   }
 
   @Test
-  @Tag("slow")
   void whatWasFetchedFromOthersIsNotNewerThanWhatCame() {
     Node keeper = keeperOfOldMessages();
     long oldAt = System.nanoTime();
@@ -245,7 +245,6 @@ class OldMessagesTest {
   }
 
   @Test
-  @Tag("slow")
   void theyComeFromANodeThatIsNoPeerWhenNobodyElseHasThem() {
     FencewireOptions small =
         new FencewireOptions().set("gossip.journal", "1MiB").set("peers.dialled", 0);

@@ -11,11 +11,13 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keys, signatures, refusals and texts against what the reference implementation said. */
+@Tag("slow")
 class VectorsTest {
   static List<JsonObject> positive() {
     return Vectors.of("positive");
