@@ -48,7 +48,7 @@ final class ReplicaProcess implements SimServers.Deployer {
   private final SimContext main;
   private final ArrayDeque<Deployment> deployments = new ArrayDeque<>();
   private @Nullable DiskJournal journal;
-  private long writerTimer;
+  private long writerTimer = -1;
 
   private record Deployment(SimContext context, Deployable verticle) {}
 
