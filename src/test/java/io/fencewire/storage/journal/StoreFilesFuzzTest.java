@@ -35,6 +35,7 @@ class StoreFilesFuzzTest {
   }
 
   @Test
+  @Timeout(120) // the limit of the class is for one input
   void noDamagedByteOfAnIndexFileHidesABatch() throws IOException {
     byte[] intact = written().disk.readAll(INDEX);
     for (int at = 0; at < intact.length; at++) {
