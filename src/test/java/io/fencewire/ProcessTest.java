@@ -33,12 +33,12 @@ class ProcessTest {
             Jvm.start(List.of(), "-conf", conf("late", taken.getLocalPort()).encode());
         Jvm keyless = Jvm.start(
             List.of(), "-conf", conf("keyless", 0).put("key", broken.toString()).encode())) {
-      assertThat(late.exitCode(20)).isEqualTo(1);
+      assertThat(late.exitCode(60)).isEqualTo(1); // includes the start of a cold JVM
       assertThat(late.said())
           .singleElement()
           .asString()
           .startsWith("fencewire: can't listen at 127.0.0.1:" + taken.getLocalPort());
-      assertThat(keyless.exitCode(20)).isEqualTo(1);
+      assertThat(keyless.exitCode(60)).isEqualTo(1);
       assertThat(keyless.said())
           .singleElement()
           .asString()
