@@ -37,7 +37,7 @@ class AdminProcessTest {
       off.terminate();
       off.exitCode(20);
 
-      assertThat(on.exitCode(20)).isEqualTo(2);
+      assertThat(on.exitCode(60)).isEqualTo(2);
       assertThat(on.said())
           .singleElement()
           .asString()
@@ -51,7 +51,7 @@ class AdminProcessTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Jvm late = Jvm.start(
             List.of(), "-conf", conf("late", true, taken.getLocalPort()).encode())) {
-      assertThat(late.exitCode(20)).isEqualTo(1);
+      assertThat(late.exitCode(60)).isEqualTo(1);
       assertThat(late.said())
           .last()
           .asString()
