@@ -108,13 +108,8 @@ class LogStartTest {
     node.validator = question -> last;
     publish("2");
     Reader reader = subscribe();
-    node.validator = question -> ValidationResult.EXPIRED;
-    publish("3");
-    node.validator = question -> ValidationResult.ACCEPT;
-    publish("4");
 
-    assertThat(reader.texts).containsExactly("4");
-    assertThat(gaps(reader)).containsExactly("3-3 LOST");
+    assertThatALossIsAGap(reader, 3);
   }
 
   @Test
@@ -161,13 +156,19 @@ class LogStartTest {
     node.validator = question -> old;
     world.connect(author, node);
     world.run(5_000);
-    node.validator = question -> ValidationResult.EXPIRED;
-    publish("2");
-    node.validator = question -> ValidationResult.ACCEPT;
-    publish("3");
 
-    assertThat(reader.texts).containsExactly("3");
-    assertThat(gaps(reader)).containsExactly("2-2 LOST");
+    assertThatALossIsAGap(reader, 2);
+  }
+
+  /** Loses the next message, which has that number, and delivers the one after it. */
+  private void assertThatALossIsAGap(Reader reader, int number) {
+    node.validator = question -> ValidationResult.EXPIRED;
+    publish("lost");
+    node.validator = question -> ValidationResult.ACCEPT;
+    publish("next");
+
+    assertThat(reader.texts).containsExactly("next");
+    assertThat(gaps(reader)).containsExactly(number + "-" + number + " LOST");
   }
 
   private Reader evictWhilePaused() {
