@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PendingCallTest {
   private static final int CALLER = 1;
   private static final int TARGET = 2;
+  private static final int CALLS = 100;
   private static final PeerId TARGET_ID = new ToyIdentity(TARGET).peerId();
   private static final PeerId UNKNOWN_ID = new ToyIdentity(9).peerId();
   private static final String TOPIC = "bytes";
@@ -36,7 +37,7 @@ class PendingCallTest {
   private World world;
 
   static LongStream seeds() {
-    return LongStream.range(0, 3);
+    return LongStream.range(0, 8);
   }
 
   @ParameterizedTest
@@ -91,6 +92,24 @@ class PendingCallTest {
     assertNotConnected(asked, "the node is stopping");
   }
 
+  /** The calls interleave with the steps of the stop. Each has a new peer or topic. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void callsDuringAStopFailWithoutWaitingForTheirTimeout(long seed) {
+    startNodes(seed, 20 * MILLI);
+    List<Future<?>> calls = new ArrayList<>();
+
+    Future<?> stopped = on(CALLER, peers -> {
+      Future<?> stop = hosts.get(CALLER).undeployAll();
+      callRepeatedly(peers, calls);
+      return stop;
+    });
+    run(10 * SECOND);
+
+    assertThat(stopped.succeeded()).isTrue();
+    assertThat(calls).hasSize(CALLS).allMatch(Future::failed);
+  }
+
   /** Vert.x cancels the timers that were set on an undeployed verticle's context. */
   @ParameterizedTest
   @MethodSource("seeds")
@@ -109,6 +128,15 @@ class PendingCallTest {
     run(10 * SECOND);
 
     assertThat(asked.cause()).hasMessageContaining("NO_HANDLER");
+  }
+
+  private void callRepeatedly(PeerNetwork peers, List<Future<?>> calls) {
+    int number = calls.size();
+    if (number < CALLS) {
+      calls.add(peers.request(new ToyIdentity(10 + number).peerId(), TOPIC, Buffer.buffer(), HOUR));
+      calls.add(peers.request("job" + number, Buffer.buffer(), new Asking().setPatience(HOUR)));
+      hosts.get(CALLER).main.post(() -> callRepeatedly(peers, calls));
+    }
   }
 
   private void stopCaller() {

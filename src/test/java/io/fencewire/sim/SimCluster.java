@@ -186,7 +186,9 @@ final class SimCluster {
         if (!to.context.isUndeployed()
             && consumers.getOrDefault(address, List.of()).contains(to)) {
           to.handler.handle(message(to.context.jvm(), address, arrived, request));
-        } else if (arrived instanceof Asked && request != null && to.context.jvm() == jvm) {
+        } else if ((arrived instanceof Asked || to.context.isUndeployed())
+            && request != null
+            && to.context.jvm() == jvm) {
           complete(request, new ReplyException(ReplyFailure.TIMEOUT, "Discarded the request"));
         }
       });
