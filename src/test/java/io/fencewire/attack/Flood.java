@@ -2,6 +2,7 @@ package io.fencewire.attack;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +80,17 @@ final class Flood {
         saidBytes += block.size();
       }
     } catch (SocketException | SSLException cutOff) {
-      // the reader hears why
+      awaitReader();
+    }
+  }
+
+  /** The writer may notice a close first. Only the reader learns its reason. */
+  private void awaitReader() throws InterruptedIOException {
+    try {
+      reader.join();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the flooder's reader has not ended");
     }
   }
 
