@@ -140,7 +140,9 @@ final class WorkerPool {
    */
   void end(WorkerState worker, long begun, @Nullable Failure failure, long transitNanos, long now) {
     long latency = Math.max(1, now - begun);
-    double took = Math.max(Math.min(latency, COST_NANOS_MIN), latency - transitNanos);
+    // A reply in under half the RTT shows that the estimate is wrong. It would hide a slow worker.
+    long transit = latency < transitNanos / 2 ? 0 : transitNanos;
+    double took = Math.max(Math.min(latency, COST_NANOS_MIN), latency - transit);
     double usual = failure == null ? 0 : average(WorkerState::usual);
     worker.end(time(begun), failure, took, usual, time(now));
     if (failure != null) {
