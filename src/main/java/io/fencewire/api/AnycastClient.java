@@ -17,13 +17,14 @@ import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +67,10 @@ record AnycastClient(
     if (here == null) {
       return chooseRemotely(new Choose(service, without, tries, age, millis * 1_000_000), millis);
     }
-    Promise<Choice> chosen = VertxInternals.promise(vertx.getOrCreateContext());
-    here.choose(service, without, tries, age, millis * 1_000_000, chosen::complete);
+    Context caller = vertx.getOrCreateContext();
+    Promise<Choice> chosen = VertxInternals.promise(caller);
+    Consumer<Choice> callback = AssignmentGuard.completing(caller, chosen);
+    here.choose(service, without, tries, age, millis * 1_000_000, callback);
     return chosen.future();
   }
 
@@ -255,23 +258,68 @@ record AnycastClient(
   Future<PeerStream> open(String topic) {
     TopicMessage.check(topic);
     PermissionCheck.require(bus, Right.REQUEST, topic);
-    return open(new Service(topic, true), 0, nanoTime.getAsLong() + 5_000_000_000L);
+    return new AnycastOpen(topic).begin();
   }
 
-  private Future<PeerStream> open(Service service, int tries, long until) {
-    long millis = Math.max(1, (until - nanoTime.getAsLong()) / 1_000_000);
-    return choose(service, List.of(), tries, 0, millis).compose(chosen -> {
-      PeerId peer = chosen.peer();
-      return peer == null
-          ? Future.failedFuture(none(service, chosen))
-          : streams
-              .open(Objects.requireNonNull(peer), service.topic())
-              .onComplete(opened -> chosen
-                  .ending()
-                  .told(opened.succeeded() ? null : failure(opened.cause()), rtts.to(peer), false))
-              .recover(problem -> until - nanoTime.getAsLong() > 0
-                  ? open(service, tries + 1, until)
-                  : Future.failedFuture(problem));
+  /** One open, across all its attempts. Nothing would close a stream made after an undeploy. */
+  private final class AnycastOpen {
+    private final Service service;
+    private final long until = nanoTime.getAsLong() + 5_000_000_000L;
+    private volatile boolean isUndeployed;
+    private final UndeployHook hook = new UndeployHook(vertx.getOrCreateContext(), () -> {
+      isUndeployed = true;
+      return Future.succeededFuture();
     });
+
+    private AnycastOpen(String topic) {
+      this.service = new Service(topic, true);
+    }
+
+    private Future<PeerStream> begin() {
+      hook.add();
+      return attempt(0).onComplete(ended -> hook.remove());
+    }
+
+    private Future<PeerStream> attempt(int tries) {
+      long millis = Math.max(1, (until - nanoTime.getAsLong()) / 1_000_000);
+      return choose(service, List.of(), tries, 0, millis).compose(chosen -> {
+        PeerId peer = chosen.peer();
+        return peer == null
+            ? Future.failedFuture(none(service, chosen))
+            : openTo(peer)
+                .onComplete(
+                    opened -> chosen.ending().told(outcome(opened.cause()), rtts.to(peer), false))
+                .recover(problem -> !isUndeployed && until - nanoTime.getAsLong() > 0
+                    ? attempt(tries + 1)
+                    : Future.failedFuture(problem));
+      });
+    }
+
+    private Future<PeerStream> openTo(PeerId peer) {
+      if (isUndeployed) {
+        return undeployed();
+      }
+      return streams.open(peer, service.topic()).compose(stream -> {
+        if (isUndeployed) { // a retry may have begun between the verticle's close hooks
+          stream.reset(0);
+          return undeployed();
+        }
+        return Future.succeededFuture(stream);
+      });
+    }
+
+    /** An undeploy is not the worker's fault. */
+    private @Nullable Failure outcome(@Nullable Throwable problem) {
+      if (problem == null) {
+        return null;
+      }
+      return isUndeployed ? Failure.NOT_SENT : failure(problem);
+    }
+
+    private Future<PeerStream> undeployed() {
+      return Future.failedFuture(new PeerException(
+          Failure.REFUSED,
+          "can't open a stream on '" + service.topic() + "': its verticle was undeployed"));
+    }
   }
 }

@@ -130,6 +130,31 @@ class PendingCallTest {
     assertThat(asked.cause()).hasMessageContaining("NO_HANDLER");
   }
 
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void streamsToAnyNodeHoldNoSlotAfterTheirVerticlesAreUndeployed(long seed) {
+    startNodes(seed, 20 * MILLI);
+    DrainHost host = hosts.get(CALLER);
+    List<Future<?>> abandoned = new ArrayList<>();
+    on(CALLER, peers -> {
+      for (int slot = 0; slot < 8; slot++) {
+        SimContext verticle = host.jvm.newContext("application" + slot);
+        verticle.post(() -> abandoned.add(peers.openStream(TOPIC)));
+        verticle.post(verticle::undeploy);
+      }
+      return Future.succeededFuture();
+    });
+    run(4 * SECOND);
+
+    Future<?> opened = on(CALLER, peers -> peers.openStream(TARGET_ID, TOPIC));
+    run(2 * SECOND);
+
+    assertThat(abandoned)
+        .hasSize(8)
+        .allSatisfy(one -> assertThat(one.cause()).hasMessageContaining("was undeployed"));
+    assertThat(opened.succeeded()).isTrue();
+  }
+
   private void callRepeatedly(PeerNetwork peers, List<Future<?>> calls) {
     int number = calls.size();
     if (number < CALLS) {

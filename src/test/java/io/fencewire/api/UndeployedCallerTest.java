@@ -1,0 +1,88 @@
+package io.fencewire.api;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.TwoNodes;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A verticle is undeployed during a call to any node. Other callers must not suffer. */
+class UndeployedCallerTest {
+  private static final String TOPIC = "jobs";
+  private static final Buffer BODY = Buffer.buffer("x");
+  private static final int STREAM_SLOTS = 8;
+  private static final int JOB_SLOTS = 64;
+
+  private final TwoNodes nodes = new TwoNodes();
+  private final PeerNetwork alpha = PeerNetwork.of(nodes.vertx, "alpha");
+  private final PeerNetwork beta = PeerNetwork.of(nodes.vertx, "beta");
+  private final DeploymentOptions ownPool =
+      new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER).setWorkerPoolName("own");
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  @Test
+  void itsStreamsFreeTheirSlots() {
+    await(beta.onStream(TOPIC, stream -> stream.exceptionHandler(reset -> {})));
+    await(alpha.connect(nodes.betaAddress()));
+
+    for (int i = 0; i < 2 * STREAM_SLOTS; i++) {
+      Promise<PeerStream> opened = Promise.promise();
+      await(nodes
+          .vertx
+          .deployVerticle(context -> {
+            alpha.openStream(TOPIC).onComplete(opened);
+            return Future.succeededFuture();
+          })
+          .compose(nodes.vertx::undeploy));
+      await(opened.future().otherwiseEmpty()); // it may open before the undeploy
+    }
+
+    for (int i = 0; i < STREAM_SLOTS; i++) {
+      assertThat(await(alpha.openStream(TOPIC)).peer()).isEqualTo(nodes.betaId());
+    }
+  }
+
+  @Test
+  void itsRunningJobsFreeTheirSlotsThoughItsThreadPoolHasEnded() {
+    AtomicReference<Supplier<Future<Buffer>>> handler =
+        new AtomicReference<>(() -> Future.succeededFuture(BODY));
+    await(beta.handle(TOPIC, request -> handler.get().get()));
+    await(alpha.connect(nodes.betaAddress()));
+
+    for (int i = 0; i < JOB_SLOTS; i++) {
+      Promise<Void> running = Promise.promise();
+      Promise<Buffer> reply = Promise.promise();
+      handler.set(() -> {
+        running.tryComplete();
+        return reply.future();
+      });
+      String caller = deployCaller();
+      await(running.future());
+      await(nodes.vertx.undeploy(caller));
+      reply.complete(BODY);
+    }
+
+    assertThat(await(request())).isEqualTo(BODY);
+  }
+
+  private String deployCaller() {
+    return await(nodes.vertx.deployVerticle(context -> Future.succeededFuture(request()), ownPool));
+  }
+
+  private Future<Buffer> request() {
+    return alpha.request(TOPIC, BODY, new Asking().setPatience(Duration.ofSeconds(20)));
+  }
+}
