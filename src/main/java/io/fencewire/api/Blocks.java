@@ -159,7 +159,7 @@ public final class Blocks {
     PeerAsks asks = message.body();
     PeerQuestion question = question(asks, nanoTime.getAsLong() + asks.nanos());
     if (question == null) {
-      message.fail(400, "no application answers a " + asks.request().type());
+      NodeBus.fail(message, 400, "no application answers a " + asks.request().type());
     } else {
       NodeBus.answer(message, new RoleAnswer.Taken());
       listener.accept(question);

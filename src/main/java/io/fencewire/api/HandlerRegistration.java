@@ -76,7 +76,7 @@ final class HandlerRegistration implements Subscription {
     if (jobs.isOpen()) {
       limiter.take(
           () -> bus.run(context, () -> run(message, context)),
-          () -> message.fail(NodeBus.BUSY, limiter.whyFull()),
+          () -> NodeBus.fail(message, NodeBus.BUSY, limiter.whyFull()),
           () -> handBack(message));
     } else {
       handBack(message);
@@ -95,7 +95,7 @@ final class HandlerRegistration implements Subscription {
   }
 
   private static void handBack(Message<Asked> message) {
-    message.fail(NodeBus.BUSY, DrainNotice.HANDED_BACK);
+    NodeBus.fail(message, NodeBus.BUSY, DrainNotice.HANDED_BACK);
   }
 
   /** Frees the topic at once. A job that cancels its own handler must not wait for itself. */

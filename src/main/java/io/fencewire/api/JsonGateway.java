@@ -116,7 +116,7 @@ public final class JsonGateway extends VerticleBase {
                   topic, command.getString("as"), command.getString("client"));
           })
           .onSuccess(message::reply)
-          .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage())));
+          .onFailure(problem -> NodeBus.fail(message, 500, String.valueOf(problem.getMessage())));
     }
   }
 }

@@ -176,7 +176,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     }
     // The node's own handlers never drain: it needs them until its servers stop.
     return listen(bus, topic, message -> {
-          Runnable refusal = () -> message.fail(NodeBus.BUSY, limiter.whyFull());
+          Runnable refusal = () -> NodeBus.fail(message, NodeBus.BUSY, limiter.whyFull());
           limiter.take(
               () -> bus.afterTurn(() -> answer(message, limiter, handler)), refusal, refusal);
         })
@@ -199,7 +199,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       if (end.succeeded()) {
         NodeBus.answer(message, end.result());
       } else {
-        message.fail(code(message.body().topic(), end.cause()), why(end.cause()));
+        NodeBus.fail(message, code(message.body().topic(), end.cause()), why(end.cause()));
       }
     });
   }

@@ -65,7 +65,7 @@ final class ServerDirectory {
       if (caller == null) {
         promise.handle(answer);
       } else {
-        caller.runOnContext(back -> promise.handle(answer));
+        bus.run(caller, () -> promise.handle(answer));
       }
     }));
     return promise.future();

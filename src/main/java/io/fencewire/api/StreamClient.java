@@ -53,7 +53,7 @@ record StreamClient(
         .listen()
         .onFailure(problem -> {
           stream.giveUp();
-          message.fail(500, String.valueOf(problem.getMessage()));
+          NodeBus.fail(message, 500, String.valueOf(problem.getMessage()));
         })
         .onSuccess(listening -> {
           NodeBus.answer(message, new Accepted(stream.number(), StreamWindow.SIZE));

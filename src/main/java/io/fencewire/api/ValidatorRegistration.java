@@ -49,7 +49,8 @@ final class ValidatorRegistration<T> {
             message -> bus.withinBudget(Future.succeededFuture(message.body()))
                 .compose(this::validate)
                 .onSuccess(judgement -> NodeBus.answer(message, new Judged(judgement)))
-                .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage()))))
+                .onFailure(
+                    problem -> NodeBus.fail(message, 500, String.valueOf(problem.getMessage()))))
         .compose(bus::makeKnown)
         .map(consumer -> () -> bus.stop(consumer));
   }

@@ -33,7 +33,7 @@ final class BusRecordFilter {
       return true;
     }
     refuse(message.address(), fault);
-    message.fail(BAD_REQUEST, fault);
+    NodeBus.fail(message, BAD_REQUEST, fault);
     return false;
   }
 

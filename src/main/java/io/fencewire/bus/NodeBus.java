@@ -128,41 +128,42 @@ public final class NodeBus {
 
   /** Publishes to the consumers in this JVM. */
   public void publishHere(String address, BusRecord record) {
-    vertx.eventBus().publish(address, record, here);
+    deliver(() -> vertx.eventBus().publish(address, record, here));
   }
 
   /** Sends to one consumer, without a reply. */
   public void tell(String address, BusRecord record) {
-    vertx.eventBus().send(address, record, records);
+    deliver(() -> vertx.eventBus().send(address, record, records));
   }
 
   /** Sends to one consumer in this JVM. */
   public void tellHere(String address, BusRecord record) {
-    vertx.eventBus().send(address, record, here);
+    deliver(() -> vertx.eventBus().send(address, record, here));
   }
 
   /** Sends to an instance of a role; one in this JVM is reached without the cluster. */
   public void tell(RoleInstance instance, BusRecord record) {
     boolean near = instance.jvm().equals(jvm());
-    vertx.eventBus().send(addresses.instance(instance), record, near ? here : records);
+    deliver(
+        () -> vertx.eventBus().send(addresses.instance(instance), record, near ? here : records));
   }
 
   /** Sends to a consumer whose JVM is known; one in this JVM is reached without the cluster. */
   public void tell(RemoteListener listener, BusRecord record) {
     boolean near = listener.jvm.equals(jvm());
-    vertx.eventBus().send(listener.address, record, near ? here : records);
+    deliver(() -> vertx.eventBus().send(listener.address, record, near ? here : records));
   }
 
   /** Publishes to all consumers. */
   public void publish(String address, BusRecord record) {
-    vertx.eventBus().publish(address, record, records);
+    deliver(() -> vertx.eventBus().publish(address, record, records));
   }
 
   /** Publishes an event to all consumers, including JSON consumers. */
   public void announce(PeerEvent event) {
     Announcement announcement = new Announcement(event);
     publish(addresses.events(), announcement);
-    vertx.eventBus().publish(addresses.jsonEvents(), announcement, json);
+    deliver(() -> vertx.eventBus().publish(addresses.jsonEvents(), announcement, json));
   }
 
   /** Subscribes to all events. */
@@ -175,7 +176,7 @@ public final class NodeBus {
 
   /** Publishes a message at a JSON address. */
   public void announce(String address, JsonObject message) {
-    vertx.eventBus().publish(address, message);
+    deliver(() -> vertx.eventBus().publish(address, message));
   }
 
   /** False if a topic certainly has no validator, so that {@link #judge} need not be called. */
@@ -565,11 +566,7 @@ public final class NodeBus {
 
   /** Runs a task on a context; does nothing if Vert.x is closed. */
   public void run(Context context, Runnable task) {
-    try {
-      context.runOnContext(turn -> task.run());
-    } catch (RejectedExecutionException closed) {
-      // nothing is left to report this to
-    }
+    deliver(() -> context.runOnContext(turn -> task.run()));
   }
 
   /**
@@ -614,7 +611,24 @@ public final class NodeBus {
 
   /** Replies to a message. */
   public static void answer(Message<? extends BusRecord> question, BusRecord answer) {
-    question.reply(answer, REPLY);
+    deliver(() -> question.reply(answer, REPLY));
+  }
+
+  /** Replies to a message with a failure. */
+  public static void fail(Message<?> question, int code, String why) {
+    deliver(() -> question.fail(code, why));
+  }
+
+  /**
+   * Hands something to another context. If that context's threads have ended, Vert.x throws at the
+   * sender. That must not abort the sender's task, or close its socket.
+   */
+  static void deliver(Runnable delivery) {
+    try {
+      delivery.run();
+    } catch (RejectedExecutionException receiverGone) {
+      // its verticle was undeployed, or Vert.x is closed: nobody is left to tell
+    }
   }
 
   /** The node's own traffic would bury an application's spans. */

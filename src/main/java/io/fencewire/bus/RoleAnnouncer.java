@@ -92,7 +92,8 @@ public final class RoleAnnouncer {
 
   private void heard(Message<BusRecord> message) {
     if (ended) {
-      message.reply(new ReplyException(ReplyFailure.NO_HANDLERS, instance + " has left"));
+      NodeBus.deliver(() ->
+          message.reply(new ReplyException(ReplyFailure.NO_HANDLERS, instance + " has left")));
     } else if (message.body() instanceof AskInstance) {
       NodeBus.answer(message, new RoleAnswer.Here(instance, nanoTime.getAsLong()));
     } else {

@@ -408,7 +408,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         if (failure.isEmpty() || !disk.options().requireDisk()) {
           NodeBus.answer(message, new RoleAnswer.Taken());
         } else {
-          message.fail(0, failure);
+          NodeBus.fail(message, 0, failure);
         }
       });
       return null;
@@ -468,7 +468,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       adapter
           .addDiskSizes(new TopicLister(gossip, options.journalBytes(), disk).list(query))
           .onSuccess(page -> NodeBus.answer(message, page))
-          .onFailure(problem -> message.fail(0, "can't read the index: " + problem));
+          .onFailure(problem -> NodeBus.fail(message, 0, "can't read the index: " + problem));
       return null;
     }
     if (record instanceof RoleQuestion.AskHeard) {

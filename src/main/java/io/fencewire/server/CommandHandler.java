@@ -114,7 +114,7 @@ record CommandHandler(
     } else if (command instanceof ServerCommand.AskStats) {
       NodeBus.answer(message, stats(now));
     } else {
-      message.fail(400, "unknown server command " + command.getClass().getSimpleName());
+      NodeBus.fail(message, 400, "unknown server command " + command.getClass().getSimpleName());
     }
   }
 

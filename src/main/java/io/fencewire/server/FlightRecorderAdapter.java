@@ -90,7 +90,7 @@ final class FlightRecorderAdapter {
     context
         .executeBlocking(() -> new FlightAnswer(FlightFormatter.of(record), now), false)
         .onSuccess(lines -> NodeBus.answer(message, lines))
-        .onFailure(problem -> message.fail(500, String.valueOf(problem.getMessage())));
+        .onFailure(problem -> NodeBus.fail(message, 500, String.valueOf(problem.getMessage())));
   }
 
   /** How many entries are kept. */

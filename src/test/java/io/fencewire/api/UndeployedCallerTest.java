@@ -4,21 +4,24 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TwoNodes;
+import io.fencewire.peer.ConnectionToken;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A verticle is undeployed during a call to any node. Other callers must not suffer. */
+/** A verticle is undeployed during a call. Other callers must not suffer. */
 class UndeployedCallerTest {
   private static final String TOPIC = "jobs";
   private static final Buffer BODY = Buffer.buffer("x");
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int STREAM_SLOTS = 8;
   private static final int JOB_SLOTS = 64;
 
@@ -69,7 +72,7 @@ class UndeployedCallerTest {
         running.tryComplete();
         return reply.future();
       });
-      String caller = deployCaller();
+      String caller = deployCaller(this::request);
       await(running.future());
       await(nodes.vertx.undeploy(caller));
       reply.complete(BODY);
@@ -78,11 +81,42 @@ class UndeployedCallerTest {
     assertThat(await(request())).isEqualTo(BODY);
   }
 
-  private String deployCaller() {
-    return await(nodes.vertx.deployVerticle(context -> Future.succeededFuture(request()), ownPool));
+  /** A request made during the undeploy keeps its reply consumer, on a pool that ends. */
+  @Test
+  void aLateReplyClosesNoConnection() {
+    Promise<Void> running = Promise.promise();
+    Promise<Buffer> reply = Promise.promise();
+    await(beta.handle(TOPIC, request -> {
+      running.tryComplete();
+      return reply.future();
+    }));
+    ConnectionToken token = await(alpha.connect(nodes.betaAddress())).token();
+    AtomicReference<UndeployHook> hook = new AtomicReference<>(); // Vert.x holds it weakly
+    String caller = deployCaller(() -> {
+      PeerNetwork own = PeerNetwork.of(nodes.vertx, "alpha");
+      hook.set(new UndeployHook(
+          nodes.vertx.getOrCreateContext(),
+          () -> Future.any(own.request(nodes.betaId(), TOPIC, BODY, TIMEOUT), running.future())
+              .mapEmpty()));
+      hook.get().add();
+      return Future.succeededFuture();
+    });
+    await(nodes.vertx.undeploy(caller));
+    Reference.reachabilityFence(hook);
+    assertThat(running.future().succeeded()).isTrue();
+
+    reply.complete(BODY);
+
+    assertThat(await(alpha.request(nodes.betaId(), TOPIC, BODY, TIMEOUT))).isEqualTo(BODY);
+    assertThat(await(alpha.peers())).map(peer -> peer.connection().token()).containsExactly(token);
+  }
+
+  private String deployCaller(Supplier<Future<?>> call) {
+    return await(
+        nodes.vertx.deployVerticle(context -> Future.succeededFuture(call.get()), ownPool));
   }
 
   private Future<Buffer> request() {
-    return alpha.request(TOPIC, BODY, new Asking().setPatience(Duration.ofSeconds(20)));
+    return alpha.request(TOPIC, BODY, new Asking().setPatience(TIMEOUT));
   }
 }

@@ -129,7 +129,8 @@ final class BridgeConsumers {
     }
     BridgeSession chosen = choose(endpoint, message.address());
     if (chosen == null) {
-      message.fail(
+      NodeBus.fail(
+          message,
           NodeBus.BUSY,
           endpoint.active().isEmpty()
               ? DrainNotice.HANDED_BACK

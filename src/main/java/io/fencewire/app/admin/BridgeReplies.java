@@ -99,9 +99,9 @@ final class BridgeReplies {
   private void fail(String replyAddress, Pending pending) {
     take(replyAddress);
     if (pending.isWritten) {
-      pending.message.fail(JsonBus.GONE, JsonBus.CLIENT_GONE);
+      NodeBus.fail(pending.message, JsonBus.GONE, JsonBus.CLIENT_GONE);
     } else {
-      pending.message.fail(NodeBus.BUSY, DrainNotice.HANDED_BACK);
+      NodeBus.fail(pending.message, NodeBus.BUSY, DrainNotice.HANDED_BACK);
     }
   }
 }

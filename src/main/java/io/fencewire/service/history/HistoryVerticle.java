@@ -222,7 +222,7 @@ public final class HistoryVerticle extends VerticleBase {
               flush.timeoutMillis() + TIMEOUT_MILLIS,
               CopyResult.class)
           .onSuccess(result -> NodeBus.answer(message, result))
-          .onFailure(problem -> message.fail(0, problem.toString()));
+          .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
     } else if (record instanceof Asked forwarded) {
       reply(message, server.handleForwarded(forwarded));
     } else if (record instanceof ReadTable read) {
@@ -235,12 +235,12 @@ public final class HistoryVerticle extends VerticleBase {
       vertx
           .executeBlocking(this::storedTopics, false)
           .onSuccess(topics -> NodeBus.answer(message, topics))
-          .onFailure(problem -> message.fail(0, problem.toString()));
+          .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
     } else if (record instanceof ListTables) {
       vertx
           .executeBlocking(tables::list, false)
           .onSuccess(list -> NodeBus.answer(message, list))
-          .onFailure(problem -> message.fail(0, "can't read the tables: " + problem));
+          .onFailure(problem -> NodeBus.fail(message, 0, "can't read the tables: " + problem));
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
     } else if (record instanceof SyncMessage.UnmirroredTopics topics) {
@@ -259,12 +259,12 @@ public final class HistoryVerticle extends VerticleBase {
       } else if (legacyServer.provides(service)) {
         NodeBus.answer(message, new Taken());
       } else {
-        message.fail(NodeBus.ABSENT, "this JVM does not provide the service");
+        NodeBus.fail(message, NodeBus.ABSENT, "this JVM does not provide the service");
       }
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
         failures.report("delete a topic", problem);
-        message.fail(0, "topic '" + forget.topic() + "' is not fully deleted: " + problem);
+        NodeBus.fail(message, 0, "topic '" + forget.topic() + "' is not fully deleted: " + problem);
       });
     } else if (record instanceof AskStats ask) {
       bus.askHere(bus.addresses().role(Role.GOSSIP), ask, STATS_TIMEOUT_MILLIS, RoleStats.class)

@@ -461,7 +461,7 @@ final class ReaderRegistry implements ReaderOffsets {
     } else if (message.body() instanceof AskStats) { // for the metrics: no other JVM is asked
       list()
           .onSuccess(known -> NodeBus.answer(message, new KnownReaders(known)))
-          .onFailure(problem -> message.fail(0, problem.toString()));
+          .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
     }
   }
 
