@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.WorkerSelector.Choice;
 import io.fencewire.bus.WorkerSelector.Ending;
 import io.fencewire.peer.Failure;
@@ -12,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees a chosen worker's slot when the calling verticle is undeployed. A verticle's own thread
- * pool ends with it, so it can't report its request's outcome any more. Thread-safe.
+ * Frees a chosen worker's slot when the calling verticle is undeployed. Its reply consumers, timers
+ * and own thread pool end with it, so it may never report its request's outcome. Thread-safe.
  */
 final class AssignmentGuard implements Consumer<Choice> {
   private final Promise<Choice> chosen;
@@ -30,9 +31,9 @@ final class AssignmentGuard implements Consumer<Choice> {
     });
   }
 
-  /** Completes the promise with a choice. An event loop outlives its verticle, and needs no guard. */
+  /** Completes the promise with a choice. A caller outside a verticle needs no guard. */
   static Consumer<Choice> completing(Context caller, Promise<Choice> chosen) {
-    if (caller.isEventLoopContext()) {
+    if (!VertxInternals.isDeployment(caller)) {
       return chosen::complete;
     }
     AssignmentGuard guard = new AssignmentGuard(caller, chosen);

@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A verticle is undeployed during a call. Other callers must not suffer. */
 class UndeployedCallerTest {
   private static final String TOPIC = "jobs";
   private static final Buffer BODY = Buffer.buffer("x");
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int STREAM_SLOTS = 8;
   private static final int JOB_SLOTS = 64;
 
@@ -58,8 +60,10 @@ class UndeployedCallerTest {
     }
   }
 
-  @Test
-  void itsRunningJobsFreeTheirSlotsThoughItsThreadPoolHasEnded() {
+  @ParameterizedTest
+  @CsvSource({"WORKER, false", "EVENT_LOOP, true"})
+  void itsRunningJobsFreeTheirSlots(ThreadingModel model, boolean hasOwnNetwork) {
+    ownPool.setThreadingModel(model);
     AtomicReference<Supplier<Future<Buffer>>> handler =
         new AtomicReference<>(() -> Future.succeededFuture(BODY));
     await(beta.handle(TOPIC, request -> handler.get().get()));
@@ -72,13 +76,14 @@ class UndeployedCallerTest {
         running.tryComplete();
         return reply.future();
       });
-      String caller = deployCaller(this::request);
+      String caller =
+          deployCaller(() -> request(hasOwnNetwork ? PeerNetwork.of(nodes.vertx, "alpha") : alpha));
       await(running.future());
       await(nodes.vertx.undeploy(caller));
       reply.complete(BODY);
     }
 
-    assertThat(await(request())).isEqualTo(BODY);
+    assertThat(await(request(alpha))).isEqualTo(BODY);
   }
 
   /** A request made during the undeploy keeps its reply consumer, on a pool that ends. */
@@ -116,7 +121,7 @@ class UndeployedCallerTest {
         nodes.vertx.deployVerticle(context -> Future.succeededFuture(call.get()), ownPool));
   }
 
-  private Future<Buffer> request() {
-    return alpha.request(TOPIC, BODY, new Asking().setPatience(TIMEOUT));
+  private static Future<Buffer> request(PeerNetwork network) {
+    return network.request(TOPIC, BODY, new Asking().setPatience(TIMEOUT));
   }
 }

@@ -146,7 +146,7 @@ final class SimContext {
       case "beginDispatch", "endDispatch" -> null;
       case "owner" -> jvm.vertx();
       case "promise" -> promise();
-      case "isDeployment", "isEventLoopContext" -> true;
+      case "isDeployment" -> true;
       case "contextData" -> data;
       case "exceptionHandler" ->
         (Handler<Throwable>) problem -> {}; // so failures come to reportException
