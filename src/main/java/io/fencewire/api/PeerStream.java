@@ -57,6 +57,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   private final String topic;
   private final long number;
   private final MessageConsumer<DirectMessage> consumer;
+  private final UndeployHook undeployHook;
   private final Promise<PeerStream> opening = Promise.promise();
   private final List<WireMessage> outbox = new ArrayList<>();
   private @Nullable ConnectionToken token;
@@ -114,6 +115,18 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
         DirectMessage.class,
         message -> context.runOnContext(turn -> receive(message.body())));
     consumer.endHandler(gone -> undeployed());
+    this.undeployHook = new UndeployHook(context, this::resetBeforePoolEnds);
+    if (context.isWorkerContext()) {
+      undeployHook.add();
+    }
+  }
+
+  /** A verticle's own worker pool may end before the consumer's end handler has run. */
+  private Future<Void> resetBeforePoolEnds() {
+    return Future.future(reset -> context.runOnContext(turn -> {
+      undeployed();
+      reset.complete();
+    }));
   }
 
   private void undeployed() {
@@ -220,6 +233,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
       forgotten = true;
       answered();
       consumer.unregister();
+      undeployHook.remove();
       spare.addAndGet(window.grown());
       handler = null;
       exceptionHandler = null;

@@ -12,8 +12,11 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +60,28 @@ class UndeployedCallerTest {
 
     for (int i = 0; i < STREAM_SLOTS; i++) {
       assertThat(await(alpha.openStream(TOPIC)).peer()).isEqualTo(nodes.betaId());
+    }
+  }
+
+  @Test
+  void itsOpenStreamsAreResetBeforeItsThreadPoolEnds() throws InterruptedException {
+    Semaphore resets = new Semaphore(0);
+    await(beta.onStream(TOPIC, stream -> stream.exceptionHandler(reset -> resets.release())));
+    await(alpha.connect(nodes.betaAddress()));
+
+    for (int round = 0; round < 50; round++) {
+      await(nodes
+          .vertx
+          .deployVerticle(
+              context -> Future.all(Stream.generate(() -> alpha.openStream(nodes.betaId(), TOPIC))
+                  .limit(STREAM_SLOTS)
+                  .toList()),
+              ownPool)
+          .compose(nodes.vertx::undeploy));
+
+      assertThat(resets.tryAcquire(STREAM_SLOTS, 20, TimeUnit.SECONDS))
+          .as("round " + round)
+          .isTrue();
     }
   }
 

@@ -147,6 +147,7 @@ final class SimContext {
       case "owner" -> jvm.vertx();
       case "promise" -> promise();
       case "isDeployment" -> true;
+      case "isWorkerContext" -> false;
       case "contextData" -> data;
       case "exceptionHandler" ->
         (Handler<Throwable>) problem -> {}; // so failures come to reportException
