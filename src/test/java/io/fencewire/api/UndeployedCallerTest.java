@@ -10,7 +10,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +34,9 @@ class UndeployedCallerTest {
   private final PeerNetwork beta = PeerNetwork.of(nodes.vertx, "beta");
   private final DeploymentOptions ownPool =
       new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER).setWorkerPoolName("own");
+
+  // A field, because Vert.x holds hooks weakly.
+  private final AtomicReference<UndeployHook> hook = new AtomicReference<>();
 
   @AfterEach
   void stop() {
@@ -121,7 +123,6 @@ class UndeployedCallerTest {
       return reply.future();
     }));
     ConnectionToken token = await(alpha.connect(nodes.betaAddress())).token();
-    AtomicReference<UndeployHook> hook = new AtomicReference<>(); // Vert.x holds it weakly
     String caller = deployCaller(() -> {
       PeerNetwork own = PeerNetwork.of(nodes.vertx, "alpha");
       hook.set(new UndeployHook(
@@ -132,7 +133,6 @@ class UndeployedCallerTest {
       return Future.succeededFuture();
     });
     await(nodes.vertx.undeploy(caller));
-    Reference.reachabilityFence(hook);
     assertThat(running.future().succeeded()).isTrue();
 
     reply.complete(BODY);
