@@ -195,7 +195,7 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnycastClient Asking Blocks ChangeListeners Codec CopyClient DeadLetter"
+          "AnycastClient Asking AssignmentGuard Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
