@@ -66,7 +66,7 @@ final class SimVertx {
         yield null;
       }
       case "owner" -> vertx;
-      case "isDeployment" -> false;
+      case "isDeployment", "isWorkerContext" -> false;
       case "inThread" -> true;
       case "promise" -> Promise.promise();
       case "reportException" -> throw (Throwable) args[0]; // and ends the schedule
