@@ -24,16 +24,18 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a request to any node that handles a topic. If a node has certainly not processed it, it is
  * retried on the next. If it may have, only an idempotent request is retried.
+ *
+ * @param owner the context of the {@link PeerNetwork}, which receives the replies
  */
 record AnycastClient(
     Vertx vertx,
+    Context owner,
     NodeBus bus,
     RequestClient requests,
     StreamClient streams,
@@ -69,9 +71,28 @@ record AnycastClient(
     }
     Context caller = vertx.getOrCreateContext();
     Promise<Choice> chosen = VertxInternals.promise(caller);
-    Consumer<Choice> callback = AssignmentGuard.completing(caller, chosen);
+    WorkerSelector.Caller callback = endsWithVerticle(service, caller)
+        ? AssignmentGuard.completing(caller, chosen)
+        : chosen::complete;
     here.choose(service, without, tries, age, millis * 1_000_000, callback);
-    return chosen.future();
+    Future<Choice> choice = chosen.future();
+    return choice.isComplete() ? choice : choice.compose(queued -> deferRefusal(caller, queued));
+  }
+
+  /** A job can outlive its verticle only on an event loop, and if another owner receives the reply. */
+  private boolean endsWithVerticle(Service service, Context caller) {
+    String verticle = caller.deploymentID();
+    return verticle != null
+        && (service.isStream()
+            || !caller.isEventLoopContext()
+            || verticle.equals(owner.deploymentID()));
+  }
+
+  /** A retry may expire the next queued request. Without a new task, each would deepen the stack. */
+  private static Future<Choice> deferRefusal(Context caller, Choice choice) {
+    return choice.peer() != null
+        ? Future.succeededFuture(choice)
+        : Future.future(later -> caller.runOnContext(turn -> later.complete(choice)));
   }
 
   /** The node does not run in this JVM. */
@@ -317,9 +338,7 @@ record AnycastClient(
     }
 
     private Future<PeerStream> undeployed() {
-      return Future.failedFuture(new PeerException(
-          Failure.REFUSED,
-          "can't open a stream on '" + service.topic() + "': its verticle was undeployed"));
+      return StreamClient.undeployed(service.topic());
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.WorkerSelector;
 import io.fencewire.bus.WorkerSelector.Choice;
 import io.fencewire.bus.WorkerSelector.Ending;
 import io.fencewire.peer.Failure;
@@ -9,14 +10,23 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees a chosen worker's slot when the calling verticle is undeployed. Its reply consumers, timers
- * and own thread pool end with it, so it may never report its request's outcome. Thread-safe.
+ * Cancels a queued request, or frees its worker's slot, when the calling verticle is undeployed. Its
+ * reply consumers, timers and own thread pool end with it, so it may never report an outcome.
+ * Thread-safe.
  */
-final class AssignmentGuard implements Consumer<Choice> {
+final class AssignmentGuard implements WorkerSelector.Caller {
+  private static final Choice CANCELLED = new Choice(
+      null,
+      false,
+      false,
+      0,
+      Failure.NOT_SENT,
+      "its verticle was undeployed",
+      (failure, transit, isHandedBack) -> {});
+
   private final Promise<Choice> chosen;
   private final UndeployHook hook;
   private final AtomicReference<@Nullable Ending> unreported = new AtomicReference<>();
@@ -31,14 +41,19 @@ final class AssignmentGuard implements Consumer<Choice> {
     });
   }
 
-  /** Completes the promise with a choice. A caller outside a verticle needs no guard. */
-  static Consumer<Choice> completing(Context caller, Promise<Choice> chosen) {
-    if (!VertxInternals.isDeployment(caller)) {
-      return chosen::complete;
-    }
+  /** Completes the promise with a choice, which has no worker after the undeploy. */
+  static AssignmentGuard completing(Context caller, Promise<Choice> chosen) {
     AssignmentGuard guard = new AssignmentGuard(caller, chosen);
     guard.hook.add();
+    if (VertxInternals.isUndeployed(caller)) {
+      guard.isUndeployed = true;
+    }
     return guard;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isUndeployed;
   }
 
   @Override
@@ -50,9 +65,9 @@ final class AssignmentGuard implements Consumer<Choice> {
     }
     if (isUndeployed) {
       release();
-    }
-    try {
-      chosen.complete(new Choice(
+      complete(CANCELLED);
+    } else {
+      complete(new Choice(
           choice.peer(),
           choice.isHere(),
           choice.isRestarting(),
@@ -60,6 +75,12 @@ final class AssignmentGuard implements Consumer<Choice> {
           choice.failure(),
           choice.why(),
           this::report));
+    }
+  }
+
+  private void complete(Choice choice) {
+    try {
+      chosen.complete(choice);
     } catch (RejectedExecutionException poolClosed) {
       release(); // the dispatcher must go on to its other callers
     }

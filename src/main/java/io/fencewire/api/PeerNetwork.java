@@ -77,7 +77,13 @@ public final class PeerNetwork {
     this.requests = new RequestClient(vertx, bus, peers, nanoTime);
     this.streams = new StreamClient(vertx, bus, peers, nanoTime, PeerStream.SPARE);
     this.anyNode = new AnycastClient(
-        vertx, bus, requests, streams, new RttCache(this::peers, nanoTime), nanoTime);
+        vertx,
+        vertx.getOrCreateContext(),
+        bus,
+        requests,
+        streams,
+        new RttCache(this::peers, nanoTime),
+        nanoTime);
   }
 
   /**

@@ -2,8 +2,10 @@ package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage.Accepted;
 import io.fencewire.bus.message.DirectMessage.Offered;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.StreamWindow;
@@ -21,6 +23,9 @@ record StreamClient(
   Future<PeerStream> open(PeerId peer, String topic) {
     TopicMessage.check(topic);
     PermissionCheck.require(bus, Right.REQUEST, topic);
+    if (VertxInternals.isUndeployed(vertx.getOrCreateContext())) {
+      return undeployed(topic); // nothing would close it
+    }
     PeerStream stream = new PeerStream(vertx, bus, peer, topic, nanoTime, spare);
     return stream
         .listen()
@@ -29,6 +34,11 @@ record StreamClient(
         .recover(
             problem -> Future.failedFuture(PermissionCheck.explained(bus, peer, topic, problem)))
         .onFailure(problem -> stream.giveUp());
+  }
+
+  static Future<PeerStream> undeployed(String topic) {
+    return Future.failedFuture(new PeerException(
+        Failure.REFUSED, "can't open a stream on '" + topic + "': its verticle was undeployed"));
   }
 
   Future<Subscription> take(String topic, Handler<PeerStream> handler) {

@@ -21,15 +21,15 @@ final class UndeployHook implements Closeable {
     this.end = end;
   }
 
-  /** Does nothing outside a verticle. */
+  /** Does nothing outside a verticle, or after its undeploy. */
   void add() {
-    if (VertxInternals.isDeployment(context)) {
+    if (context.deploymentID() != null && !VertxInternals.isUndeployed(context)) {
       VertxInternals.addCloseHook(context, this);
     }
   }
 
   void remove() {
-    if (VertxInternals.isDeployment(context)) {
+    if (context.deploymentID() != null) {
       VertxInternals.removeCloseHook(context, this);
     }
   }

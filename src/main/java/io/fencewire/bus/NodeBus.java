@@ -517,9 +517,15 @@ public final class NodeBus {
       }
     };
     try {
-      return vertx.isClustered()
+      MessageConsumer<T> consumer = vertx.isClustered()
           ? vertx.eventBus().consumer(address, reporting)
           : vertx.eventBus().localConsumer(address, reporting);
+      Context caller = Vertx.currentContext();
+      if (caller != null && caller.isWorkerContext() && VertxInternals.isUndeployed(caller)) {
+        // Its ended pool would throw into each publish, and later consumers would miss it.
+        consumer.unregister().onFailure(reporter(vertx));
+      }
+      return consumer;
     } catch (RejectedExecutionException closed) {
       throw closed(closed);
     }

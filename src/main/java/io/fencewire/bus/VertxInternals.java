@@ -68,6 +68,12 @@ public final class VertxInternals {
     return ((ContextInternal) context).isDeployment();
   }
 
+  /** Whether the context's verticle has stopped. Its callbacks may still run, but no new hook will. */
+  public static boolean isUndeployed(Context context) {
+    return context.deploymentID() != null
+        && ((ContextInternal) context).closeFuture().isClosed();
+  }
+
   /** The map behind {@link Context#get}, for atomic updates. */
   public static ConcurrentMap<Object, Object> contextData(Context context) {
     return ((ContextInternal) context).contextData();

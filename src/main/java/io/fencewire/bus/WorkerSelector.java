@@ -32,6 +32,14 @@ public interface WorkerSelector extends Shareable {
       String why,
       Ending ending) {}
 
+  /** Receives one choice. */
+  interface Caller extends Consumer<Choice> {
+    /** Whether its queued request should get no worker. Called under a lock, on any thread. */
+    default boolean isCancelled() {
+      return false;
+    }
+  }
+
   /** Receives the outcome of a request. */
   interface Ending {
     /**
@@ -58,7 +66,7 @@ public interface WorkerSelector extends Shareable {
       int tries,
       long age,
       long timeoutNanos,
-      Consumer<Choice> asker);
+      Caller caller);
 
   /** Those of all nodes that run in this Vert.x, by the nodes' names. */
   static LocalMap<String, WorkerSelector> all(Vertx vertx) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TwoNodes;
 import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.PeerEvent;
+import io.vertx.core.CompositeFuture;
+import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -13,6 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -139,6 +143,96 @@ class UndeployedCallerTest {
 
     assertThat(await(alpha.request(nodes.betaId(), TOPIC, BODY, TIMEOUT))).isEqualTo(BODY);
     assertThat(await(alpha.peers())).map(peer -> peer.connection().token()).containsExactly(token);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WORKER, false", "EVENT_LOOP, true"})
+  void itsQueuedJobsDelayNobody(ThreadingModel model, boolean hasOwnNetwork) {
+    ownPool.setThreadingModel(model);
+    Promise<Buffer> reply = Promise.promise();
+    AtomicInteger handled = new AtomicInteger();
+    await(beta.handle(TOPIC, request -> {
+      handled.incrementAndGet();
+      return reply.future();
+    }));
+    await(alpha.connect(nodes.betaAddress()));
+    await(nodes.vertx.undeploy(deployCaller(() -> {
+      PeerNetwork network = hasOwnNetwork ? PeerNetwork.of(nodes.vertx, "alpha") : alpha;
+      return Future.all(Stream.generate(() -> request(network)).limit(16_000).toList());
+    })));
+
+    reply.complete(BODY);
+
+    assertThat(await(request(alpha))).isEqualTo(BODY);
+    assertThat(handled).hasValueLessThanOrEqualTo(JOB_SLOTS + 1);
+  }
+
+  /** Released programs may rely on this. */
+  @Test
+  void jobsGoOnIfTheirEventLoopAndNetworkDo() {
+    ownPool.setThreadingModel(ThreadingModel.EVENT_LOOP);
+    Promise<Buffer> reply = Promise.promise();
+    await(beta.handle(TOPIC, request -> reply.future()));
+    await(alpha.connect(nodes.betaAddress()));
+    Promise<CompositeFuture> all = Promise.promise();
+    await(nodes.vertx.undeploy(deployCaller(() ->
+        Future.all(Stream.generate(() -> request(alpha)).limit(16_000).toList()).onComplete(all))));
+
+    reply.complete(BODY);
+
+    assertThat(await(all.future()).<Buffer>list()).hasSize(16_000).containsOnly(BODY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "WORKER, job",
+    "WORKER, any stream",
+    "WORKER, stream",
+    "EVENT_LOOP, any stream",
+    "EVENT_LOOP, stream"
+  })
+  void aCallDuringTheUndeployIsRefused(ThreadingModel model, String kind) {
+    ownPool.setThreadingModel(model);
+    await(beta.handle(TOPIC, request -> Future.succeededFuture(BODY)));
+    await(beta.onStream(TOPIC, stream -> stream.exceptionHandler(reset -> {})));
+    await(alpha.connect(nodes.betaAddress()));
+
+    Future<?> call = callDuringUndeploy(() -> switch (kind) {
+      case "job" -> request(alpha);
+      case "any stream" -> alpha.openStream(TOPIC);
+      default -> alpha.openStream(nodes.betaId(), TOPIC);
+    });
+
+    assertThat(call.cause())
+        .isInstanceOf(PeerException.class)
+        .hasMessageContaining("its verticle was undeployed");
+  }
+
+  @Test
+  void aListenerOnAnEndedPoolHidesNoEvent() {
+    Future<?> late = callDuringUndeploy(() -> Future.succeededFuture(alpha.onEvent(event -> {})));
+    assertThat(late.succeeded()).isTrue();
+    Promise<PeerEvent> heard = Promise.promise();
+    alpha.onEvent(heard::tryComplete);
+
+    await(alpha.connect(nodes.betaAddress()));
+
+    assertThat(await(heard.future())).isInstanceOf(PeerEvent.Connected.class);
+  }
+
+  /** Calls on the verticle's context after its {@code stop()}, and returns the ended call. */
+  private Future<?> callDuringUndeploy(Supplier<Future<?>> call) {
+    Promise<Void> ended = Promise.promise();
+    await(nodes.vertx.undeploy(deployCaller(() -> {
+      Context context = nodes.vertx.getOrCreateContext();
+      hook.set(new UndeployHook(context, () -> {
+        context.runOnContext(turn -> call.get().<Void>mapEmpty().onComplete(ended));
+        return ended.future().otherwiseEmpty();
+      }));
+      hook.get().add();
+      return Future.succeededFuture();
+    })));
+    return ended.future();
   }
 
   private String deployCaller(Supplier<Future<?>> call) {

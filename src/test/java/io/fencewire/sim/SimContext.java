@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.impl.future.PromiseImpl;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -37,6 +38,7 @@ final class SimContext {
   private final ContextInternal context = proxy(ContextInternal.class, this::invoke);
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final Set<Closeable> closeHooks = new LinkedHashSet<>();
+  private final CloseFuture closeFuture = new CloseFuture();
   private final List<Deployable> children = new ArrayList<>();
   private final ConcurrentMap<Object, Object> data = new ConcurrentHashMap<>();
   private long orderedWorkEndsAt;
@@ -134,6 +136,7 @@ final class SimContext {
   }
 
   private Future<?> close() {
+    closeFuture.close();
     List<Future<Void>> closed = List.copyOf(closeHooks).stream()
         .map(hook -> Future.<Void>future(hook::close))
         .toList();
@@ -146,7 +149,9 @@ final class SimContext {
       case "beginDispatch", "endDispatch" -> null;
       case "owner" -> jvm.vertx();
       case "promise" -> promise();
-      case "isDeployment" -> true;
+      case "isDeployment", "isEventLoopContext" -> true;
+      case "deploymentID" -> actor.toString();
+      case "closeFuture" -> closeFuture;
       case "isWorkerContext" -> false;
       case "contextData" -> data;
       case "exceptionHandler" ->

@@ -67,6 +67,7 @@ final class SimVertx {
       }
       case "owner" -> vertx;
       case "isDeployment", "isWorkerContext" -> false;
+      case "deploymentID" -> null;
       case "inThread" -> true;
       case "promise" -> Promise.promise();
       case "reportException" -> throw (Throwable) args[0]; // and ends the schedule

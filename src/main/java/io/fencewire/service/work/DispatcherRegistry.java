@@ -9,7 +9,6 @@ import io.vertx.core.Context;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +36,14 @@ final class DispatcherRegistry implements WorkerSelector {
       int tries,
       long age,
       long timeoutNanos,
-      Consumer<Choice> callback) {
+      Caller caller) {
     JobDispatcher dispatcher = of(service);
     if (isClosed) {
       dispatcher.close(); // it may be new
     }
-    dispatcher.choose(without, tries, age, timeoutNanos, choice -> {
+    dispatcher.choose(without, tries, age, timeoutNanos, caller::isCancelled, choice -> {
       WorkerState worker = choice.worker();
-      callback.accept(new Choice(
+      caller.accept(new Choice(
           worker == null ? null : worker.peer(),
           worker != null && self.equals(worker.peer()),
           choice.isRestarting(),

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,7 @@ final class JobDispatcher implements JobQueue.Port {
       int tries,
       long age,
       long timeoutNanos,
+      BooleanSupplier isCancelled,
       Consumer<JobQueue.Choice> callback) {
     Consumer<JobQueue.Choice> counted = choice -> {
       open += choice.worker() == null ? 0 : 1;
@@ -114,7 +116,7 @@ final class JobDispatcher implements JobQueue.Port {
     dispatch(same -> {
       requests += tries == 0 && timeoutNanos > 0 ? 1 : 0;
       if (without.isEmpty()) {
-        same.choose(counted, age, timeoutNanos, now());
+        same.choose(counted, isCancelled, age, timeoutNanos, now());
       } else {
         same.chooseHedge(without, counted, now());
       }

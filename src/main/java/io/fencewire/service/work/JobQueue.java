@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +127,8 @@ final class JobQueue {
    *     position
    * @param until its deadline
    */
-  private record Waiting(Consumer<Choice> callback, long asked, long since, long until)
+  private record Waiting(
+      Consumer<Choice> callback, BooleanSupplier isCancelled, long asked, long since, long until)
       implements Comparable<Waiting> {
     @Override
     public int compareTo(Waiting other) {
@@ -148,10 +150,16 @@ final class JobQueue {
   /**
    * Queues a request.
    *
+   * @param isCancelled checked at the head of the queue: a cancelled request takes no slot
    * @param age the time since the application made it
    * @param timeoutNanos its remaining timeout; with 0 it only learns why it has no worker
    */
-  void choose(Consumer<Choice> callback, long age, long timeoutNanos, long now) {
+  void choose(
+      Consumer<Choice> callback,
+      BooleanSupplier isCancelled,
+      long age,
+      long timeoutNanos,
+      long now) {
     if (timeoutNanos <= 0) {
       callback.accept(expired(now - age));
       return;
@@ -162,7 +170,7 @@ final class JobQueue {
           Choice.none(Failure.BUSY, "the job queue is full (limit " + QUEUE_MAX + " requests)"));
       return;
     }
-    queue.add(new Waiting(callback, now - age, now, now + timeoutNanos));
+    queue.add(new Waiting(callback, isCancelled, now - age, now, now + timeoutNanos));
     settle(now);
   }
 
@@ -276,11 +284,17 @@ final class JobQueue {
 
   /** The worker for the first request that can still finish in time; null if there is none. */
   private @Nullable WorkerState next(long now) {
-    while (!queue.isEmpty() && isTooLate(queue.element(), now)) {
-      Waiting late = queue.remove();
-      late.callback.accept(expired(late.asked));
+    while (!queue.isEmpty()) {
+      Waiting first = queue.element();
+      if (first.isCancelled.getAsBoolean()) {
+        queue.remove().callback.accept(Choice.none(Failure.NOT_SENT, "the request was cancelled"));
+      } else if (isTooLate(first, now)) {
+        queue.remove().callback.accept(expired(first.asked));
+      } else {
+        return workers.choose(List.of(), now);
+      }
     }
-    return queue.isEmpty() ? null : workers.choose(List.of(), now);
+    return null;
   }
 
   /**

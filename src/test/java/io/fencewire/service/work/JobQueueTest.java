@@ -40,7 +40,7 @@ class JobQueueTest {
     }
 
     void request(int seconds) {
-      jobs.choose(choices::add, 0, seconds * SECOND, now);
+      jobs.choose(choices::add, () -> false, 0, seconds * SECOND, now);
     }
 
     void run(int millis) {
@@ -82,7 +82,7 @@ class JobQueueTest {
       one.hasWorker = false;
       for (int i = random.nextInt(4); i > 0; i--) {
         one.isOnline = random.nextBoolean();
-        one.jobs.choose(earlier -> {}, 0, 5 * SECOND, one.now);
+        one.jobs.choose(earlier -> {}, () -> false, 0, 5 * SECOND, one.now);
         one.run(random.nextInt(3_000));
       }
       one.hasWorker = true;
@@ -160,7 +160,11 @@ class JobQueueTest {
         caller.choices.remove(tried);
         caller.jobs.ended(tried, Failure.NO_HANDLER, 0, caller.now);
         caller.jobs.choose(
-            caller.choices::add, caller.now - end + 5 * SECOND, end - caller.now, caller.now);
+            caller.choices::add,
+            () -> false,
+            caller.now - end + 5 * SECOND,
+            end - caller.now,
+            caller.now);
       }
       caller.run(1);
     }
@@ -173,7 +177,8 @@ class JobQueueTest {
     caller.hasWorker = false;
     caller.request(1);
     caller.run(1_000);
-    caller.jobs.choose(caller.choices::add, SECOND, 0, caller.now); // the caller's own timer
+    caller.jobs.choose(
+        caller.choices::add, () -> false, SECOND, 0, caller.now); // the caller's own timer
 
     assertThat(caller.failures()).containsExactly(Failure.NO_HANDLER, Failure.NO_HANDLER);
   }

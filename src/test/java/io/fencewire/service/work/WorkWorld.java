@@ -175,7 +175,12 @@ final class WorkWorld {
       }
 
       private void next() {
-        jobs.choose(choice -> give(this, choice), now - asked, timeoutNanos - (now - asked), now);
+        jobs.choose(
+            choice -> give(this, choice),
+            () -> false,
+            now - asked,
+            timeoutNanos - (now - asked),
+            now);
       }
 
       private void end() {
