@@ -71,21 +71,34 @@ record AnycastClient(
     }
     Context caller = vertx.getOrCreateContext();
     Promise<Choice> chosen = VertxInternals.promise(caller);
-    WorkerSelector.Caller callback = endsWithVerticle(service, caller)
-        ? AssignmentGuard.completing(caller, chosen)
-        : chosen::complete;
+    List<Context> needed = neededVerticles(service, caller);
+    WorkerSelector.Caller callback =
+        needed.isEmpty() ? chosen::complete : AssignmentGuard.completing(needed, chosen);
     here.choose(service, without, tries, age, millis * 1_000_000, callback);
     Future<Choice> choice = chosen.future();
     return choice.isComplete() ? choice : choice.compose(queued -> deferRefusal(caller, queued));
   }
 
-  /** A job can outlive its verticle only on an event loop, and if another owner receives the reply. */
-  private boolean endsWithVerticle(Service service, Context caller) {
-    String verticle = caller.deploymentID();
-    return verticle != null
-        && (service.isStream()
-            || !caller.isEventLoopContext()
-            || verticle.equals(owner.deploymentID()));
+  /**
+   * The verticles that a call can't outlive. A job on an event loop needs only the owner. A running
+   * caller may still try the network of an undeployed owner.
+   */
+  private List<Context> neededVerticles(Service service, Context caller) {
+    List<Context> needed = new ArrayList<>();
+    if (caller.deploymentID() != null && (service.isStream() || !caller.isEventLoopContext())) {
+      needed.add(caller);
+    }
+    if (owner.deploymentID() != null
+        && (!VertxInternals.isUndeployed(owner) || VertxInternals.isUndeployed(caller))) {
+      needed.add(owner);
+    }
+    return needed;
+  }
+
+  private boolean isAfterUndeploy(Service service) {
+    Context caller = vertx.getOrCreateContext();
+    return VertxInternals.isUndeployed(caller)
+        && neededVerticles(service, caller).stream().anyMatch(VertxInternals::isUndeployed);
   }
 
   /** A retry may expire the next queued request. Without a new task, each would deepen the stack. */
@@ -171,6 +184,9 @@ record AnycastClient(
     }
 
     private Future<Buffer> begin() {
+      if (isAfterUndeploy(service)) {
+        return UndeployHook.refuseLateCall(vertx, service.topic());
+      }
       next();
       return end.future();
     }
@@ -286,19 +302,17 @@ record AnycastClient(
   private final class AnycastOpen {
     private final Service service;
     private final long until = nanoTime.getAsLong() + 5_000_000_000L;
-    private volatile boolean isUndeployed;
-    private final UndeployHook hook = new UndeployHook(vertx.getOrCreateContext(), () -> {
-      isUndeployed = true;
-      return Future.succeededFuture();
-    });
+    private final Context caller = vertx.getOrCreateContext();
 
     private AnycastOpen(String topic) {
       this.service = new Service(topic, true);
     }
 
     private Future<PeerStream> begin() {
-      hook.add();
-      return attempt(0).onComplete(ended -> hook.remove());
+      if (isAfterUndeploy(service)) {
+        return UndeployHook.refuseLateCall(vertx, service.topic());
+      }
+      return attempt(0);
     }
 
     private Future<PeerStream> attempt(int tries) {
@@ -310,18 +324,16 @@ record AnycastClient(
             : openTo(peer)
                 .onComplete(
                     opened -> chosen.ending().told(outcome(opened.cause()), rtts.to(peer), false))
-                .recover(problem -> !isUndeployed && until - nanoTime.getAsLong() > 0
-                    ? attempt(tries + 1)
-                    : Future.failedFuture(problem));
+                .recover(problem ->
+                    !VertxInternals.isUndeployed(caller) && until - nanoTime.getAsLong() > 0
+                        ? attempt(tries + 1)
+                        : Future.failedFuture(problem));
       });
     }
 
     private Future<PeerStream> openTo(PeerId peer) {
-      if (isUndeployed) {
-        return undeployed();
-      }
       return streams.open(peer, service.topic()).compose(stream -> {
-        if (isUndeployed) { // a retry may have begun between the verticle's close hooks
+        if (VertxInternals.isUndeployed(caller)) { // it may have missed the close hooks
           stream.reset(0);
           return undeployed();
         }
@@ -334,11 +346,13 @@ record AnycastClient(
       if (problem == null) {
         return null;
       }
-      return isUndeployed ? Failure.NOT_SENT : failure(problem);
+      return VertxInternals.isUndeployed(caller) ? Failure.NOT_SENT : failure(problem);
     }
 
     private Future<PeerStream> undeployed() {
-      return StreamClient.undeployed(service.topic());
+      return Future.failedFuture(new PeerException(
+          Failure.REFUSED,
+          "can't open a stream on '" + service.topic() + "': its verticle was undeployed"));
     }
   }
 }

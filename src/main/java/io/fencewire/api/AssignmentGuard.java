@@ -8,12 +8,13 @@ import io.fencewire.peer.Failure;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels a queued request, or frees its worker's slot, when the calling verticle is undeployed. Its
+ * Cancels a queued request, or frees its worker's slot, when a verticle that it needs is undeployed. Its
  * reply consumers, timers and own thread pool end with it, so it may never report an outcome.
  * Thread-safe.
  */
@@ -28,27 +29,30 @@ final class AssignmentGuard implements WorkerSelector.Caller {
       (failure, transit, isHandedBack) -> {});
 
   private final Promise<Choice> chosen;
-  private final UndeployHook hook;
+  private final List<UndeployHook> hooks;
   private final AtomicReference<@Nullable Ending> unreported = new AtomicReference<>();
   private volatile boolean isUndeployed;
 
-  private AssignmentGuard(Context caller, Promise<Choice> chosen) {
+  private AssignmentGuard(List<Context> verticles, Promise<Choice> chosen) {
     this.chosen = chosen;
-    this.hook = new UndeployHook(caller, () -> {
-      isUndeployed = true;
-      release();
-      return Future.succeededFuture();
-    });
+    this.hooks =
+        verticles.stream().map(one -> new UndeployHook(one, this::undeployed)).toList();
   }
 
-  /** Completes the promise with a choice, which has no worker after the undeploy. */
-  static AssignmentGuard completing(Context caller, Promise<Choice> chosen) {
-    AssignmentGuard guard = new AssignmentGuard(caller, chosen);
-    guard.hook.add();
-    if (VertxInternals.isUndeployed(caller)) {
+  /** Completes the promise with a choice. It has no worker once one of the verticles is undeployed. */
+  static AssignmentGuard completing(List<Context> verticles, Promise<Choice> chosen) {
+    AssignmentGuard guard = new AssignmentGuard(verticles, chosen);
+    guard.hooks.forEach(UndeployHook::add);
+    if (verticles.stream().anyMatch(VertxInternals::isUndeployed)) {
       guard.isUndeployed = true;
     }
     return guard;
+  }
+
+  private Future<Void> undeployed() {
+    isUndeployed = true;
+    release();
+    return Future.succeededFuture();
   }
 
   @Override
@@ -59,7 +63,7 @@ final class AssignmentGuard implements WorkerSelector.Caller {
   @Override
   public void accept(Choice choice) {
     if (choice.peer() == null) {
-      hook.remove();
+      hooks.forEach(UndeployHook::remove);
     } else {
       unreported.set(choice.ending());
     }
@@ -93,7 +97,7 @@ final class AssignmentGuard implements WorkerSelector.Caller {
   private void report(@Nullable Failure failure, long transitNanos, boolean isHandedBack) {
     Ending ending = unreported.getAndSet(null);
     if (ending != null) {
-      hook.remove();
+      hooks.forEach(UndeployHook::remove);
       ending.told(failure, transitNanos, isHandedBack);
     }
   }

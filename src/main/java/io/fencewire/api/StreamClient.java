@@ -5,7 +5,6 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage.Accepted;
 import io.fencewire.bus.message.DirectMessage.Offered;
-import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.StreamWindow;
@@ -24,7 +23,7 @@ record StreamClient(
     TopicMessage.check(topic);
     PermissionCheck.require(bus, Right.REQUEST, topic);
     if (VertxInternals.isUndeployed(vertx.getOrCreateContext())) {
-      return undeployed(topic); // nothing would close it
+      return UndeployHook.refuseLateCall(vertx, topic); // nothing would close it
     }
     PeerStream stream = new PeerStream(vertx, bus, peer, topic, nanoTime, spare);
     return stream
@@ -34,11 +33,6 @@ record StreamClient(
         .recover(
             problem -> Future.failedFuture(PermissionCheck.explained(bus, peer, topic, problem)))
         .onFailure(problem -> stream.giveUp());
-  }
-
-  static Future<PeerStream> undeployed(String topic) {
-    return Future.failedFuture(new PeerException(
-        Failure.REFUSED, "can't open a stream on '" + topic + "': its verticle was undeployed"));
   }
 
   Future<Subscription> take(String topic, Handler<PeerStream> handler) {

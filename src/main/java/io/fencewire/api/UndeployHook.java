@@ -1,10 +1,13 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.peer.Failure;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.util.function.Supplier;
 
 /**
@@ -12,6 +15,8 @@ import java.util.function.Supplier;
  * so the registration must keep this in a field.
  */
 final class UndeployHook implements Closeable {
+  private static final long REFUSAL_MILLIS = 100;
+
   private final Context context;
   private final Supplier<Future<Void>> end;
 
@@ -19,6 +24,19 @@ final class UndeployHook implements Closeable {
   UndeployHook(Context context, Supplier<Future<Void>> end) {
     this.context = context;
     this.end = end;
+  }
+
+  /**
+   * Fails a call that came too late for a hook. Without the delay, a caller that retries each failure
+   * would block its event loop.
+   */
+  static <T> Future<T> refuseLateCall(Vertx vertx, String topic) {
+    Promise<T> refused = VertxInternals.promise(vertx.getOrCreateContext());
+    PeerException why =
+        new PeerException(Failure.NOT_SENT, "'" + topic + "': its verticle was undeployed");
+    VertxInternals.createEventLoopContext(vertx) // the verticle's own timers have ended
+        .runOnContext(turn -> vertx.setTimer(REFUSAL_MILLIS, due -> refused.fail(why)));
+    return refused.future();
   }
 
   /** Does nothing outside a verticle, or after its undeploy. */

@@ -7,6 +7,7 @@ import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.WorkerSelector.Choice;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -32,11 +33,13 @@ class AssignmentGuardTest {
       (failure, transit, isHandedBack) -> outcomes.add(String.valueOf(failure)));
   private final Promise<Consumer<Choice>> guard = Promise.promise();
   private final Promise<Choice> received = Promise.promise();
+  private final Promise<Context> verticle = Promise.promise();
   private final String caller = await(vertx.deployVerticle(
       context -> {
+        verticle.complete(context);
         Promise<Choice> chosen = VertxInternals.promise(context);
         chosen.future().onComplete(received);
-        guard.complete(AssignmentGuard.completing(context, chosen));
+        guard.complete(AssignmentGuard.completing(List.of(context), chosen));
         return Future.succeededFuture();
       },
       new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER).setWorkerPoolName("own")));
@@ -52,6 +55,15 @@ class AssignmentGuardTest {
     await(guard.future()).accept(choice);
 
     assertThat(outcomes).containsExactly("NOT_SENT");
+  }
+
+  @Test
+  void aGuardMadeAfterTheUndeployIsCancelled() {
+    await(vertx.undeploy(caller));
+    AssignmentGuard late =
+        AssignmentGuard.completing(List.of(await(verticle.future())), Promise.promise());
+
+    assertThat(late.isCancelled()).isTrue();
   }
 
   @Test

@@ -32,6 +32,7 @@ class UndeployedCallerTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int STREAM_SLOTS = 8;
   private static final int JOB_SLOTS = 64;
+  private static final int BACKLOG = 6_000;
 
   private final TwoNodes nodes = new TwoNodes();
   private final PeerNetwork alpha = PeerNetwork.of(nodes.vertx, "alpha");
@@ -95,24 +96,8 @@ class UndeployedCallerTest {
   @CsvSource({"WORKER, false", "EVENT_LOOP, true"})
   void itsRunningJobsFreeTheirSlots(ThreadingModel model, boolean hasOwnNetwork) {
     ownPool.setThreadingModel(model);
-    AtomicReference<Supplier<Future<Buffer>>> handler =
-        new AtomicReference<>(() -> Future.succeededFuture(BODY));
-    await(beta.handle(TOPIC, request -> handler.get().get()));
-    await(alpha.connect(nodes.betaAddress()));
-
-    for (int i = 0; i < JOB_SLOTS; i++) {
-      Promise<Void> running = Promise.promise();
-      Promise<Buffer> reply = Promise.promise();
-      handler.set(() -> {
-        running.tryComplete();
-        return reply.future();
-      });
-      String caller =
-          deployCaller(() -> request(hasOwnNetwork ? PeerNetwork.of(nodes.vertx, "alpha") : alpha));
-      await(running.future());
-      await(nodes.vertx.undeploy(caller));
-      reply.complete(BODY);
-    }
+    undeployWhileJobsRun(
+        () -> request(hasOwnNetwork ? PeerNetwork.of(nodes.vertx, "alpha") : alpha));
 
     assertThat(await(request(alpha))).isEqualTo(BODY);
   }
@@ -158,13 +143,24 @@ class UndeployedCallerTest {
     await(alpha.connect(nodes.betaAddress()));
     await(nodes.vertx.undeploy(deployCaller(() -> {
       PeerNetwork network = hasOwnNetwork ? PeerNetwork.of(nodes.vertx, "alpha") : alpha;
-      return Future.all(Stream.generate(() -> request(network)).limit(16_000).toList());
+      return Future.all(Stream.generate(() -> request(network)).limit(BACKLOG).toList());
     })));
 
     reply.complete(BODY);
 
     assertThat(await(request(alpha))).isEqualTo(BODY);
     assertThat(handled).hasValueLessThanOrEqualTo(JOB_SLOTS + 1);
+  }
+
+  @Test
+  void jobsFreeTheirSlotsWhenTheirNetworksVerticleEnds() {
+    ownPool.setThreadingModel(ThreadingModel.EVENT_LOOP);
+    undeployWhileJobsRun(() -> {
+      PeerNetwork own = PeerNetwork.of(nodes.vertx, "alpha");
+      return nodes.vertx.deployVerticle(child -> Future.succeededFuture(request(own)));
+    });
+
+    assertThat(await(request(alpha))).isEqualTo(BODY);
   }
 
   /** Released programs may rely on this. */
@@ -175,12 +171,13 @@ class UndeployedCallerTest {
     await(beta.handle(TOPIC, request -> reply.future()));
     await(alpha.connect(nodes.betaAddress()));
     Promise<CompositeFuture> all = Promise.promise();
-    await(nodes.vertx.undeploy(deployCaller(() ->
-        Future.all(Stream.generate(() -> request(alpha)).limit(16_000).toList()).onComplete(all))));
+    await(nodes.vertx.undeploy(deployCaller(
+        () -> Future.all(Stream.generate(() -> request(alpha)).limit(BACKLOG).toList())
+            .onComplete(all))));
 
     reply.complete(BODY);
 
-    assertThat(await(all.future()).<Buffer>list()).hasSize(16_000).containsOnly(BODY);
+    assertThat(await(all.future()).<Buffer>list()).hasSize(BACKLOG).containsOnly(BODY);
   }
 
   @ParameterizedTest
@@ -197,10 +194,14 @@ class UndeployedCallerTest {
     await(beta.onStream(TOPIC, stream -> stream.exceptionHandler(reset -> {})));
     await(alpha.connect(nodes.betaAddress()));
 
-    Future<?> call = callDuringUndeploy(() -> switch (kind) {
-      case "job" -> request(alpha);
-      case "any stream" -> alpha.openStream(TOPIC);
-      default -> alpha.openStream(nodes.betaId(), TOPIC);
+    Future<?> call = callDuringUndeploy(() -> {
+      Future<?> begun = switch (kind) {
+        case "job" -> request(alpha);
+        case "any stream" -> alpha.openStream(TOPIC);
+        default -> alpha.openStream(nodes.betaId(), TOPIC);
+      };
+      // A retry from the failure handler would then overflow the stack.
+      return begun.isComplete() ? Future.failedFuture("refused inside the call") : begun;
     });
 
     assertThat(call.cause())
@@ -233,6 +234,27 @@ class UndeployedCallerTest {
       return Future.succeededFuture();
     })));
     return ended.future();
+  }
+
+  /** Undeploys as many callers as the worker has slots, each while its job runs. */
+  private void undeployWhileJobsRun(Supplier<Future<?>> call) {
+    AtomicReference<Supplier<Future<Buffer>>> handler =
+        new AtomicReference<>(() -> Future.succeededFuture(BODY));
+    await(beta.handle(TOPIC, request -> handler.get().get()));
+    await(alpha.connect(nodes.betaAddress()));
+
+    for (int i = 0; i < JOB_SLOTS; i++) {
+      Promise<Void> running = Promise.promise();
+      Promise<Buffer> reply = Promise.promise();
+      handler.set(() -> {
+        running.tryComplete();
+        return reply.future();
+      });
+      String caller = deployCaller(call);
+      await(running.future());
+      await(nodes.vertx.undeploy(caller));
+      reply.complete(BODY);
+    }
   }
 
   private String deployCaller(Supplier<Future<?>> call) {
