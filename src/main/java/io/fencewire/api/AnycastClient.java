@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Sends a request to any node that handles a topic. If a node has certainly not processed it, it is
  * retried on the next. If it may have, only an idempotent request is retried.
  *
- * @param owner the context of the {@link PeerNetwork}, which receives the replies
+ * @param owner the context of the {@link PeerNetwork}
+ * @param requests a client that belongs to no verticle, see {@link JobCaller}
  */
 record AnycastClient(
     Vertx vertx,
@@ -71,7 +72,7 @@ record AnycastClient(
     }
     Context caller = vertx.getOrCreateContext();
     Promise<Choice> chosen = VertxInternals.promise(caller);
-    List<Context> needed = neededVerticles(service, caller);
+    List<Context> needed = service.isStream() ? neededVerticles(caller) : List.of();
     WorkerSelector.Caller callback =
         needed.isEmpty() ? chosen::complete : AssignmentGuard.completing(needed, chosen);
     here.choose(service, without, tries, age, millis * 1_000_000, callback);
@@ -79,13 +80,10 @@ record AnycastClient(
     return choice.isComplete() ? choice : choice.compose(queued -> deferRefusal(caller, queued));
   }
 
-  /**
-   * The verticles that a call can't outlive. A job on an event loop needs only the owner. A running
-   * caller may still try the network of an undeployed owner.
-   */
-  private List<Context> neededVerticles(Service service, Context caller) {
+  /** The verticles that an open can't outlive. A running caller may try an undeployed owner's network. */
+  private List<Context> neededVerticles(Context caller) {
     List<Context> needed = new ArrayList<>();
-    if (caller.deploymentID() != null && (service.isStream() || !caller.isEventLoopContext())) {
+    if (caller.deploymentID() != null) {
       needed.add(caller);
     }
     if (owner.deploymentID() != null
@@ -93,12 +91,6 @@ record AnycastClient(
       needed.add(owner);
     }
     return needed;
-  }
-
-  private boolean isAfterUndeploy(Service service) {
-    Context caller = vertx.getOrCreateContext();
-    return VertxInternals.isUndeployed(caller)
-        && neededVerticles(service, caller).stream().anyMatch(VertxInternals::isUndeployed);
   }
 
   /** A retry may expire the next queued request. Without a new task, each would deepen the stack. */
@@ -163,6 +155,7 @@ record AnycastClient(
     private final Service service;
     private final Bytes body;
     private final Asking how;
+    private final JobCaller caller;
     private final long call = RuntimeEnvironment.of(vertx).random().nextLong();
     private final long since = nanoTime.getAsLong();
     private final long until;
@@ -175,7 +168,8 @@ record AnycastClient(
     private AnycastRequest(String topic, Bytes body, Asking how) {
       this.service = new Service(topic, false);
       this.body = body;
-      this.how = how;
+      this.how = how.copy();
+      this.caller = new JobCaller(bus, vertx.getOrCreateContext(), owner, how.tried());
       this.until = since + how.timeout().toNanos();
     }
 
@@ -184,11 +178,10 @@ record AnycastClient(
     }
 
     private Future<Buffer> begin() {
-      if (isAfterUndeploy(service)) {
-        return UndeployHook.refuseLateCall(vertx, service.topic());
-      }
-      next();
-      return end.future();
+      return caller.run(() -> {
+        next();
+        return end.future();
+      });
     }
 
     /** Sends it to a node, or to one more if it is already in flight. */
@@ -204,6 +197,10 @@ record AnycastClient(
       Future<Choice> choice =
           choose(service, List.copyOf(open), tries, nanoTime.getAsLong() - since, millis);
       boolean waits = !choice.isComplete(); // queued
+      if (!waits && choice.result().peer() == null) {
+        chosen(choice.result()); // a listener would run later if the caller is on a worker thread
+        return;
+      }
       long timer = waits ? vertx.setTimer(millis, late -> next()) : -1;
       choice.onSuccess(chosen -> {
         vertx.cancelTimer(timer);
@@ -262,7 +259,7 @@ record AnycastClient(
           retryOrFail(result.cause());
         }
       });
-      how.tried().accept(peer); // last, for it may throw
+      caller.sent(peer, chosen.isHere()); // last, for it may throw
     }
 
     private void retryOrFail(Throwable problem) {
@@ -309,7 +306,7 @@ record AnycastClient(
     }
 
     private Future<PeerStream> begin() {
-      if (isAfterUndeploy(service)) {
+      if (VertxInternals.isUndeployed(caller)) {
         return UndeployHook.refuseLateCall(vertx, service.topic());
       }
       return attempt(0);

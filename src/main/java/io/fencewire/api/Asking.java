@@ -37,6 +37,10 @@ public final class Asking {
     return this;
   }
 
+  Asking copy() {
+    return new Asking().setPatience(timeout).setRepeatable(repeatable).setTried(tried);
+  }
+
   Duration timeout() {
     return timeout;
   }

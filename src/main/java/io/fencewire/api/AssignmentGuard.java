@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels a queued request, or frees its worker's slot, when a verticle that it needs is undeployed. Its
+ * Cancels a queued open of a stream, or frees its worker's slot, when a verticle that it needs is undeployed. Its
  * reply consumers, timers and own thread pool end with it, so it may never report an outcome.
  * Thread-safe.
  */

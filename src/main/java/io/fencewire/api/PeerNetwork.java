@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.HistoryMessage.Forget;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
@@ -21,6 +22,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -69,7 +71,8 @@ public final class PeerNetwork {
     this.bus = bus;
     this.readers = new ReaderClient(vertx, bus);
     LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
-    this.servers = new ServerDirectory(vertx, bus, nanoTime);
+    Context owner = vertx.getOrCreateContext();
+    this.servers = new ServerDirectory(owner, bus, nanoTime);
     this.dialer = new DialClient(vertx, servers);
     this.publisher = new PublishClient(vertx, bus, servers, nanoTime);
     this.blocks = new Blocks(bus, servers, nanoTime);
@@ -78,12 +81,19 @@ public final class PeerNetwork {
     this.streams = new StreamClient(vertx, bus, peers, nanoTime, PeerStream.SPARE);
     this.anyNode = new AnycastClient(
         vertx,
-        vertx.getOrCreateContext(),
+        owner,
         bus,
-        requests,
+        owner.deploymentID() == null ? requests : detachedRequests(owner, bus, nanoTime),
         streams,
         new RttCache(this::peers, nanoTime),
         nanoTime);
+  }
+
+  private static RequestClient detachedRequests(Context owner, NodeBus bus, LongSupplier nanoTime) {
+    Vertx vertx = owner.owner();
+    ServerDirectory servers = new ServerDirectory(VertxInternals.detached(owner), bus, nanoTime);
+    return new RequestClient(
+        vertx, bus, new PeerDirectory(vertx, bus, servers, nanoTime), nanoTime);
   }
 
   /**

@@ -51,8 +51,8 @@ final class ServerDirectory {
   private final Map<ServerId, Snapshot> latest = new HashMap<>();
   private final Set<String> silent = new HashSet<>();
 
-  ServerDirectory(Vertx vertx, NodeBus bus, LongSupplier nanoTime) {
-    this.context = vertx.getOrCreateContext();
+  ServerDirectory(Context context, NodeBus bus, LongSupplier nanoTime) {
+    this.context = context;
     this.bus = bus;
     this.client = new ServerClient(bus, nanoTime);
   }

@@ -31,6 +31,8 @@ public final class VertxInternals {
   /** The bus's consumers by address; null on the module path, or if a Vert.x release has moved them. */
   private static final @Nullable Field CONSUMERS = findConsumers();
 
+  private static final Object DETACHED_KEY = new Object();
+
   private VertxInternals() {}
 
   /** A promise whose listeners run on this context. */
@@ -102,6 +104,17 @@ public final class VertxInternals {
   /** A context that belongs to no verticle, and so outlives the caller's. */
   public static Context createEventLoopContext(Vertx vertx) {
     return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /** The same, on the event loop of this context. Repeated calls return one instance. */
+  public static Context detached(Context context) {
+    return (Context) contextData(context)
+        .computeIfAbsent(
+            DETACHED_KEY,
+            none -> ((VertxInternal) context.owner())
+                .contextBuilder()
+                .withEventLoop(((ContextInternal) context).nettyEventLoop())
+                .build());
   }
 
   static @Nullable EventLoop eventLoop(Context context) {

@@ -26,7 +26,7 @@ public final class SimPeers {
 
   /** The real ones, on simulated ground. */
   public SimPeers(Vertx vertx, NodeBus bus, Actor actor) {
-    ServerDirectory servers = new ServerDirectory(vertx, bus, actor::nanoTime);
+    ServerDirectory servers = new ServerDirectory(vertx.getOrCreateContext(), bus, actor::nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, actor::nanoTime);
     this.bus = bus;
     this.requests = new RequestClient(vertx, bus, peers, actor::nanoTime);

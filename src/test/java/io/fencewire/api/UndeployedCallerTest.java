@@ -32,7 +32,7 @@ class UndeployedCallerTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final int STREAM_SLOTS = 8;
   private static final int JOB_SLOTS = 64;
-  private static final int BACKLOG = 6_000;
+  private static final int BACKLOG = 500;
 
   private final TwoNodes nodes = new TwoNodes();
   private final PeerNetwork alpha = PeerNetwork.of(nodes.vertx, "alpha");
@@ -130,14 +130,15 @@ class UndeployedCallerTest {
     assertThat(await(alpha.peers())).map(peer -> peer.connection().token()).containsExactly(token);
   }
 
+  /** Released programs may rely on this. */
   @ParameterizedTest
-  @CsvSource({"WORKER, false", "EVENT_LOOP, true"})
-  void itsQueuedJobsDelayNobody(ThreadingModel model, boolean hasOwnNetwork) {
+  @CsvSource({"WORKER, false", "WORKER, true", "EVENT_LOOP, true"})
+  void itsQueuedJobsRun(ThreadingModel model, boolean hasOwnNetwork) throws InterruptedException {
     ownPool.setThreadingModel(model);
     Promise<Buffer> reply = Promise.promise();
-    AtomicInteger handled = new AtomicInteger();
+    Semaphore handled = new Semaphore(0);
     await(beta.handle(TOPIC, request -> {
-      handled.incrementAndGet();
+      handled.release();
       return reply.future();
     }));
     await(alpha.connect(nodes.betaAddress()));
@@ -148,8 +149,33 @@ class UndeployedCallerTest {
 
     reply.complete(BODY);
 
+    assertThat(handled.tryAcquire(BACKLOG, 20, TimeUnit.SECONDS)).isTrue();
     assertThat(await(request(alpha))).isEqualTo(BODY);
-    assertThat(handled).hasValueLessThanOrEqualTo(JOB_SLOTS + 1);
+    assertThat(handled.availablePermits()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WORKER", "EVENT_LOOP"})
+  void aJobDuringTheUndeployGetsItsReply(ThreadingModel model) {
+    ownPool.setThreadingModel(model);
+    await(beta.handle(TOPIC, request -> Future.succeededFuture(BODY)));
+    await(alpha.connect(nodes.betaAddress()));
+
+    Future<?> call = callDuringUndeploy(() -> request(PeerNetwork.of(nodes.vertx, "alpha")));
+
+    assertThat(call.succeeded()).as("%s", call).isTrue();
+  }
+
+  /** As released, and as on the event bus. */
+  @Test
+  void aJobInFlightGetsNoCallback() {
+    ownPool.setThreadingModel(ThreadingModel.EVENT_LOOP);
+    AtomicInteger callbacks = new AtomicInteger();
+    undeployWhileJobsRun(() -> request(PeerNetwork.of(nodes.vertx, "alpha"))
+        .onComplete(end -> callbacks.incrementAndGet()));
+
+    assertThat(await(request(alpha))).isEqualTo(BODY);
+    assertThat(callbacks).hasValue(0);
   }
 
   @Test
@@ -181,25 +207,16 @@ class UndeployedCallerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "WORKER, job",
-    "WORKER, any stream",
-    "WORKER, stream",
-    "EVENT_LOOP, any stream",
-    "EVENT_LOOP, stream"
+  @CsvSource({"WORKER, any stream", "WORKER, stream", "EVENT_LOOP, any stream", "EVENT_LOOP, stream"
   })
-  void aCallDuringTheUndeployIsRefused(ThreadingModel model, String kind) {
+  void aStreamDuringTheUndeployIsRefused(ThreadingModel model, String kind) {
     ownPool.setThreadingModel(model);
-    await(beta.handle(TOPIC, request -> Future.succeededFuture(BODY)));
     await(beta.onStream(TOPIC, stream -> stream.exceptionHandler(reset -> {})));
     await(alpha.connect(nodes.betaAddress()));
 
     Future<?> call = callDuringUndeploy(() -> {
-      Future<?> begun = switch (kind) {
-        case "job" -> request(alpha);
-        case "any stream" -> alpha.openStream(TOPIC);
-        default -> alpha.openStream(nodes.betaId(), TOPIC);
-      };
+      Future<?> begun =
+          kind.equals("stream") ? alpha.openStream(nodes.betaId(), TOPIC) : alpha.openStream(TOPIC);
       // A retry from the failure handler would then overflow the stack.
       return begun.isComplete() ? Future.failedFuture("refused inside the call") : begun;
     });

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Workers are cancelled, undeployed and stopped, one after the other, under jobs that are not
  * repeatable. W1: no job fails. W2: no job runs twice. W3: a drain ends only after its running jobs,
- * and none begins after it.
+ * and none begins after it. W4: all jobs of an undeployed caller run.
  */
 public final class DrainSchedule implements Schedule {
   private static final long MILLI = SimNet.MILLI;
@@ -99,7 +99,35 @@ public final class DrainSchedule implements Schedule {
       if (!isRolled || open > 0) {
         world.fail("W1", isRolled ? open + " jobs have no end" : "a restart has no end");
       }
+      if (world.violation() == null) {
+        undeployCaller(caller);
+      }
       world.note(721, () -> asked + " jobs are done");
+    }
+
+    /** Some jobs are in flight at the undeploy, and the others are queued. */
+    private void undeployCaller(DrainHost caller) {
+      SimContext verticle = caller.jvm.newContext("caller");
+      int jobs = (int) choices.among(20, 1, 70);
+      asked += jobs;
+      verticle.post(() -> {
+        PeerNetwork network = PeerNetwork.of(caller.jvm.vertx(), caller.node);
+        for (int i = 0; i < jobs; i++) {
+          network
+              .request(TOPIC, Buffer.buffer("last " + i), new Asking().setPatience(TIMEOUT))
+              .onFailure(problem -> world.fail("W4", "a job has failed: " + problem));
+        }
+        world.after(
+            choices.among(10, 0, 200) * MILLI,
+            () -> verticle.post(() -> verticle.undeploy().onFailure(this::crashed)));
+      });
+      long until = world.now() + TIMEOUT.toNanos();
+      while (world.violation() == null && begun.size() < asked && world.now() < until) {
+        world.runUntil(world.now() + SECOND);
+      }
+      if (begun.size() < asked) {
+        world.fail("W4", (asked - begun.size()) + " jobs of an undeployed caller have not run");
+      }
     }
 
     private DrainHost start(int address, Runnable then) {

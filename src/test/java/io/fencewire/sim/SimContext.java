@@ -44,6 +44,7 @@ final class SimContext {
   private long orderedWorkEndsAt;
   private boolean isScheduled;
   private boolean isUndeployed;
+  private boolean isDetached;
 
   SimContext(SimJvm jvm, Actor actor) {
     this.jvm = jvm;
@@ -60,6 +61,12 @@ final class SimContext {
   }
 
   Context context() {
+    return context;
+  }
+
+  /** As a context that other contexts dispatch to. */
+  Context detached() {
+    isDetached = true;
     return context;
   }
 
@@ -179,8 +186,14 @@ final class SimContext {
       case "addCloseHook" -> closeHooks.add((Closeable) args[0]);
       case "removeCloseHook" -> closeHooks.remove((Closeable) args[0]);
       case "nettyEventLoop" -> timeoutScheduler();
-      case "dispatch", "succeededFuture", "failedFuture" ->
-        InvocationHandler.invokeDefault(self, method, args);
+      case "dispatch" -> {
+        if (isDetached && world.current() != actor) { // a turn can't change its actor
+          post(() -> handler(args[1]).handle(args[0]));
+          yield null;
+        }
+        yield InvocationHandler.invokeDefault(self, method, args);
+      }
+      case "succeededFuture", "failedFuture" -> InvocationHandler.invokeDefault(self, method, args);
       default -> throw new UnsupportedOperationException("Context." + method.getName());
     };
   }

@@ -12,6 +12,7 @@ import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.internal.ContextBuilder;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.SharedData;
 import java.lang.reflect.Method;
@@ -146,6 +147,11 @@ final class SimJvm {
       case "deployVerticle" -> current().deployChild((Deployable) args[0]);
       case "addCloseHook", "removeCloseHook" -> null; // it is undeployed or killed, never closed
       case "createEventLoopContext" -> newContext("loop").context();
+      case "contextBuilder" ->
+        proxy(
+            ContextBuilder.class,
+            (builder, step, ignored) ->
+                step.getName().equals("build") ? newContext("loop").detached() : builder);
       case "setTimer" -> setTimer(current(), (Long) args[0], false, handler(args[1]));
       case "setPeriodic" -> setTimer(current(), (Long) args[0], true, handler(args[1]));
       case "cancelTimer" -> cancelTimer((Long) args[0]);
