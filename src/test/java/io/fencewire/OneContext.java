@@ -1,5 +1,6 @@
 package io.fencewire;
 
+import io.fencewire.bus.EventLoopBudget;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -30,7 +31,8 @@ public final class OneContext {
   public void call(Supplier<Future<?>> what) {
     once(what);
     for (int i = 0; i < TURNS; i++) {
-      once(Future::succeededFuture);
+      // Behind the deliveries that wait for the loop's next poll.
+      once(() -> EventLoopBudget.within(context, Future.succeededFuture()));
     }
   }
 
