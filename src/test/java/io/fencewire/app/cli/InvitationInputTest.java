@@ -158,10 +158,15 @@ class InvitationInputTest {
         "member invite "
       })
   void piecesThatAShellHasSplitAreNotQuoted(String start) {
-    CommandRun run = CommandRun.of(Map.of(), (start + wrapped(" ")).split(" ", -1));
+    // The invitation is random. A piece that begins with -h or -V asks for the help or the version.
+    for (String prefix : List.of("x", "-x", "-h", "-V")) {
+      CommandRun run = CommandRun.of(Map.of(), (start + wrapped(" " + prefix)).split(" ", -1));
 
-    assertThat(run.code()).isEqualTo(2);
-    assertHidden(run);
+      if (prefix.endsWith("x")) {
+        assertThat(run.code()).isEqualTo(2);
+      }
+      assertHidden(run);
+    }
   }
 
   @Test
