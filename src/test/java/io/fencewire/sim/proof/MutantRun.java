@@ -89,6 +89,7 @@ final class MutantRun {
         "-ea",
         "-Xmx512m",
         "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1", // most hunts end before the second compiler pays off
         "-D" + Hunt.SHRINK_SECONDS + "=" + Hunt.shrinkSeconds(),
         "-cp",
         classes(mutant) + File.pathSeparator + System.getProperty("java.class.path"),
