@@ -1,8 +1,6 @@
 package io.fencewire;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,14 +21,8 @@ public final class ClusterFile {
   /** A cluster of at most so many members. */
   public ClusterFile(Path folder, int members) throws IOException {
     this.folder = folder;
-    List<ServerSocket> sockets = new ArrayList<>();
     for (int i = 0; i < members; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      ports.add(socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      ports.add(PortAllocator.reserve());
     }
   }
 

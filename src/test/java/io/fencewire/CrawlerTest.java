@@ -178,10 +178,8 @@ class CrawlerTest implements CrawlListener {
     return hosts.get(number).address();
   }
 
-  /** Where nobody listens any more. */
-  private static ListenAddress deaf() throws IOException {
-    try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new ListenAddress("127.0.0.1", gone.getLocalPort());
-    }
+  /** An address where nobody listens. */
+  private static ListenAddress deaf() {
+    return new ListenAddress("127.0.0.1", PortAllocator.reserve());
   }
 }

@@ -7,8 +7,6 @@ import io.fencewire.protocol.identity.KeyFile;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -76,16 +74,14 @@ class ForeignApplicationTest {
 
   /** The file that ships, for a cluster of this test alone. */
   private static String hazelcast() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      int port = socket.getLocalPort();
-      return Files.readString(Path.of("cluster.xml"))
-          .replaceAll("<member>[^<]*</member>\\s*", "")
-          .replace(
-              "<member-list>",
-              "<member-list><member>127.0.0.1:" + port + "</member><member>127.0.0.1:" + (port + 1)
-                  + "</member>")
-          .replace(">5701</port>", ">" + port + "</port>")
-          .replace(">fencewire</cluster-name>", ">test-" + port + "</cluster-name>");
-    }
+    int port = PortAllocator.reserve();
+    return Files.readString(Path.of("cluster.xml"))
+        .replaceAll("<member>[^<]*</member>\\s*", "")
+        .replace(
+            "<member-list>",
+            "<member-list><member>127.0.0.1:" + port + "</member><member>127.0.0.1:" + (port + 1)
+                + "</member>")
+        .replace(">5701</port>", ">" + port + "</port>")
+        .replace(">fencewire</cluster-name>", ">test-" + port + "</cluster-name>");
   }
 }

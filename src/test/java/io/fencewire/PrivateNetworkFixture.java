@@ -19,9 +19,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +36,7 @@ public final class PrivateNetworkFixture implements AutoCloseable {
   public final Vertx vertx = Vertx.vertx();
   public final NetworkOwner owner;
   public final String firstInvitation;
-  public final int hubPort = freePort();
+  public final int hubPort = PortAllocator.reserve();
   public Node hub;
 
   private final Path folder;
@@ -51,14 +48,6 @@ public final class PrivateNetworkFixture implements AutoCloseable {
         await(NetworkOwner.create(vertx, ownerFolder(), "shops", "127.0.0.1:" + hubPort));
     owner = await(NetworkOwner.open(vertx, ownerFolder()));
     hub = start(hubOptions().setInvitation(firstInvitation));
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException problem) {
-      throw new UncheckedIOException(problem);
-    }
   }
 
   public String ownerFolder() {

@@ -7,8 +7,6 @@ import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,10 +28,7 @@ class PrivateNetworkProcessTest {
 
   @Test
   void aMemberIsInvitedJoinsAndIsRemovedAndNoOutputHasAnInvitation() throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = PortAllocator.reserve();
     String owner = "--folder=" + folder.resolve("shops");
     String first =
         invitation(run(0, "network", "create", "shops", "--bootstrap=127.0.0.1:" + port, owner));

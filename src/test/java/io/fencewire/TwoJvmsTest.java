@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +19,8 @@ class TwoJvmsTest {
 
   @Test
   void twoNodesConnectPingAndGossipAndSurviveTheKillingOfEither() throws IOException {
-    int alphaPort = freePort();
-    int betaPort = freePort();
+    int alphaPort = PortAllocator.reserve();
+    int betaPort = PortAllocator.reserve();
     try (Jvm alpha = Jvm.start(conf("alpha", alphaPort, betaPort));
         Jvm beta = Jvm.start(conf("beta", betaPort, alphaPort))) {
       Jvm.Announced before = exchange(alpha, beta);
@@ -84,12 +82,5 @@ class TwoJvmsTest {
                 .put("dialled", 1)
                 .put("book", folder.resolve(node + "-book.json").toString())
                 .put("bootstrap", new JsonArray().add("127.0.0.1:" + other)));
-  }
-
-  /** A port that was free a moment ago; the nodes have to know each other's before they start. */
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

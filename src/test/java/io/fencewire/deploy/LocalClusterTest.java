@@ -4,12 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.ClusterFile;
+import io.fencewire.PortAllocator;
 import io.fencewire.cli.Main;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +97,7 @@ class LocalClusterTest {
         "--dir",
         folder.resolve("files").toString(),
         "--port",
-        "" + freePort(),
+        "" + PortAllocator.reserve(),
         "--jar",
         jar().toString(),
         "--cluster",
@@ -150,12 +149,5 @@ class LocalClusterTest {
   private static void end(Process script) {
     script.descendants().forEach(ProcessHandle::destroyForcibly);
     script.destroyForcibly();
-  }
-
-  /** The next one will most likely be free too. */
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -1,8 +1,6 @@
 package io.fencewire.matrix;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.fencewire.PortAllocator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -15,7 +13,8 @@ final class Loopback implements Network {
 
   Loopback(int jvms) {
     this.jvms = jvms;
-    this.ports = IntStream.range(0, jvms + 1).map(any -> freePort()).boxed().toList();
+    this.ports =
+        IntStream.range(0, jvms + 1).map(any -> PortAllocator.reserve()).boxed().toList();
   }
 
   @Override
@@ -73,14 +72,5 @@ final class Loopback implements Network {
   @Override
   public void close() {
     // there is nothing to take down
-  }
-
-  /** A port that was free a moment ago. */
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -1,11 +1,10 @@
 package io.fencewire.scrape;
 
+import io.fencewire.PortAllocator;
 import io.fencewire.Program;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -31,7 +30,7 @@ final class Prometheus implements AutoCloseable {
 
   /** Starts one in this directory, with these rules. */
   Prometheus(Path directory, List<String> targets, Path rules) throws IOException {
-    port = freePort();
+    port = PortAllocator.reserve();
     Path config = Files.writeString(directory.resolve("prometheus.yml"), """
         global: {scrape_interval: 1s, evaluation_interval: 1s}
         rule_files: ["%s"]
@@ -48,13 +47,6 @@ final class Prometheus implements AutoCloseable {
         .redirectErrorStream(true)
         .redirectOutput(directory.resolve("prometheus.log").toFile())
         .start();
-  }
-
-  /** Prometheus has no way of taking a free one and saying which. */
-  private static int freePort() throws IOException {
-    try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return any.getLocalPort();
-    }
   }
 
   /** What promtool says of this input; nothing if all is well. */

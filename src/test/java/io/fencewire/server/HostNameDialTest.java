@@ -3,6 +3,7 @@ package io.fencewire.server;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.PortAllocator;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerCommand;
@@ -13,7 +14,6 @@ import io.fencewire.protocol.identity.Ed25519Identity;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Map;
@@ -79,12 +79,9 @@ class HostNameDialTest {
   }
 
   @Test
-  void everyFailureOfANameIsTold() throws IOException {
+  void everyFailureOfANameIsTold() {
     zone.put("peer.example.org", new String[] {"127.0.0.3", "127.0.0.2"});
-    int free;
-    try (var socket = new ServerSocket(0)) {
-      free = socket.getLocalPort();
-    }
+    int free = PortAllocator.reserve();
     ConnectAnswer answer = dial("peer.example.org", free);
 
     assertThat(answer.refusal()).isEqualTo(CloseReason.DIAL_FAILED);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.Ear;
+import io.fencewire.PortAllocator;
 import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
@@ -42,7 +43,6 @@ import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,11 +189,8 @@ class PeerServerVerticleTest {
   }
 
   @Test
-  void aDialToNobodyIsAnsweredWithAReason() throws IOException {
-    ListenAddress nobody;
-    try (var free = new ServerSocket(0)) {
-      nobody = new ListenAddress("127.0.0.1", free.getLocalPort());
-    }
+  void aDialToNobodyIsAnsweredWithAReason() {
+    ListenAddress nobody = new ListenAddress("127.0.0.1", PortAllocator.reserve());
     ConnectAnswer answer = await(ask(connect(nobody), ConnectAnswer.class));
 
     assertThat(answer.token()).isNull();
