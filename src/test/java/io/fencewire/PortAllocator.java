@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class PortAllocator {
   private static final int FIRST = 16_384;
   private static final int EPHEMERAL = 32_768;
-  private static final int BLOCK = 4;
+  private static final int BLOCK = 16;
   private static final int TRIES_MAX = 100;
 
   /** The first port of each block stays bound, which keeps other test JVMs out of the block. */
@@ -24,7 +24,7 @@ public final class PortAllocator {
 
   private PortAllocator() {}
 
-  /** A free port. It and the next two are reserved until this JVM ends. */
+  /** A free port. It and the next 14 are reserved until this JVM ends. */
   public static synchronized int reserve() {
     for (int tries = 1; ; tries++) {
       int block = BLOCK * ThreadLocalRandom.current().nextInt(FIRST / BLOCK, EPHEMERAL / BLOCK);
