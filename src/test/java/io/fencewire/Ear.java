@@ -105,11 +105,16 @@ public final class Ear {
 
   /** What a future comes to; a failure fails the test. */
   public static <T> T await(Future<T> future) {
+    return await(future, PATIENCE);
+  }
+
+  /** The same with another timeout. */
+  public static <T> T await(Future<T> future, Duration timeout) {
     CountDownLatch done = new CountDownLatch(1);
     future.onComplete(any -> done.countDown());
     try {
-      if (!done.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-        throw new AssertionError("nothing came of it within " + PATIENCE);
+      if (!done.await(timeout.toSeconds(), TimeUnit.SECONDS)) {
+        throw new AssertionError("nothing came of it within " + timeout);
       }
     } catch (InterruptedException e) {
       throw new AssertionError(e);

@@ -15,6 +15,7 @@ import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Clustered Vert.x on loopback, as in several JVMs: what they say to each other goes as bytes. */
 public final class TestCluster implements AutoCloseable {
+  /** Hazelcast's first start in a JVM can take over 20 s on a busy CPU. */
+  public static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
+
   private static final String LOOPBACK = "127.0.0.1";
 
   private final String name = "test-" + UUID.randomUUID();
@@ -71,10 +75,12 @@ public final class TestCluster implements AutoCloseable {
     HazelcastClusterManager manager =
         mayHang ? new Hanging(config()) : new HazelcastClusterManager(config());
     EventBusOptions bus = new EventBusOptions().setHost(LOOPBACK);
-    Vertx vertx = await(Vertx.builder()
-        .with(new VertxOptions().setEventBusOptions(bus))
-        .withClusterManager(manager)
-        .buildClustered());
+    Vertx vertx = await(
+        Vertx.builder()
+            .with(new VertxOptions().setEventBusOptions(bus))
+            .withClusterManager(manager)
+            .buildClustered(),
+        JOIN_TIMEOUT);
     if (first == null) {
       first = LOOPBACK + ":"
           + manager

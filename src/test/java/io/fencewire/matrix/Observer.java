@@ -2,6 +2,7 @@ package io.fencewire.matrix;
 
 import com.hazelcast.config.XmlConfigBuilder;
 import io.fencewire.Ear;
+import io.fencewire.TestCluster;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.BusCodec;
@@ -29,10 +30,12 @@ final class Observer implements AutoCloseable {
     VertxOptions options = new VertxOptions();
     options.getEventBusOptions().setHost(place.busHost(-1));
     try (InputStream file = Files.newInputStream(cluster.hazelcastFile())) {
-      this.vertx = Ear.await(Vertx.builder()
-          .with(options)
-          .withClusterManager(new HazelcastClusterManager(new XmlConfigBuilder(file).build()))
-          .buildClustered());
+      this.vertx = Ear.await(
+          Vertx.builder()
+              .with(options)
+              .withClusterManager(new HazelcastClusterManager(new XmlConfigBuilder(file).build()))
+              .buildClustered(),
+          TestCluster.JOIN_TIMEOUT);
     }
     BusCodec.refuseSerialized(vertx);
     this.network = PeerNetwork.of(vertx, Cluster.NODE);

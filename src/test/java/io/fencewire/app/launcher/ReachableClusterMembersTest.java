@@ -9,6 +9,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.config.XmlConfigBuilder;
 import io.fencewire.ClusterFile;
+import io.fencewire.TestCluster;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
@@ -88,10 +89,12 @@ class ReachableClusterMembersTest {
   private static Vertx join(
       Config config, String host, int members, CompletableFuture<Void> merged) {
     HazelcastClusterManager manager = ReachableClusterMembers.manager(config);
-    Vertx vertx = await(Vertx.builder()
-        .with(new VertxOptions().setEventBusOptions(new EventBusOptions().setHost(host)))
-        .withClusterManager(manager)
-        .buildClustered());
+    Vertx vertx = await(
+        Vertx.builder()
+            .with(new VertxOptions().setEventBusOptions(new EventBusOptions().setHost(host)))
+            .withClusterManager(manager)
+            .buildClustered(),
+        TestCluster.JOIN_TIMEOUT);
     assertThat(manager.getHazelcastInstance().getCluster().getMembers()).hasSize(members);
     manager.getHazelcastInstance().getCluster().addMembershipListener(new MembershipAdapter() {
       @Override
