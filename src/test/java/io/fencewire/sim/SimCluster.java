@@ -230,7 +230,13 @@ final class SimCluster {
                     new ReplyException(ReplyFailure.TIMEOUT, "timeout at " + address)));
         deliver(any(all), address, body, new Request(asker, reply, timer));
       }
-      return (Future) reply.future();
+      boolean wasDeployed = !asker.isUndeployed();
+      // As in Vert.x, an undeploy ends the reply's consumer and its timer.
+      return (Future) reply
+          .future()
+          .transform(end -> wasDeployed && asker.isUndeployed()
+              ? Promise.<Message<Object>>promise().future()
+              : reply.future());
     }
 
     @Override
