@@ -1133,6 +1133,8 @@
                 <jazzer.max_duration>${fuzz.duration}</jazzer.max_duration>
                 <jazzer.internal.arg.0>fencewire</jazzer.internal.arg.0>
                 <jazzer.internal.arg.1>-rss_limit_mb=2048</jazzer.internal.arg.1>
+                <!-- The tests' own limit is longer, because their first input also starts Jazzer. -->
+                <jazzer.internal.arg.2>-timeout=10</jazzer.internal.arg.2>
                 <!-- The time limit of a test is the fuzzer's for one input, not for all of them. -->
                 <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
               </systemPropertyVariables>

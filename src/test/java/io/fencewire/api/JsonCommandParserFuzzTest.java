@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any JSON as a command of the gateway: it is read, or refused with a Fault that names a key. */
-@Timeout(10)
+@Timeout(30)
 class JsonCommandParserFuzzTest {
   /** The text of an error with its causes, and what a long host name costs its pattern. */
   private static final long CONSTANT = 2 * 1024 * 1024;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Any bytes from another JVM of the cluster: they become a record, which can be written and read
  * again, or an Undecodable; nothing is thrown into the event bus.
  */
-@Timeout(10)
+@Timeout(30)
 class BusCodecFuzzTest {
   /**
    * A record with its readers and its tables, or the text of an error; and the fuzzer's own hooks.

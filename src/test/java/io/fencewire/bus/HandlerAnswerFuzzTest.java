@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any JSON as a handler's answer: bytes, or an IllegalArgumentException. */
-@Timeout(10)
+@Timeout(30)
 class HandlerAnswerFuzzTest {
   @MethodSource("seeds")
   @FuzzTest

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any JSON as a validator's answer: one of three words, or an IllegalArgumentException. */
-@Timeout(10)
+@Timeout(30)
 class JudgementFuzzTest {
   @MethodSource("seeds")
   @FuzzTest

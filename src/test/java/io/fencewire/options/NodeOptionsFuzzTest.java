@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Any configuration and any environment: it is read, and what is printed is read alike, or it is
  * refused with an IllegalArgumentException that names a key.
  */
-@Timeout(10)
+@Timeout(30)
 class NodeOptionsFuzzTest {
   /**
    * All keys are read and printed, and for a wrong one every other is named; and the fuzzer's

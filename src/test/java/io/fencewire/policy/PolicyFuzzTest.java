@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as each format of a private network. Signatures and checksums are made to fit, or the fuzzer would stop at them. */
-@Timeout(10)
+@Timeout(30)
 class PolicyFuzzTest {
   private static final SignatureCheck ANY = (signer, message, signature) -> true;
   private static final Batch READING = PolicySamples.reading(1);

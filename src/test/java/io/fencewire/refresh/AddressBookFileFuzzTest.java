@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as the address book: they are read, or set aside as they are; no start fails. */
-@Timeout(10)
+@Timeout(30)
 class AddressBookFileFuzzTest {
   /** A file is opened, JSON has buffers of its own, and the text of an error quotes the file. */
   private static final long CONSTANT = 512 * 1024;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * one of two exceptions; and only the one peer whose key is there is ever proven, by its signature
  * over the nonce of this handshake.
  */
-@Timeout(10)
+@Timeout(30)
 class HandshakeFuzzTest {
   /**
    * What a handshake may allocate beyond twice its bytes: one signature is made and one checked,

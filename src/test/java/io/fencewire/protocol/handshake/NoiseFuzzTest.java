@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * anything in it, and anything beside it. It succeeds or ends with one of two exceptions; and only
  * the one peer whose key is there is ever proven.
  */
-@Timeout(10)
+@Timeout(30)
 class NoiseFuzzTest {
   @MethodSource("seeds")
   @FuzzTest

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Any bytes as a peer's certificate. What is no certificate the JDK refuses; what is one, we take
  * only if it is the one that the key's owner has signed.
  */
-@Timeout(10)
+@Timeout(30)
 class KeyCertificateFuzzTest {
   private static final Instant NOW = Instant.parse("2026-11-22T00:00:00Z");
   private static final Ed25519Identity PEER = identity(1);

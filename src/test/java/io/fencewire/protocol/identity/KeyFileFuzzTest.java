@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as a key file: a key that stands in it, or an IOException that does not quote it. */
-@Timeout(10)
+@Timeout(30)
 class KeyFileFuzzTest {
   /** The public key is worked out, and the file system asked for the file's owner. */
   private static final long CONSTANT = 256 * 1024;

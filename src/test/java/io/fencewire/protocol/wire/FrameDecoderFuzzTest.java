@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Any bytes in any pieces against the decoder. However they are cut, the messages and the error are
  * the same; and it never holds more than twice what it was fed.
  */
-@Timeout(10)
+@Timeout(30)
 class FrameDecoderFuzzTest {
   /** The decoder, the smallest buffer it takes, and the list of what came out. */
   private static final int DECODER = 1024;

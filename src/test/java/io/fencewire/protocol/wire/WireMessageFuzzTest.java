@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as the body of any message: it is decoded, or refused with a WireException. */
-@Timeout(10)
+@Timeout(30)
 class WireMessageFuzzTest {
   private static final MessageType[] TYPES = MessageType.values();
 

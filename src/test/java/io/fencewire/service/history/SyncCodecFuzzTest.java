@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes to any decoder of this package: they are refused, or decode to what encodes equally. */
-@Timeout(10)
+@Timeout(30)
 class SyncCodecFuzzTest {
   @MethodSource("seeds")
   @FuzzTest

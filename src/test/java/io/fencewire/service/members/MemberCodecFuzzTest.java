@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as a member's request or reply, and as its files. */
-@Timeout(10)
+@Timeout(30)
 class MemberCodecFuzzTest {
   @MethodSource("bodies")
   @FuzzTest

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as a question, an answer, a card or an offer: they are refused, or survive a round trip. */
-@Timeout(10)
+@Timeout(30)
 class ReachFuzzTest {
   @MethodSource("seeds")
   @FuzzTest

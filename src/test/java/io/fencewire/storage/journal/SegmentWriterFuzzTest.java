@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as a file of the journal: each start reads what is intact, and counts the rest. */
-@Timeout(10)
+@Timeout(30)
 class SegmentWriterFuzzTest {
   private static final String NAME = "%019d-wanted.log".formatted(1);
 

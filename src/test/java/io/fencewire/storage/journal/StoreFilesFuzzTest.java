@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as an index file or a state file, also with checksums that match. */
-@Timeout(10)
+@Timeout(30)
 class StoreFilesFuzzTest {
   private static final String INDEX = new SegmentInfo(1, SegmentKind.WANTED).indexName();
 

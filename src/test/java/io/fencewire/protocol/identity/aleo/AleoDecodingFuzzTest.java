@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as a peer's address and signature: refused with a reason, or what would be written. */
-@Timeout(10)
+@Timeout(30)
 class AleoDecodingFuzzTest {
   /** An address, a signature, and the message they are for. */
   @MethodSource("seeds")

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any bytes as a message of the Noise handshake, which nobody has sealed. */
-@Timeout(10)
+@Timeout(30)
 class AleoNoiseFuzzTest {
   /**
    * The first message, to a responder; and the second, to an initiator, whom it must not convince.

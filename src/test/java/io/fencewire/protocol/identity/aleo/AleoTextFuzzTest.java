@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any text as what a user may type: refused with a reason, or what would be written. */
-@Timeout(10)
+@Timeout(30)
 class AleoTextFuzzTest {
   @MethodSource("seeds")
   @FuzzTest

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Any bytes as a change to a genuine signature, and as two numbers. What is confirmed is what Bouncy
  * Castle accepts, and the field is that of BigInteger.
  */
-@Timeout(10)
+@Timeout(30)
 class PrecomputedVerifierFuzzTest {
   private static final byte[] SEED = new byte[Ed25519.SECRET_KEY_SIZE];
   private static final byte[] KEY = new byte[Ed25519.PUBLIC_KEY_SIZE];
