@@ -130,6 +130,29 @@ class PendingCallTest {
     assertThat(asked.cause()).hasMessageContaining("NO_HANDLER");
   }
 
+  /** An open in the pause between two searches sets the timer for the next one. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theStreamQueueOutlivesAnUndeployedCaller(long seed) {
+    startNodes(seed, 20 * MILLI);
+    DrainHost host = hosts.get(CALLER);
+    SimContext verticle = host.jvm.newContext("application");
+    on(
+        CALLER,
+        peers -> peers
+            .openStream("unknown")
+            .onFailure(none -> world.after(seed * 150 * MILLI, () -> {
+              verticle.post(() -> peers.openStream("unknown"));
+              verticle.post(verticle::undeploy);
+            })));
+    run(20 * SECOND);
+
+    Future<?> opened = on(CALLER, peers -> peers.openStream("unknown"));
+    run(10 * SECOND);
+
+    assertThat(opened.cause()).hasMessageContaining("NO_HANDLER");
+  }
+
   @ParameterizedTest
   @MethodSource("seeds")
   void streamsToAnyNodeHoldNoSlotAfterTheirVerticlesAreUndeployed(long seed) {

@@ -98,6 +98,17 @@ class JobQueueTest {
   }
 
   @Test
+  void aCancelledRequestGetsNoWorker() {
+    caller.jobs.choose(caller.choices::add, () -> caller.now > 0, 0, 5 * SECOND, 0);
+    caller.request(5);
+    caller.run(400);
+
+    assertThat(caller.choices)
+        .map(JobQueue.Choice::failure)
+        .containsExactly(Failure.NOT_SENT, null);
+  }
+
+  @Test
   void aSearchOfTheNetworkThatFindsNobodyMeansNoHandler() {
     caller.hasWorker = false;
     caller.request(5);
