@@ -63,10 +63,14 @@ record AnycastClient(
         : new AnycastRequest(topic, Bytes.wrap(body.getBytes()), how).begin();
   }
 
+  private @Nullable WorkerSelector localSelector() {
+    return WorkerSelector.all(vertx).get(bus.addresses().node());
+  }
+
   /** Never fails: a choice without a peer has the reason. */
   private Future<Choice> choose(
       Service service, List<PeerId> without, int tries, long age, long millis) {
-    WorkerSelector here = WorkerSelector.all(vertx).get(bus.addresses().node());
+    WorkerSelector here = localSelector();
     if (here == null) {
       return chooseRemotely(new Choose(service, without, tries, age, millis * 1_000_000), millis);
     }
@@ -169,7 +173,7 @@ record AnycastClient(
       this.service = new Service(topic, false);
       this.body = body;
       this.how = how.copy();
-      this.caller = new JobCaller(bus, vertx.getOrCreateContext(), owner, how.tried());
+      this.caller = new JobCaller(bus, vertx.getOrCreateContext(), owner, topic, how.tried());
       this.until = since + how.timeout().toNanos();
     }
 
@@ -178,7 +182,7 @@ record AnycastClient(
     }
 
     private Future<Buffer> begin() {
-      return caller.run(() -> {
+      return caller.run(localSelector() == null, () -> {
         next();
         return end.future();
       });
@@ -197,7 +201,7 @@ record AnycastClient(
       Future<Choice> choice =
           choose(service, List.copyOf(open), tries, nanoTime.getAsLong() - since, millis);
       boolean waits = !choice.isComplete(); // queued
-      if (!waits && choice.result().peer() == null) {
+      if (!waits && caller.isVerticle()) {
         chosen(choice.result()); // a listener would run later if the caller is on a worker thread
         return;
       }

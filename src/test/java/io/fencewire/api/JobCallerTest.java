@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,17 +53,20 @@ class JobCallerTest {
         new DeploymentOptions().setThreadingModel(model)));
   }
 
-  @Test
-  void anIdleWorkerIsTriedInsideTheCall() {
+  @ParameterizedTest
+  @CsvSource({"WORKER", "EVENT_LOOP"})
+  void anIdleWorkerIsTriedInsideTheCall(ThreadingModel model) {
     await(beta.handle(TOPIC, request -> Future.succeededFuture(BODY)));
     PeerId worker = await(alpha.connect(nodes.betaAddress())).peer();
     await(alpha.request(TOPIC, BODY));
 
-    await(nodes.vertx.deployVerticle(context -> {
-      List<PeerId> tried = new ArrayList<>();
-      Future<Buffer> reply = alpha.request(TOPIC, BODY, new Asking().setTried(tried::add));
-      assertThat(tried).containsExactly(worker);
-      return reply;
-    }));
+    await(nodes.vertx.deployVerticle(
+        context -> {
+          List<PeerId> tried = new ArrayList<>();
+          Future<Buffer> reply = alpha.request(TOPIC, BODY, new Asking().setTried(tried::add));
+          assertThat(tried).containsExactly(worker);
+          return reply;
+        },
+        new DeploymentOptions().setThreadingModel(model)));
   }
 }

@@ -178,6 +178,40 @@ class UndeployedCallerTest {
     assertThat(callbacks).hasValue(0);
   }
 
+  /** Else a loop that sends its next job from the callback would outlive its verticle. */
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aQueuedJobGetsNoCallback(boolean isHandlerLocal) {
+    ownPool.setThreadingModel(ThreadingModel.EVENT_LOOP);
+    Promise<Void> running = Promise.promise();
+    Promise<Buffer> reply = Promise.promise();
+    await((isHandlerLocal ? alpha : beta).handle(TOPIC, request -> {
+      running.tryComplete();
+      return reply.future();
+    }));
+    await(alpha.connect(nodes.betaAddress()));
+    AtomicInteger callbacks = new AtomicInteger();
+    String caller = deployCaller(() -> {
+      PeerNetwork network = isHandlerLocal ? alpha : PeerNetwork.of(nodes.vertx, "alpha");
+      hook.set(new UndeployHook(nodes.vertx.getOrCreateContext(), () -> {
+        request(network).onComplete(end -> callbacks.incrementAndGet()); // races with the undeploy
+        return Future.succeededFuture();
+      }));
+      hook.get().add();
+      return Future.all(
+          Stream.generate(() -> request(network).onComplete(end -> callbacks.incrementAndGet()))
+              .limit(BACKLOG)
+              .toList());
+    });
+    await(running.future());
+    await(nodes.vertx.undeploy(caller));
+
+    reply.complete(BODY);
+
+    assertThat(await(request(alpha))).isEqualTo(BODY);
+    assertThat(callbacks).hasValue(0);
+  }
+
   @Test
   void jobsFreeTheirSlotsWhenTheirNetworksVerticleEnds() {
     ownPool.setThreadingModel(ThreadingModel.EVENT_LOOP);

@@ -193,7 +193,8 @@ final class SimContext {
         }
         yield InvocationHandler.invokeDefault(self, method, args);
       }
-      case "succeededFuture", "failedFuture" -> InvocationHandler.invokeDefault(self, method, args);
+      case "get", "put", "succeededFuture", "failedFuture" ->
+        InvocationHandler.invokeDefault(self, method, args);
       default -> throw new UnsupportedOperationException("Context." + method.getName());
     };
   }
