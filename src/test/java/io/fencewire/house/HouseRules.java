@@ -196,7 +196,7 @@ final class HouseRules {
       room(
           "api",
           "AnycastClient Asking AssignmentGuard Blocks ChangeListeners Codec CopyClient DeadLetter"
-              + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration"
+              + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
