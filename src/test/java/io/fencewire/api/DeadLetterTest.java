@@ -115,6 +115,7 @@ class DeadLetterTest {
         order -> order.body().equals("3") ? Future.failedFuture("no such article") : book(order));
     awaitHandled("1", "4");
     awaitLetters(node, 3);
+    Patience.until(() -> gaps.size() >= 2, gaps::toString); // a gap follows its dead letter
     await(reader.cancel());
     assertThat(gaps).extracting(Gap::from).containsExactly(2L, 5L);
     await(node.network().forget("orders"));
