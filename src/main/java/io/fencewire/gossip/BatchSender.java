@@ -82,7 +82,11 @@ final class BatchSender {
 
   /** The other end requests batches, and perhaps all that follow. */
   void wants(LogRange range, @Nullable LogState log, boolean follow, long now) {
-    link.stateOf(range.log()).asks(range.from(), range.to(), follow);
+    PeerLogState known = link.stateOf(range.log());
+    if (log != null && follow && mode(log) == PeerLogState.Mode.ANNOUNCE) {
+      known.markUnsent(log.seen());
+    }
+    known.asks(range.from(), range.to(), follow);
     if (log != null) {
       enqueue(log, range, now);
     }
@@ -329,6 +333,10 @@ final class BatchSender {
       return;
     }
     PeerLogState.Mode mode = mode(log);
+    if (mode != PeerLogState.Mode.ANNOUNCE && known.isFarAhead(entry) && isRepairFirst(now)) {
+      announceInstead(entry, known, now);
+      return;
+    }
     boolean ours = log.introducer() == null; // no other node can bring it
     boolean isAuthor = log.id().author().equals(link.peer());
     boolean trial =
@@ -344,6 +352,20 @@ final class BatchSender {
       control.announce(log, now);
     } else {
       control.announceLater(log, now);
+    }
+  }
+
+  /** A peer that is too slow to catch up skips ahead. A released one would never fetch the rest. */
+  private boolean isRepairFirst(long now) {
+    return link.isLegacy() || now - link.liveAt() < RepairScheduler.SLOW_NANOS;
+  }
+
+  private void announceInstead(CachedBatch entry, PeerLogState known, long now) {
+    known.markUnsent(entry.number());
+    if (entry.number() - known.announcedTo() > RepairScheduler.ASKED_MAX) {
+      control.announce(entry.log(), now);
+    } else {
+      control.announceLater(entry.log(), now);
     }
   }
 
@@ -366,6 +388,7 @@ final class BatchSender {
       port.send(link, message, entry.position());
       window.sent(entry.position(), size, now);
     }
+    link.stateOf(entry.log().id()).markSent(entry.number());
     window.charge(entry.batch(), now);
     if (!link.isOurs()) {
       entry.handOver();

@@ -101,11 +101,26 @@ final class GossipReceiver {
       sources.second(null, link, batch);
       return;
     }
+    if (isFarAhead(batch) && repair.defers(link, batch.log(), batch.number(), now)) {
+      link.brought(batch.log(), batch.number());
+      return;
+    }
     boolean isCopy = validation.came(link, batch, new Arrived(), now);
     if (isCopy) {
       link.brought(batch.log(), batch.number());
       sources.second(logs.get(batch.log()), link, batch);
     }
+  }
+
+  /** Whether this batch may move the window past batches that subscribers wait for. */
+  private boolean isFarAhead(Batch batch) {
+    LogState log = logs.get(batch.log());
+    long passed = batch.number() - LogState.LEAD_MAX;
+    return log != null
+        && !log.isMuted()
+        && batch.number() > log.seen()
+        && passed > log.settledFrom(batch.number())
+        && passed >= Math.max(repair.resumedAt(log.id()), missing.offset(log.id()));
   }
 
   /** Handles a new batch after its signature check. */

@@ -26,6 +26,9 @@ final class LogState {
   /** How far a batch may be ahead of the first one that is missing. */
   static final int WINDOW = 1_024;
 
+  /** How far a push may be ahead of a repair. The rest of the window is for reordered validations. */
+  static final int LEAD_MAX = WINDOW - 128;
+
   /** After this many rejected batches in a row the log is muted. */
   static final int REJECTED_MAX = 16;
 

@@ -29,6 +29,10 @@ final class PeerLogState {
   private long askedFrom = 1;
   private long askedTo;
 
+  // It may lack some of these: they were not sent to it.
+  private long unsentFrom = 1;
+  private long unsentTo;
+
   // These are withheld from it.
   private long withheldFrom = 1;
   private long withheldTo;
@@ -146,6 +150,7 @@ final class PeerLogState {
     mode = follow ? Mode.PUSH : mode;
     askedFrom = from;
     askedTo = to;
+    unsentFrom = Math.max(unsentFrom, from); // it does not wait for older ones from us
   }
 
   boolean hasAskedFor(long number) {
@@ -153,6 +158,25 @@ final class PeerLogState {
   }
 
   // What it is asked and sent.
+
+  /** Batches up to this one are sent only on request. */
+  void markUnsent(long number) {
+    unsentTo = Math.max(unsentTo, number);
+  }
+
+  void markSent(long number) {
+    if (number == unsentFrom) {
+      unsentFrom++;
+    }
+  }
+
+  /** Whether this batch may move its window past batches that it has yet to get from us. */
+  boolean isFarAhead(CachedBatch entry) {
+    long first = has(unsentFrom) ? hasTo + 1 : unsentFrom;
+    return first <= unsentTo
+        && entry.number() - first >= LogState.LEAD_MAX
+        && (entry.log().held(first) != null || first > entry.log().settled());
+  }
 
   /** The first batch that gossip offers it. */
   long floor() {

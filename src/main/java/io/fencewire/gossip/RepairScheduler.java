@@ -24,6 +24,12 @@ final class RepairScheduler {
   /** Batches of one log per request: at a high RTT this limits the throughput. */
   static final int ASKED_MAX = LogState.WINDOW / 2;
 
+  /** A push that is further ahead is never deferred: requests would take too long to reach it. */
+  private static final int DEFERRED_MAX = 64 * ASKED_MAX;
+
+  /** Shorter holes defer no push. Each takes a round trip, so the repair would never catch up. */
+  private static final int HOLE_MIN = 16;
+
   /** The smallest request for a backlog: peers limit the rate of requests. */
   private static final int BACKLOG_MIN = 16;
 
@@ -47,6 +53,9 @@ final class RepairScheduler {
 
   /** The same while a slow link answers our other requests. A second request would double it. */
   static final long QUEUED_NANOS = 120_000_000_000L;
+
+  /** How long a repair keeps its priority beside a released peer, which never fetches what we skip. */
+  private static final long LEGACY_NANOS = 600_000_000_000L;
 
   /** Above this RTT, the answer to a request may still be queued behind the peer's other data. */
   private static final long NEAR_NANOS = 10_000_000L;
@@ -128,6 +137,9 @@ final class RepairScheduler {
     private long askedAt;
     private boolean isBacklog;
     private boolean isRetried;
+    private boolean hasDeferred;
+    private boolean
+        hasFailed; // since the last answer, a link lacked batches or none was left to ask
     private long resumedAt = 1;
     private long progressAt;
     private long dueAt;
@@ -192,6 +204,7 @@ final class RepairScheduler {
     if (answers) {
       link.repaired(now);
       search.isRetried = false;
+      search.hasFailed = false;
     }
     search.progressAt = now;
     search.tried.remove(link); // a link that was asked in vain is not asked again before the others
@@ -200,8 +213,51 @@ final class RepairScheduler {
     return answers;
   }
 
+  /**
+   * Whether to drop a push that is far ahead, and request it later. Accepting it would give up the
+   * oldest missing batches. Replication would fetch them for this node, but not for a released peer.
+   */
+  boolean defers(GossipLink link, LogId log, long number, long now) {
+    if (number - missing.seen(log) > DEFERRED_MAX || !forwardsToLegacy(link)) {
+      return false;
+    }
+    Search known = searches.get(log);
+    long passed = number - LogState.LEAD_MAX;
+    LogRange hole = new LogRange(log, passed, passed + HOLE_MIN - 1);
+    if ((known == null || !known.hasDeferred) && !hole.equals(missing.of(log, passed, hole.to()))) {
+      return false;
+    }
+    suspect(link, log, PUSH_TIMEOUT_NANOS, now);
+    Search search = searches.get(log);
+    if (search == null
+        || search.hasFailed
+        || isLate(search, link, now)
+        || number <= search.askedTo) {
+      return false;
+    }
+    search.hasDeferred = true;
+    return true;
+  }
+
+  /** Whether a repair has taken so long that this link's new batches come first. */
+  private boolean isLate(Search search, GossipLink source, long now) {
+    long age = now - search.begunAt;
+    return age > SLOW_NANOS
+        && (age > LEGACY_NANOS
+            || (search.asked != null && search.asked != source)
+            || !forwardsToLegacy(source));
+  }
+
+  private boolean forwardsToLegacy(GossipLink source) {
+    return links.stream().anyMatch(link -> link != source && link.isLegacy());
+  }
+
   /** The link that was asked does not have it. */
   void gone(GossipLink link, LogRange range, long now) {
+    Search search = searches.get(range.log());
+    if (search != null && search.asked == link) {
+      search.hasFailed = true;
+    }
     link.lacks(range, missing);
     skipped(link, range.log(), now);
   }
@@ -308,6 +364,7 @@ final class RepairScheduler {
       end(search);
     } else if (now - search.progressAt < (claimed ? SLOW_NANOS : missing.lossTimeout(log))) {
       search.tried.clear();
+      search.hasFailed = true;
       schedule(search, now + PUSH_TIMEOUT_NANOS); // a link may still come that has it
     } else {
       counters.add(GossipCounter.LOST, missing.giveUp(log));
@@ -352,8 +409,7 @@ final class RepairScheduler {
     // What follows must not leap over what is still missing; but a link that is too slow for that
     // has to.
     boolean near = link.mayHaveTo(all.log()) - all.from() < ASKED_MAX;
-    boolean late = now - search.begunAt > SLOW_NANOS;
-    boolean follow = (near || late) && missing.follow(all.log(), link, now);
+    boolean follow = (near || isLate(search, link, now)) && missing.follow(all.log(), link, now);
     if (follow) {
       link.resumed(all.log());
     }

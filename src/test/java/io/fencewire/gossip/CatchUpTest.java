@@ -1,0 +1,168 @@
+package io.fencewire.gossip;
+
+import static io.fencewire.gossip.GossipWorld.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.gossip.GossipWorld.Wire;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.WireMessage;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A hub and its subscriber catch up after an outage, while the author keeps publishing. */
+@Tag("slow")
+class CatchUpTest {
+  private static final int RELEASED = 3;
+  private static final int CURRENT = 4;
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3, 4})
+  void aSubscriberMissesNothingThatItsPeerHas(long seed) {
+    Chain chain = new Chain(seed, CURRENT);
+
+    chain.runOutage();
+
+    assertThat(chain.reader.gaps).isEmpty();
+    assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3, 4})
+  void aReleasedPeerIsSentNothingBeyondItsWindow(long seed) {
+    Chain chain = new Chain(seed, RELEASED);
+
+    chain.runOutage();
+
+    assertNothingSkipped(chain);
+  }
+
+  @Test
+  void aSlowHubSkipsNothingBesideAReleasedPeer() {
+    Chain chain = new Chain(1, RELEASED);
+    chain.world.nanosPerByte = 100_000;
+    chain.intervalMillis = 40;
+
+    chain.runOutage();
+
+    assertNothingSkipped(chain);
+  }
+
+  private static void assertNothingSkipped(Chain chain) {
+    BitSet sent = new BitSet();
+    for (WireMessage message : chain.hub.sent) {
+      if (message instanceof Batch batch) {
+        assertThat(batch.number() - sent.nextClearBit(1)).isLessThan(LogState.WINDOW);
+        sent.set((int) batch.number());
+      }
+    }
+    assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
+  }
+
+  /** The author does not know of the loss, and pushes far ahead. So does a released author. */
+  @Test
+  void aHubDefersPushesThatAReleasedPeerWouldSkipTo() {
+    Chain chain = new Chain(1, RELEASED);
+    chain.world.delayMaxNanos = 20_000_000;
+
+    chain.runLoss();
+
+    assertNothingSkipped(chain);
+  }
+
+  @Test
+  void aReleasedPeerDoesNotWaitForEvictedBatches() {
+    Chain chain = new Chain(1, RELEASED, 1 << 20);
+    chain.world.delayMaxNanos = 20_000_000;
+
+    chain.runLoss();
+
+    assertThat(chain.reader.gaps).isNotEmpty();
+    assertThat(chain.reader.texts)
+        .containsSequence(IntStream.range(chain.published - 3_000, chain.published)
+            .mapToObj(i -> "order " + i)
+            .toList());
+  }
+
+  @Test
+  void scatteredLossesHoldNoPushBack() {
+    Chain chain = new Chain(1, RELEASED);
+    chain.world.delayMinNanos = 50_000_000;
+    chain.world.delayMaxNanos = 1;
+    chain.connect();
+    chain.publish(100);
+
+    chain.world.lossy = 0.02;
+    chain.publish(10_000);
+    chain.world.run(30_000);
+
+    assertThat(chain.reader.texts.size()).as("two hops lose 4 percent").isGreaterThan(9_500);
+  }
+
+  private static final class Chain {
+    private final GossipWorld world;
+    private final Node author;
+    private final Node hub;
+    private final Node subscriber;
+    private final Reader reader;
+    private int published;
+    private int intervalMillis = 2;
+
+    Chain(long seed, int subscriberExtensions) {
+      this(seed, subscriberExtensions, 64 << 20);
+    }
+
+    Chain(long seed, int subscriberExtensions, int cacheBytes) {
+      world = new GossipWorld(seed);
+      world.delayMaxNanos = 200_000_000;
+      world.listConnections();
+      author = world.node(cacheBytes);
+      hub = world.node(cacheBytes);
+      subscriber = world.node();
+      author.extensions = CURRENT;
+      hub.extensions = CURRENT;
+      subscriber.extensions = subscriberExtensions;
+      hub.keepsSent = true;
+      reader = subscriber.subscribe(TOPIC);
+    }
+
+    void runOutage() {
+      connect();
+      publish(100);
+      world.run(1_000);
+      hub.wires().toList().forEach(Wire::cut);
+      publish(world.random.nextInt(2_000, 4_000));
+      connect();
+      publish(8_000);
+      world.run(1_000); // too short for an announcement: both links push again
+    }
+
+    void runLoss() {
+      connect();
+      publish(100);
+      world.run(1_000);
+      world.lossy = 1;
+      publish(6_000);
+      world.lossy = 0;
+      publish(3_000);
+      world.run(1_000);
+    }
+
+    private void connect() {
+      world.connect(author, hub);
+      world.connect(hub, subscriber);
+    }
+
+    private void publish(int count) {
+      for (int i = 0; i < count; i++) {
+        author.publish(TOPIC, "order " + published++);
+        world.run(intervalMillis);
+      }
+    }
+  }
+}
