@@ -51,6 +51,7 @@ public final class Network {
     Version first = new Version("first", args[0] + ":" + args[3], "released.Neighbour");
     Version second = new Version("second", args[1] + ":" + args[3], "released.SecondNeighbour");
     Version built = new Version("new", args[2] + ":" + args[3], "released.SecondNeighbour");
+    int status = 0;
     try {
       network.run(first, second, built);
       network.upgrade(second, built, "hub", "till1", "billing", "till2");
@@ -73,10 +74,13 @@ public final class Network {
       network.edge(first, built, true);
     } catch (IllegalStateException loss) {
       System.err.println("FAILED: " + loss.getMessage());
-      System.exit(1);
+      status = 1;
     } finally {
-      network.processes.forEach(Process::destroyForcibly);
+      for (Process process : network.processes) {
+        process.destroyForcibly().waitFor();
+      }
     }
+    System.exit(status);
   }
 
   private void run(Version released, Version second, Version built) throws Exception {
