@@ -23,6 +23,9 @@ final class RollingUpgrade {
   private static final List<String> TILLS = List.of("till1", "till2");
   private static final int ORDERS_PER_STEP = 500;
 
+  /** Twice a log's window, so that new orders could overtake the repair. */
+  private static final int ORDERS_WITHOUT_HUB = 2_048;
+
   private final Network network;
   private final Path folder;
   private final Map<String, Member> members = new HashMap<>();
@@ -41,15 +44,23 @@ final class RollingUpgrade {
       start(name, released);
     }
     for (String name : names) {
-      awaitMoreOrders("booked");
+      awaitMoreOrders("booked", ORDERS_PER_STEP);
       if (TILLS.contains(name)) {
         members.get(name).must("pause", true);
       }
       members.get(name).stop();
-      awaitMoreOrders(name.equals("till1") ? "till2" : "till1");
+      awaitMoreOrders(
+          name.equals("till1") ? "till2" : "till1",
+          name.equals("hub") ? ORDERS_WITHOUT_HUB : ORDERS_PER_STEP);
       start(name, built);
+      for (String till : TILLS) {
+        Network.same(
+            "unbooked orders of " + till + " after the upgrade of " + name,
+            List.of(),
+            awaitBookings(till, lines(till).size()));
+      }
     }
-    awaitMoreOrders("booked");
+    awaitMoreOrders("booked", ORDERS_PER_STEP);
     int orders = check(built);
     for (Member member : members.values()) {
       member.stop();
@@ -135,8 +146,8 @@ final class RollingUpgrade {
         .toList();
   }
 
-  private void awaitMoreOrders(String file) throws Exception {
-    int wanted = lines(file).size() + ORDERS_PER_STEP;
+  private void awaitMoreOrders(String file, int count) throws Exception {
+    int wanted = lines(file).size() + count;
     until(file + " has " + wanted + " orders", () -> lines(file).size() >= wanted);
   }
 
