@@ -10,12 +10,16 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The application's side of one job. The job runs outside the caller's verticle, because an undeploy
  * would end its timers and reply consumers, and nothing would free its worker's slot.
  */
 final class JobCaller {
+  private static final Logger LOG = LoggerFactory.getLogger(JobCaller.class);
+
   private final NodeBus bus;
   private final Context context;
   private final Context owner;
@@ -33,6 +37,9 @@ final class JobCaller {
 
   /** Marks a verticle that was undeployed with queued jobs of a topic. */
   private record Backlog(String topic) {}
+
+  /** Limits the warnings to one for each verticle and topic. */
+  private record LoggedFailure(String topic) {}
 
   /** A caller on {@code context}, whose {@link PeerNetwork} was made on {@code owner}. */
   JobCaller(NodeBus bus, Context context, Context owner, String topic, Consumer<PeerId> tried) {
@@ -75,6 +82,12 @@ final class JobCaller {
     EventLoopBudget.run(context, () -> {
       if (!VertxInternals.isUndeployed(context) || admitLateCallback()) {
         result.handle(end);
+      } else if (end.failed() && context.get(new LoggedFailure(topic)) == null) {
+        context.put(new LoggedFailure(topic), true);
+        LOG.warn(
+            "a job of '{}' failed after its verticle was undeployed; others may have too: {}",
+            topic,
+            end.cause().toString());
       }
     });
   }

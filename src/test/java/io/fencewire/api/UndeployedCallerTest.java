@@ -3,6 +3,7 @@ package io.fencewire.api;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.LoggedWarnings;
 import io.fencewire.TwoNodes;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerEvent;
@@ -176,6 +177,34 @@ class UndeployedCallerTest {
 
     assertThat(await(request(alpha))).isEqualTo(BODY);
     assertThat(callbacks).hasValue(0);
+  }
+
+  @Test
+  void aFailureWithoutACallbackIsLoggedOnce() {
+    ownPool.setThreadingModel(ThreadingModel.EVENT_LOOP);
+    Promise<Void> running = Promise.promise();
+    Promise<Buffer> reply = Promise.promise();
+    await(beta.handle("doomed", request -> {
+      running.tryComplete();
+      return reply.future();
+    }));
+    await(alpha.connect(nodes.betaAddress()));
+    String caller = deployCaller(() -> {
+      PeerNetwork own = PeerNetwork.of(nodes.vertx, "alpha");
+      return Future.all(
+          Stream.generate(() -> own.request("doomed", BODY)).limit(BACKLOG).toList());
+    });
+    await(running.future());
+    await(nodes.vertx.undeploy(caller));
+
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      reply.fail("out of paper");
+      await(alpha.request("doomed", BODY).otherwiseEmpty());
+
+      assertThat(warnings.lines())
+          .filteredOn(line -> line.startsWith("a job of 'doomed' failed after its verticle"))
+          .hasSize(1);
+    }
   }
 
   /** Else a loop that sends its next job from the callback would outlive its verticle. */
