@@ -138,8 +138,8 @@ final class RepairScheduler {
     private boolean isBacklog;
     private boolean isRetried;
     private boolean hasDeferred;
-    private boolean
-        hasFailed; // since the last answer, a link lacked batches or none was left to ask
+    // Since the last answer, a link lacked batches or none was left to ask.
+    private boolean hasFailed;
     private long resumedAt = 1;
     private long progressAt;
     private long dueAt;
