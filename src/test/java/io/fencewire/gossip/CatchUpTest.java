@@ -7,8 +7,11 @@ import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.BitSet;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,24 @@ class CatchUpTest {
         .containsSequence(IntStream.range(chain.published - 3_000, chain.published)
             .mapToObj(i -> "order " + i)
             .toList());
+  }
+
+  @Test
+  void aRequestForEvictedBatchesHoldsNoPushBack() {
+    Chain chain = new Chain(1, CURRENT, 256 << 10);
+    Reader atHub = chain.hub.subscribe(TOPIC);
+    chain.world.connect(chain.author, chain.hub);
+    chain.publish(3_000);
+    chain.world.run(1_000);
+    Wire wire = chain.world.connect(chain.hub, chain.subscriber);
+    chain.subscriber.losesOutput = true;
+    LogRange evicted = new LogRange(atHub.numbers.keySet().iterator().next(), 1, 1);
+    chain.hub.receives(wire, new WantBatchesMessage(List.of(evicted), true));
+
+    chain.publish(1);
+    chain.world.run(1_000);
+
+    assertThat(chain.hub.batches).isEqualTo(1);
   }
 
   @Test
