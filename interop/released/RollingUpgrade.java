@@ -22,6 +22,7 @@ import released.Network.Version;
 final class RollingUpgrade {
   private static final List<String> TILLS = List.of("till1", "till2");
   private static final int ORDERS_PER_STEP = 500;
+  private static final long POLL_MILLIS = 300;
 
   /** Twice a log's window, so that new orders could overtake the repair. */
   private static final int ORDERS_WITHOUT_HUB = 2_048;
@@ -113,17 +114,17 @@ final class RollingUpgrade {
   /** Returns the first orders that are unbooked once billing has made no progress for the timeout. */
   private List<Integer> awaitBookings(String till, int sold) throws Exception {
     while (true) {
-      List<Booking> booked = bookings(till);
-      Set<Integer> numbers = booked.stream().map(Booking::number).collect(Collectors.toSet());
-      List<Integer> missing = IntStream.range(0, sold)
-          .filter(i -> !numbers.contains(i))
-          .limit(20)
-          .boxed()
-          .toList();
-      if (missing.isEmpty() || !holdsSoon(() -> bookings(till).size() > booked.size())) {
-        return missing;
+      List<Integer> missing = unbooked(till, sold);
+      if (missing.isEmpty() || !holdsSoon(() -> unbooked(till, sold).size() < missing.size())) {
+        return missing.stream().limit(20).toList();
       }
+      Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  private List<Integer> unbooked(String till, int sold) throws IOException {
+    Set<Integer> booked = bookings(till).stream().map(Booking::number).collect(Collectors.toSet());
+    return IntStream.range(0, sold).filter(i -> !booked.contains(i)).boxed().toList();
   }
 
   /** The tail of a run may follow the next run. Billing's restart may redeliver one order. */
@@ -168,7 +169,7 @@ final class RollingUpgrade {
       if (System.nanoTime() - end > 0) {
         return false;
       }
-      Thread.sleep(300);
+      Thread.sleep(POLL_MILLIS);
     }
     return true;
   }
