@@ -79,6 +79,10 @@ final class RollingUpgrade {
     } else if (!hubAddress.isEmpty()) {
       keys.add("listen.port=" + hubAddress.substring(hubAddress.lastIndexOf(':') + 1));
     }
+    if (name.equals("billing") && version.name().equals("second")) {
+      // On a busy CPU the release drops input beyond these limits, and its reader may skip it.
+      keys.addAll(List.of("server.inboundBytes=16MiB", "server.inboundMessages=65536"));
+    }
     Member member = network.start(home, version, keys.toArray(String[]::new));
     members.put(name, member);
     if (name.equals("hub")) {
