@@ -79,7 +79,7 @@ public final class ShopNeighbour extends Neighbour {
                 "totals", JsonObject.of("till", till, "total", number + 1).toBuffer()))
         .onSuccess(published -> append(file, till + " " + number))
         .onComplete(
-            published -> vertx.setTimer(5, fired -> sell(till, number + 1, file)), sold::fail);
+            published -> vertx.setTimer(2, fired -> sell(till, number + 1, file)), sold::fail);
   }
 
   private void book(Path file) throws Exception {
