@@ -197,6 +197,9 @@ final class GossipReceiver {
     if (pending != null) { // this one may still come
       last = Math.min(last, pending - 1);
     }
+    if (last >= range.from() && link.isLegacy()) { // after a Gone it waits only 5 s for our repair
+      last = Math.min(last, repair.firstOffered(range.log(), range.from()) - 1);
+    }
     if (last >= range.from()) {
       link.hand(new BatchesGoneMessage(List.of(new LogRange(range.log(), range.from(), last))));
     }

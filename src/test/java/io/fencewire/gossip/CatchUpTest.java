@@ -111,6 +111,24 @@ class CatchUpTest {
   }
 
   @Test
+  void aReleasedPeerWaitsForBatchesThatTheHubStillFetches() {
+    Chain chain = new Chain(1, RELEASED);
+    chain.connect();
+    chain.world.run(1_000);
+    chain.world.misers.add(chain.author);
+    chain.publish(1);
+    chain.world.misers.clear();
+    chain.publish(1);
+
+    chain.world.misers.add(chain.author);
+    chain.world.run(15_000);
+    chain.world.misers.clear();
+    chain.world.run(10_000);
+
+    assertThat(chain.reader.texts).containsExactly("order 0", "order 1");
+  }
+
+  @Test
   void scatteredLossesHoldNoPushBack() {
     Chain chain = new Chain(1, RELEASED);
     chain.world.delayMinNanos = 50_000_000;
