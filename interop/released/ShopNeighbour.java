@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,16 @@ public final class ShopNeighbour extends Neighbour {
         .gapHandler(gap -> all.tryFail(gap.toString()))
         .caughtUpHandler(caughtUp -> all.tryComplete(count.get()))
         .handler(order -> count.incrementAndGet());
-    return await(all.future());
+    while (true) { // a slow machine sells for longer, so only a stall times out
+      int before = count.get();
+      try {
+        return await(all.future());
+      } catch (TimeoutException timeout) {
+        if (count.get() == before) {
+          throw timeout;
+        }
+      }
+    }
   }
 
   private static void append(Path file, String line) {
