@@ -25,6 +25,7 @@ import java.util.TreeSet;
  * table IS_COMPLETE [SKU SERIAL]...
  * handled SERIAL
  * reply SERIAL BODY
+ * merged                       Hazelcast has finished a merge
  * fault KIND, repaired KIND
  * removed, healthy, faults-ended, crashed REASON...
  * </pre>
@@ -33,8 +34,11 @@ final class ChainChecker {
   /** A takeover may repeat what was booked so shortly before a kill or a pause, or after its end. */
   private static final long TAKEOVER_MILLIS = 10_000;
 
-  /** How long two readers may go on after a merge has begun. */
-  private static final long MERGE_MILLIS = 3_000;
+  /**
+   * How long two readers may go on after a merge. Their claims need the event bus, and the JVMs
+   * reload its registrations for the last time after 18 s.
+   */
+  private static final long MERGE_MILLIS = 20_000;
 
   enum Rule {
     /** An acknowledged order is neither booked nor in a gap. */
@@ -86,7 +90,7 @@ final class ChainChecker {
   /** How many of billing's JVMs are killed or paused, from each time on. */
   private final NavigableMap<Long, Integer> outages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
 
-  /** When billing's cluster began to merge. Until then, each side of a split books. */
+  /** When a merge of billing's cluster began or ended. Until its end, each side books. */
   private final NavigableSet<Long> merges = new TreeSet<>();
 
   private ChainChecker(long retainedOrders) {
@@ -118,6 +122,7 @@ final class ChainChecker {
           outages.put(event.millis(), outages.lastEntry().getValue() + change);
         }
       }
+      case "merged" -> merges.add(event.millis());
       case "log" -> {
         if (event.toString().contains(" is merging to ")) { // Hazelcast's line
           merges.add(event.millis());

@@ -87,6 +87,18 @@ class ChainCheckerTest {
   }
 
   @Test
+  void oneJvmMustStopWithin20SecondsOfTheEndOfAMerge() {
+    String split = HISTORY + """
+        25000 billing-b log WARN b is merging to a
+        %d billing-b merged
+        52000 billing-a book 5 t/1 5
+        52001 billing-b book 5 t/1 5
+        """;
+    assertThat(rules(split.formatted(32_000))).isEmpty();
+    assertThat(rules(split.formatted(31_999))).containsOnly(Rule.DUPLICATE);
+  }
+
+  @Test
   void onlyAnUnacknowledgedTailMayFollowTheNextRun() {
     String late = HISTORY + "30000 billing-b book 6 t/2 1\n30001 billing-b book 5 t/1 5\n";
     assertThat(rules(late)).isEmpty();

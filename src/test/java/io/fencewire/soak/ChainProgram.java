@@ -1,5 +1,8 @@
 package io.fencewire.soak;
 
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
@@ -172,6 +175,13 @@ public final class ChainProgram {
   }
 
   private void runBilling() {
+    for (HazelcastInstance member : Hazelcast.getAllHazelcastInstances()) {
+      member.getLifecycleService().addLifecycleListener(event -> {
+        if (event.getState() == LifecycleState.MERGED) {
+          record("merged");
+        }
+      });
+    }
     Reading reading = new Reading()
         .setGapHandler(gap -> record("gap " + gap.log() + " " + gap.from() + " " + gap.to()));
     network
