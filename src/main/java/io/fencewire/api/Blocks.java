@@ -74,6 +74,9 @@ public final class Blocks {
    */
   public PeerNetwork.Subscription onQuestion(Consumer<PeerQuestion> listener) {
     given(listener, "listener");
+    if (UndeployHook.isLateCall()) {
+      return Future::succeededFuture;
+    }
     var consumer =
         bus.listen(bus.addresses().requests(), PeerAsks.class, message -> asked(message, listener));
     return () -> bus.stop(consumer);

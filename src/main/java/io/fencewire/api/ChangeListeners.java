@@ -24,6 +24,9 @@ final class ChangeListeners<C> {
 
   /** Adds a listener, which first gets the present values. */
   void add(Consumer<C> consumer, Supplier<List<C>> present) {
+    if (UndeployHook.isLateCall()) {
+      return;
+    }
     Context caller = Vertx.currentContext();
     Listener listener = new Listener(caller == null ? tableContext : caller, consumer);
     listener.hook.add();

@@ -190,6 +190,10 @@ public final class Latest<T> {
 
   /** Loads the saved table, and then subscribes to newer messages. */
   void begin() {
+    if (UndeployHook.isLateCall()) {
+      end().onFailure(bus.reporter());
+      return;
+    }
     hook.add();
     TableService.holders(context.owner(), bus.addresses().node()).put(holder, true);
     bind();

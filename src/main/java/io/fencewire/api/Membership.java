@@ -14,6 +14,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -58,6 +59,9 @@ public final class Membership {
 
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
   public Subscription onChange(Consumer<MemberStatus> listener) {
+    if (UndeployHook.isLateCall()) {
+      return Future::succeededFuture;
+    }
     StatusWatcher watcher = new StatusWatcher(PeerNetwork.given(listener, "listener"));
     Context context = vertx.getOrCreateContext();
     var consumer = bus.listen(bus.addresses().membership(), message -> watcher.check());
@@ -88,6 +92,9 @@ public final class Membership {
    * have been delivered. Nothing is repeated after a restart.
    */
   public Subscription onInvalidated(Consumer<MessageId> listener) {
+    if (UndeployHook.isLateCall()) {
+      return Future::succeededFuture;
+    }
     InvalidationQueue queue =
         new InvalidationQueue(vertx.getOrCreateContext(), PeerNetwork.given(listener, "listener"));
     var consumer = bus.listen(bus.addresses().membership(), message -> {

@@ -211,7 +211,7 @@ public final class PeerNetwork {
       BiConsumer<PeerId, Throwable> unreadable,
       Reading how,
       Function<Message<T>, Future<Void>> handler) {
-    return readers.read(topic, name, codec, unreadable, how, handler);
+    return register(topic, () -> readers.read(topic, name, codec, unreadable, how, handler));
   }
 
   <T> Latest<T> latest(
@@ -268,6 +268,9 @@ public final class PeerNetwork {
    * changes. May be called before the node starts.
    */
   public Subscription onSyncStatus(Consumer<SyncStatus> listener) {
+    if (UndeployHook.isLateCall()) {
+      return Future::succeededFuture;
+    }
     return new StatusListener(bus, vertx.getOrCreateContext(), given(listener, "listener")).start();
   }
 
@@ -301,7 +304,11 @@ public final class PeerNetwork {
 
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
     TopicMessage.check(topic);
-    return new MessageStream<>(vertx, bus, topic, from, codec);
+    MessageStream<T> stream = new MessageStream<>(vertx, bus, topic, from, codec);
+    if (UndeployHook.isLateCall()) {
+      stream.cancel().onFailure(bus.reporter());
+    }
+    return stream;
   }
 
   /**
@@ -322,9 +329,11 @@ public final class PeerNetwork {
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
       Function<Message<T>, Future<Judgement>> validator) {
-    return bus.call(() -> new ValidatorRegistration<>(
-            bus, topic, codec, unreadable, given(validator, "validator"))
-        .begin());
+    return register(
+        topic,
+        () -> new ValidatorRegistration<>(
+                bus, topic, codec, unreadable, given(validator, "validator"))
+            .begin());
   }
 
   /** Returns a typed topic, with a codec such as {@code Codec.json(Price.class)}. */
@@ -390,12 +399,12 @@ public final class PeerNetwork {
    */
   public Future<Subscription> handle(
       String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
-    return bus.call(() -> requests.handle(topic, atOnce, given(handler, "handler")));
+    return register(topic, () -> requests.handle(topic, atOnce, given(handler, "handler")));
   }
 
   Future<Subscription> handle(
       String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
-    return bus.call(() -> requests.handle(topic, limiter, handler));
+    return register(topic, () -> requests.handle(topic, limiter, handler));
   }
 
   /**
@@ -422,11 +431,14 @@ public final class PeerNetwork {
    *     JVM
    */
   public Future<Subscription> onStream(String topic, Handler<PeerStream> taker) {
-    return bus.call(() -> streams.take(topic, given(taker, "stream handler")));
+    return register(topic, () -> streams.take(topic, given(taker, "stream handler")));
   }
 
   /** Adds a listener for every connection that becomes LIVE or closes. */
   public Subscription onEvent(Consumer<PeerEvent> listener) {
+    if (UndeployHook.isLateCall()) {
+      return Future::succeededFuture;
+    }
     var consumer = bus.onEvent(given(listener, "listener"));
     return () -> bus.stop(consumer);
   }
@@ -502,6 +514,12 @@ public final class PeerNetwork {
   public interface Subscription {
     /** Cancels the registration. */
     Future<Void> cancel();
+  }
+
+  /** An undeployed verticle must not take a topic or a reader's name from its successor. */
+  private Future<Subscription> register(String topic, Supplier<Future<Subscription>> registration) {
+    return bus.call(
+        UndeployHook.isLateCall() ? () -> UndeployHook.refuseLateCall(vertx, topic) : registration);
   }
 
   private static List<PeerStatus> peers(List<Snapshot> shown, Map<ConnectionToken, Rtt> measured) {

@@ -39,6 +39,12 @@ final class UndeployHook implements Closeable {
     return refused.future();
   }
 
+  /** Whether the caller is a callback of an undeployed verticle. Nothing would end what it registers. */
+  static boolean isLateCall() {
+    Context caller = Vertx.currentContext();
+    return caller != null && VertxInternals.isUndeployed(caller);
+  }
+
   /** Does nothing outside a verticle, or after its undeploy. */
   void add() {
     if (context.deploymentID() != null && !VertxInternals.isUndeployed(context)) {

@@ -488,6 +488,11 @@ public final class NodeBus {
         handler.handle((Message<T>) (Message<?>) message);
       }
     });
+    if (VertxInternals.isUndeployed(vertx.getOrCreateContext())) { // it has missed the close hooks
+      return stop(consumer)
+          .compose(stopped -> Future.failedFuture(
+              new IllegalStateException("the verticle was undeployed during the registration")));
+    }
     return consumer.completion().map(listening -> consumer);
   }
 
