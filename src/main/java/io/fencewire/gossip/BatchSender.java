@@ -329,6 +329,7 @@ final class BatchSender {
       return;
     }
     if (log.isAhead(entry.number())) {
+      known.markUnsent(entry.number());
       control.announceLater(log, now);
       return;
     }

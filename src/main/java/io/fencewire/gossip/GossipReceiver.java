@@ -131,8 +131,9 @@ final class GossipReceiver {
       writer.observe(batch.log());
       boolean begins = log.seen() == 0;
       if (batch.number() > log.settled() + 1) { // it may be ahead of a backlog
+        // Replication may have moved the subscribers past it since the request.
         long offset = Math.max(repair.resumedAt(log.id()), missing.offset(log.id()));
-        log.resumeAt(batch.number() >= offset ? offset : 1);
+        log.resumeAt(Math.min(offset, batch.number()));
       }
       boolean asked = repair.came(link, batch.log(), batch.number(), now);
       if (!asked || begins) { // an answer does not show which link is first

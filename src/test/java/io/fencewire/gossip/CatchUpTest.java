@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hub and its subscriber catch up after an outage, while the author keeps publishing. */
@@ -56,6 +57,33 @@ class CatchUpTest {
     assertNothingSkipped(chain);
   }
 
+  /** The hub fetches what its own subscriber needs before its backlog. */
+  @ParameterizedTest(name = "seed {0}, folder {1}")
+  @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
+  void aSubscriberMissesNothingThatARestartedHubHas(long seed, boolean hasFolder) {
+    Chain chain = new Chain(seed, CURRENT);
+    if (hasFolder) {
+      chain.hub.storing(256 << 20);
+    }
+    chain.world.measuresLinks = true;
+    chain.world.delayMinNanos = 50_000_000;
+    chain.world.delayMaxNanos = 50_000_000;
+    Reader atHub = chain.hub.subscribe(TOPIC);
+    chain.connect();
+    chain.publish(2_148);
+    chain.world.run(1_000);
+
+    chain.hub.restart();
+    chain.publish(2_452);
+    atHub.attach();
+    chain.connect();
+    chain.publish(2_000);
+    chain.world.run(60_000);
+
+    assertThat(chain.reader.gaps).isEmpty();
+    assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
+  }
+
   private static void assertNothingSkipped(Chain chain) {
     BitSet sent = new BitSet();
     for (WireMessage message : chain.hub.sent) {
@@ -76,6 +104,28 @@ class CatchUpTest {
     chain.runLoss();
 
     assertNothingSkipped(chain);
+  }
+
+  @Test
+  void aHubDefersPushesForTenMinutes() {
+    Chain chain = new Chain(1, RELEASED);
+    chain.world.measuresLinks = true;
+    chain.world.delayMinNanos = 50_000_000;
+    chain.world.delayMaxNanos = 50_000_000;
+    chain.connect();
+    chain.publish(100);
+    chain.world.run(1_000);
+    chain.world.lossy = 1;
+    chain.publish(3_000);
+    chain.world.lossy = 0;
+    chain.world.nanosPerByte = 450_000;
+    chain.intervalMillis = 100;
+
+    chain.publish(5_800);
+    assertThat(chain.reader.gaps).as("after 580 s").isEmpty();
+
+    chain.publish(1_800);
+    assertThat(chain.reader.gaps).as("after 760 s").isNotEmpty();
   }
 
   @Test
