@@ -74,12 +74,11 @@ public final class Blocks {
    */
   public PeerNetwork.Subscription onQuestion(Consumer<PeerQuestion> listener) {
     given(listener, "listener");
-    if (UndeployHook.isLateCall()) {
-      return Future::succeededFuture;
-    }
-    var consumer =
-        bus.listen(bus.addresses().requests(), PeerAsks.class, message -> asked(message, listener));
-    return () -> bus.stop(consumer);
+    return UndeployHook.listenUnlessUndeployed(() -> {
+      var consumer = bus.listen(
+          bus.addresses().requests(), PeerAsks.class, message -> asked(message, listener));
+      return () -> bus.stop(consumer);
+    });
   }
 
   /**

@@ -14,7 +14,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -59,14 +58,13 @@ public final class Membership {
 
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
   public Subscription onChange(Consumer<MemberStatus> listener) {
-    if (UndeployHook.isLateCall()) {
-      return Future::succeededFuture;
-    }
-    StatusWatcher watcher = new StatusWatcher(PeerNetwork.given(listener, "listener"));
-    Context context = vertx.getOrCreateContext();
-    var consumer = bus.listen(bus.addresses().membership(), message -> watcher.check());
-    bus.run(context, watcher::check);
-    return () -> bus.stop(consumer);
+    return UndeployHook.listenUnlessUndeployed(() -> {
+      StatusWatcher watcher = new StatusWatcher(PeerNetwork.given(listener, "listener"));
+      Context context = vertx.getOrCreateContext();
+      var consumer = bus.listen(bus.addresses().membership(), message -> watcher.check());
+      bus.run(context, watcher::check);
+      return () -> bus.stop(consumer);
+    });
   }
 
   private final class StatusWatcher {
@@ -92,20 +90,19 @@ public final class Membership {
    * have been delivered. Nothing is repeated after a restart.
    */
   public Subscription onInvalidated(Consumer<MessageId> listener) {
-    if (UndeployHook.isLateCall()) {
-      return Future::succeededFuture;
-    }
-    InvalidationQueue queue =
-        new InvalidationQueue(vertx.getOrCreateContext(), PeerNetwork.given(listener, "listener"));
-    var consumer = bus.listen(bus.addresses().membership(), message -> {
-      if (message.body() instanceof Invalidated invalidated) {
-        invalidated.messages().forEach(queue::add);
-      }
+    return UndeployHook.listenUnlessUndeployed(() -> {
+      InvalidationQueue queue = new InvalidationQueue(
+          vertx.getOrCreateContext(), PeerNetwork.given(listener, "listener"));
+      var consumer = bus.listen(bus.addresses().membership(), message -> {
+        if (message.body() instanceof Invalidated invalidated) {
+          invalidated.messages().forEach(queue::add);
+        }
+      });
+      return () -> {
+        queue.over = true;
+        return bus.stop(consumer);
+      };
     });
-    return () -> {
-      queue.over = true;
-      return bus.stop(consumer);
-    };
   }
 
   private final class InvalidationQueue {

@@ -268,10 +268,8 @@ public final class PeerNetwork {
    * changes. May be called before the node starts.
    */
   public Subscription onSyncStatus(Consumer<SyncStatus> listener) {
-    if (UndeployHook.isLateCall()) {
-      return Future::succeededFuture;
-    }
-    return new StatusListener(bus, vertx.getOrCreateContext(), given(listener, "listener")).start();
+    return UndeployHook.listenUnlessUndeployed(() ->
+        new StatusListener(bus, vertx.getOrCreateContext(), given(listener, "listener")).start());
   }
 
   /**
@@ -436,11 +434,10 @@ public final class PeerNetwork {
 
   /** Adds a listener for every connection that becomes LIVE or closes. */
   public Subscription onEvent(Consumer<PeerEvent> listener) {
-    if (UndeployHook.isLateCall()) {
-      return Future::succeededFuture;
-    }
-    var consumer = bus.onEvent(given(listener, "listener"));
-    return () -> bus.stop(consumer);
+    return UndeployHook.listenUnlessUndeployed(() -> {
+      var consumer = bus.onEvent(given(listener, "listener"));
+      return () -> bus.stop(consumer);
+    });
   }
 
   /**

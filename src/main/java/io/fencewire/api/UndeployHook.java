@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
 import io.vertx.core.Closeable;
@@ -39,10 +40,15 @@ final class UndeployHook implements Closeable {
     return refused.future();
   }
 
-  /** Whether the caller is a callback of an undeployed verticle. Nothing would end what it registers. */
+  /** Whether the caller is a callback of an undeployed verticle. */
   static boolean isLateCall() {
     Context caller = Vertx.currentContext();
     return caller != null && VertxInternals.isUndeployed(caller);
+  }
+
+  /** Adds no listener for an undeployed verticle: nothing would remove it. */
+  static Subscription listenUnlessUndeployed(Supplier<Subscription> listen) {
+    return isLateCall() ? Future::succeededFuture : listen.get();
   }
 
   /** Does nothing outside a verticle, or after its undeploy. */

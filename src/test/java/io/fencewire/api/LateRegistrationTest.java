@@ -67,7 +67,7 @@ class LateRegistrationTest {
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER"})
   void handlersAndValidatorsAreRefused(ThreadingModel model) {
-    for (Supplier<Future<?>> call : exclusiveCalls(TOPIC)) {
+    for (Supplier<Future<?>> call : exclusiveCalls()) {
       assertThat(failure(callOn(undeployed(model), call))).hasMessageContaining("undeployed");
       await(call.get());
     }
@@ -121,11 +121,11 @@ class LateRegistrationTest {
     assertThat(heard).isEmpty();
   }
 
-  private List<Supplier<Future<?>>> exclusiveCalls(String topic) {
+  private List<Supplier<Future<?>>> exclusiveCalls() {
     return List.of(
-        () -> network.handle(topic, request -> Future.succeededFuture(BODY)),
-        () -> network.onStream(topic, stream -> {}),
-        () -> network.validate(topic, message -> Future.succeededFuture(Judgement.ACCEPT)));
+        () -> network.handle(TOPIC, request -> Future.succeededFuture(BODY)),
+        () -> network.onStream(TOPIC, stream -> {}),
+        () -> network.validate(TOPIC, message -> Future.succeededFuture(Judgement.ACCEPT)));
   }
 
   private Context deployed(ThreadingModel model) {
