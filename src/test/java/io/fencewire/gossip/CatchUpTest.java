@@ -142,6 +142,18 @@ class CatchUpTest {
             .toList());
   }
 
+  /** Deferred pushes would be evicted too, before the hub could request them. */
+  @Test
+  void aHubAcceptsPushesAgainAfterAGone() {
+    Chain chain = new Chain(1, RELEASED, 256 << 10);
+    chain.world.delayMinNanos = 50_000_000;
+    chain.world.delayMaxNanos = 50_000_000;
+
+    chain.runLoss();
+
+    assertThat(chain.reader.texts.size()).as("3,000 follow the loss").isGreaterThan(3_000);
+  }
+
   @Test
   void aRequestForEvictedBatchesHoldsNoPushBack() {
     Chain chain = new Chain(1, CURRENT, 256 << 10);
