@@ -4,6 +4,7 @@ import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
 import java.util.Collections;
@@ -17,9 +18,16 @@ final class ChangeNotifier {
   private static final int WATCHERS_MAX = 4_096;
   private static final long RETRY_MILLIS = 5_000;
 
+  // For a store whose connection another JVM may hold. A longer outage ends that connection, or
+  // the link to that JVM. Both lead to a new listing.
+  private static final long FAR_RETRY_MILLIS = 30_000;
+  private static final int FAR_RETRIES = 5;
+
   private final ReplicaSet replicas;
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
+  private final TaskScheduler.Task farRetry;
+  private final Map<ReplicaAddress, Integer> retriesLeft = new BoundedMap<>(WATCHERS_MAX);
   private final Map<ReplicaAddress, Predicate<LogIndex>> watching = new BoundedMap<>(WATCHERS_MAX);
   private final Set<ReplicaAddress> due = Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
   private List<Long> siblings = List.of();
@@ -28,6 +36,7 @@ final class ChangeNotifier {
     this.replicas = replicas;
     this.port = port;
     this.task = clock.task(this::flush);
+    this.farRetry = clock.task(this::retryFar);
     replicas.onChange(this::checkSiblings);
   }
 
@@ -37,12 +46,23 @@ final class ChangeNotifier {
     if (!present.equals(siblings)) {
       siblings = present;
       changed();
+      notifyPeers();
     }
+  }
+
+  /** A peer may have listed only another JVM's store, and so does not watch this one. */
+  private void notifyPeers() {
+    replicas.all().stream()
+        .filter(one -> one.isConnected() && one.address.jvm().isEmpty())
+        .filter(one -> !one.isUnsupported && one.kind != StoreKind.RELEASED)
+        .forEach(one -> due.add(one.address));
+    task.soon();
   }
 
   /** A store has read the catalog of these logs to its end. */
   void watch(ReplicaAddress address, Predicate<LogIndex> logs) {
     due.remove(address);
+    retriesLeft.remove(address);
     // Only a peer gets notices. A filter is large, so none is kept for any other store.
     watching.put(address, replicas.isConnected(address) ? logs : log -> true);
   }
@@ -80,16 +100,29 @@ final class ChangeNotifier {
     for (ReplicaAddress address : due) {
       // Another JVM of this node may hold the connection.
       if (replicas.isConnected(address) || replicas.hasSiblings()) {
-        port.send(new SendRequest(address, 0, new ChangeNotice(), List.of(), List.of()), reply -> {
-          if (reply instanceof SyncFailure failure
-              && failure.kind() != FailureKind.UNSUPPORTED
-              && replicas.isConnected(address)) {
-            due.add(address);
-            task.after(RETRY_MILLIS);
-          }
-        });
+        send(address, FAR_RETRIES);
       }
     }
     due.clear();
+  }
+
+  private void retryFar() {
+    retriesLeft.forEach((address, left) -> send(address, left - 1));
+    retriesLeft.clear();
+  }
+
+  private void send(ReplicaAddress address, int farRetries) {
+    port.send(new SendRequest(address, 0, new ChangeNotice(), List.of(), List.of()), reply -> {
+      if (!(reply instanceof SyncFailure failure) || failure.kind() == FailureKind.UNSUPPORTED) {
+        return;
+      }
+      if (replicas.isConnected(address)) {
+        due.add(address);
+        task.after(RETRY_MILLIS);
+      } else if (farRetries > 0 && replicas.hasSiblings()) {
+        retriesLeft.put(address, farRetries);
+        farRetry.after(FAR_RETRY_MILLIS);
+      }
+    });
   }
 }

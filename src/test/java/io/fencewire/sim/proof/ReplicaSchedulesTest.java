@@ -14,6 +14,13 @@ class ReplicaSchedulesTest {
     assertNoViolation(Schedules.named("replica"));
   }
 
+  /** A frozen JVM answers the peer's listing, and its notice then fails. */
+  @Test
+  @Tag("slow")
+  void aPeerFollowsANodeWhoseConnectionMovesToAnotherJvm() {
+    assertRepeatable(Schedules.named("replica"), 836, "n1b: freezes", "SUPERSEDED", "converged");
+  }
+
   @Test
   @Tag("slow")
   void aSeedGivesTheSameTraceEachTime() {

@@ -21,8 +21,6 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +30,8 @@ import org.junit.jupiter.api.Test;
 
 /** An author whose only replica answers when the test says so. */
 class CopyTrackerTest {
-  private static final PeerId SELF = peer(1);
-  private static final PeerId HUB = peer(2);
+  private static final PeerId SELF = Fakes.peer(1);
+  private static final PeerId HUB = Fakes.peer(2);
   private static final ReplicaAddress ADDRESS = new ReplicaAddress(HUB, "");
 
   private record Call(AckRequest request, Consumer<SyncReply> reply) {}
@@ -41,8 +39,8 @@ class CopyTrackerTest {
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
   private final List<CopyResult> results = new ArrayList<>();
   private final List<String> losses = new ArrayList<>();
-  private final ReplicationEngine engine =
-      new ReplicationEngine(SELF, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), 0);
+  private final ReplicationEngine engine = new ReplicationEngine(
+      SELF, 1, 1, Fakes.of(GossipView.class), Fakes.port(this::sent, losses::add), 0);
   private long millis;
   private int topics;
 
@@ -206,26 +204,9 @@ class CopyTrackerTest {
     engine.run();
   }
 
-  /** It records requests for acknowledgements and losses, and answers all else with nothing. */
-  @SuppressWarnings("unchecked")
-  private <T> T fake(Class<T> type) {
-    InvocationHandler handler = (proxy, method, arguments) -> {
-      if (method.getName().equals("send")
-          && ((SendRequest) arguments[0]).request() instanceof AckRequest request) {
-        calls.add(new Call(request, (Consumer<SyncReply>) arguments[1]));
-      }
-      if (method.getName().equals("reportLoss")) {
-        losses.add((String) arguments[0]);
-      }
-      Class<?> result = method.getReturnType();
-      return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
-    };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-  }
-
-  private static PeerId peer(int number) {
-    byte[] bytes = new byte[PeerId.SIZE];
-    bytes[0] = (byte) number;
-    return PeerId.of(bytes);
+  private void sent(SendRequest command, Consumer<SyncReply> reply) {
+    if (command.request() instanceof AckRequest request) {
+      calls.add(new Call(request, reply));
+    }
   }
 }

@@ -1,0 +1,103 @@
+package io.fencewire.storage.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.StoreKind;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.PeerId;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A peer does not poll. So it needs a notice, whichever JVM of this node has its connection. */
+class ChangeNotifierTest {
+  private static final PeerId SELF = Fakes.peer(1);
+  private static final ReplicaAddress SIBLING = new ReplicaAddress(SELF, "other JVM");
+  private static final ReplicaAddress PEER = new ReplicaAddress(Fakes.peer(2), "");
+  private static final SyncFailure TIMEOUT = new SyncFailure(FailureKind.TEMPORARY, "timeout");
+
+  private final ArrayDeque<Consumer<SyncReply>> notices = new ArrayDeque<>();
+  private final TaskScheduler clock = new TaskScheduler(0);
+  private final GossipView gossip = Fakes.of(GossipView.class);
+  private final ReplicationPort port =
+      Fakes.port((request, reply) -> notices.add(reply), loss -> {});
+  private final ReplicaSet replicas = new ReplicaSet(
+      clock,
+      new LocalStore(clock, port, gossip, SELF, Fakes.of(LocalStore.Observer.class)),
+      gossip);
+  private final ChangeNotifier notifier = new ChangeNotifier(clock, replicas, port);
+
+  @BeforeEach
+  void activate() {
+    replicas.setActive(true);
+  }
+
+  @Test
+  void aFailedNoticeToASiblingsPeerIsRetriedUntilItArrives() {
+    failFirstNotice();
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
+  }
+
+  @Test
+  void theRetriesEndIfTheStoreStaysAway() {
+    failFirstNotice();
+    assertThat(answerForAnHour(TIMEOUT)).isEqualTo(5);
+  }
+
+  @Test
+  void aListingEndsTheRetries() {
+    failFirstNotice();
+    notifier.watch(PEER, log -> true);
+    assertThat(answerForAnHour(TIMEOUT)).isZero();
+  }
+
+  @Test
+  void aPeerThatListsOnlyASiblingHearsWhenThatComesOrGoes() {
+    connect(PEER, StoreKind.FOLDER);
+    connect(SIBLING, StoreKind.FOLDER);
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
+    replicas.disconnected(SIBLING);
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
+  }
+
+  @Test
+  void aReleasedPeerGetsNoNotice() {
+    connect(PEER, StoreKind.RELEASED);
+    connect(SIBLING, StoreKind.FOLDER);
+    assertThat(answerForAnHour(TIMEOUT)).isZero();
+  }
+
+  private void failFirstNotice() {
+    connect(SIBLING, StoreKind.FOLDER);
+    notifier.watch(PEER, log -> true);
+    notifier.changed();
+    clock.run();
+    notices.remove().accept(TIMEOUT);
+  }
+
+  private void connect(ReplicaAddress address, StoreKind kind) {
+    replicas.connected(address, true);
+    ReplicaState replica = replicas.noticed(address);
+    replica.store = 7;
+    replica.kind = kind;
+    clock.run();
+  }
+
+  /** Returns the number of notices. */
+  private int answerForAnHour(SyncReply reply) {
+    int count = 0;
+    for (int second = 0; second < 3_600; second++) {
+      clock.setNanos(clock.nanos() + 1_000_000_000L);
+      clock.run();
+      for (; !notices.isEmpty(); count++) {
+        notices.remove().accept(reply);
+      }
+    }
+    return count;
+  }
+}

@@ -1,0 +1,46 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.PeerId;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** The surroundings of replication, for unit tests. Each call returns zero, false or null. */
+final class Fakes {
+  private Fakes() {}
+
+  /** A port that passes on its requests, and its reports of losses. */
+  @SuppressWarnings("unchecked")
+  static ReplicationPort port(
+      BiConsumer<SendRequest, Consumer<SyncReply>> requests, Consumer<String> losses) {
+    return of(ReplicationPort.class, (method, arguments) -> {
+      if (method.equals("send")) {
+        requests.accept((SendRequest) arguments[0], (Consumer<SyncReply>) arguments[1]);
+      } else if (method.equals("reportLoss")) {
+        losses.accept((String) arguments[0]);
+      }
+    });
+  }
+
+  static <T> T of(Class<T> type) {
+    return of(type, (method, arguments) -> {});
+  }
+
+  private static <T> T of(Class<T> type, BiConsumer<String, Object[]> calls) {
+    InvocationHandler handler = (proxy, method, arguments) -> {
+      calls.accept(method.getName(), arguments);
+      Class<?> result = method.getReturnType();
+      return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
+    };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  static PeerId peer(int number) {
+    byte[] bytes = new byte[PeerId.SIZE];
+    bytes[0] = (byte) number;
+    return PeerId.of(bytes);
+  }
+}
