@@ -24,7 +24,7 @@ final class ChangeListeners<C> {
 
   /** Adds a listener, which first gets the present values. */
   void add(Consumer<C> consumer, Supplier<List<C>> present) {
-    if (UndeployHook.isLateCall()) {
+    if (UndeployHook.reportIfLate()) {
       return;
     }
     Context caller = Vertx.currentContext();

@@ -190,7 +190,7 @@ public final class Latest<T> {
 
   /** Loads the saved table, and then subscribes to newer messages. */
   void begin() {
-    if (UndeployHook.isLateCall()) {
+    if (UndeployHook.reportIfLate()) {
       end().onFailure(bus.reporter());
       return;
     }

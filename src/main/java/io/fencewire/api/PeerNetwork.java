@@ -303,7 +303,7 @@ public final class PeerNetwork {
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
     TopicMessage.check(topic);
     MessageStream<T> stream = new MessageStream<>(vertx, bus, topic, from, codec);
-    if (UndeployHook.isLateCall()) {
+    if (UndeployHook.reportIfLate()) {
       stream.cancel().onFailure(bus.reporter());
     }
     return stream;
@@ -516,7 +516,9 @@ public final class PeerNetwork {
   /** An undeployed verticle must not take a topic or a reader's name from its successor. */
   private Future<Subscription> register(String topic, Supplier<Future<Subscription>> registration) {
     return bus.call(
-        UndeployHook.isLateCall() ? () -> UndeployHook.refuseLateCall(vertx, topic) : registration);
+        UndeployHook.reportIfLate()
+            ? () -> UndeployHook.refuseLateCall(vertx, topic)
+            : registration);
   }
 
   private static List<PeerStatus> peers(List<Snapshot> shown, Map<ConnectionToken, Rtt> measured) {

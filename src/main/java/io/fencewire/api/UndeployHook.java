@@ -10,12 +10,15 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends a registration when the verticle that made it is undeployed. Vert.x holds its hooks weakly,
  * so the registration must keep this in a field.
  */
 final class UndeployHook implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(UndeployHook.class);
   private static final long REFUSAL_MILLIS = 100;
 
   private final Context context;
@@ -40,15 +43,24 @@ final class UndeployHook implements Closeable {
     return refused.future();
   }
 
-  /** Whether the caller is a callback of an undeployed verticle. */
-  static boolean isLateCall() {
+  /** Returns whether the caller is a callback of an undeployed verticle, and logs the first. */
+  static boolean reportIfLate() {
     Context caller = Vertx.currentContext();
-    return caller != null && VertxInternals.isUndeployed(caller);
+    if (caller == null || !VertxInternals.isUndeployed(caller)) {
+      return false;
+    }
+    if (VertxInternals.contextData(caller).putIfAbsent(UndeployHook.class, true) == null) {
+      LOG.warn(
+          "Refused a registration from a callback of the undeployed verticle {}."
+              + " A future runs its callbacks in the verticle that created it.",
+          caller.deploymentID());
+    }
+    return true;
   }
 
   /** Adds no listener for an undeployed verticle: nothing would remove it. */
   static Subscription listenUnlessUndeployed(Supplier<Subscription> listen) {
-    return isLateCall() ? Future::succeededFuture : listen.get();
+    return reportIfLate() ? Future::succeededFuture : listen.get();
   }
 
   /** Does nothing outside a verticle, or after its undeploy. */

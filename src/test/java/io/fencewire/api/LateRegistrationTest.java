@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
+import io.fencewire.LoggedWarnings;
 import io.fencewire.Node;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.Judgement;
@@ -87,6 +88,21 @@ class LateRegistrationTest {
 
     assertThat(failure(late)).hasMessageContaining("undeployed");
     await(network.onStream(TOPIC, stream -> {}));
+  }
+
+  @Test
+  void theFirstRefusalIsLogged() {
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      await(callOn(undeployed(ThreadingModel.EVENT_LOOP), () -> {
+        network.onEvent(event -> {});
+        network.replay(TOPIC).handler(message -> {});
+        return Future.succeededFuture();
+      }));
+
+      assertThat(warnings.lines())
+          .filteredOn(line -> line.contains("undeployed"))
+          .hasSize(1);
+    }
   }
 
   @Test
