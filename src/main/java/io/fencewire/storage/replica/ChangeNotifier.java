@@ -59,10 +59,11 @@ final class ChangeNotifier {
     task.soon();
   }
 
-  /** A store has read the catalog of these logs to its end. */
+  /**
+   * A store wants to hear of the next change of these logs. A pending notice stays: the store may
+   * have listed nothing, or another JVM of its node may need the notice.
+   */
   void watch(ReplicaAddress address, Predicate<LogIndex> logs) {
-    due.remove(address);
-    retriesLeft.remove(address);
     // Only a peer gets notices. A filter is large, so none is kept for any other store.
     watching.put(address, replicas.isConnected(address) ? logs : log -> true);
   }

@@ -50,10 +50,15 @@ class ChangeNotifierTest {
   }
 
   @Test
-  void aListingEndsTheRetries() {
+  void aRequestOfThePeerCancelsNoRetry() {
     failFirstNotice();
     notifier.watch(PEER, log -> true);
-    assertThat(answerForAnHour(TIMEOUT)).isZero();
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
+
+    connect(PEER, StoreKind.FOLDER);
+    failFirstNotice();
+    notifier.watch(PEER, log -> true);
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
   }
 
   @Test
