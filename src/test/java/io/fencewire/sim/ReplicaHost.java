@@ -27,6 +27,7 @@ final class ReplicaHost {
   final int address;
   final List<ReplicaHost> dialled;
   long memoryBytes;
+  ReplicaApp.Plan plan;
   final SimFolder folder;
   final StorageChecker storage;
 
@@ -40,7 +41,6 @@ final class ReplicaHost {
   private final ReplicaNetwork network;
   private final World world;
   private final String name;
-  private final ReplicaApp.Plan plan;
   private final Set<MessageId> acknowledged = new LinkedHashSet<>();
   private final Set<MessageId> excused = new HashSet<>();
   private @Nullable ReplicaProcess process;

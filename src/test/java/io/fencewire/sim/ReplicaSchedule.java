@@ -157,7 +157,7 @@ public final class ReplicaSchedule implements Schedule {
     return network.hosts.stream().filter(one -> one.node.equals(host.node));
   }
 
-  private static Optional<String> shortfall(ReplicaNetwork network) {
+  static Optional<String> shortfall(ReplicaNetwork network) {
     return ReplicaApp.TOPICS.stream()
         .flatMap(topic -> shortfall(network, topic).stream())
         .findFirst();

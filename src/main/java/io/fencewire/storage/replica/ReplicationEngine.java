@@ -77,7 +77,10 @@ public final class ReplicationEngine {
   private final StoreSweeper sweeper;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
-  /** Whether the application has waited for copies at any node. Those have to be found. */
+  /**
+   * Whether the application has waited for copies at any node, which have to be found. Or whether
+   * another JVM of this node uses its store: peers learn of that from this catalog.
+   */
   private boolean needsReplicas;
 
   /**
@@ -296,6 +299,8 @@ public final class ReplicationEngine {
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof CatalogRequest list) {
+      needsReplicas |= !from.jvm().isEmpty();
+      updateActive();
       Predicate<LogIndex> isWanted = logFilter(from.peer(), list.topics());
       CatalogPage page = catalog.page(list, isWanted);
       if (page.next() == 0) {

@@ -1,0 +1,72 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.FleetSchedule.app;
+import static io.fencewire.sim.FleetSchedule.onApp;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.sim.ReplicaNetwork.Node;
+import io.fencewire.storage.journal.JournalOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** One JVM of a node has the peer's connection. Only the other has a folder. */
+class SiblingFolderTest {
+  private static final String TOPIC = "busy";
+
+  private final World world = new World(new SeededChoices(1), Trace.told());
+  private final ReplicaNetwork network = new ReplicaNetwork(world, 3, Set.of());
+
+  @Test
+  void aPeerFindsTheFolderAfterAnOutage() {
+    Node cluster = node(0, true);
+    ReplicaHost gateway = start(cluster, JournalOptions.NONE);
+    ReplicaHost author = start(cluster, network.journalOptions(true));
+    ReplicaHost reader = start(node(1, false), network.journalOptions(true), gateway);
+    onApp(reader, () -> app(reader).replay(TOPIC));
+    run(30);
+
+    List<ReplicaHost> jvms = List.of(gateway, author);
+    jvms.forEach(jvm -> network.net.cut(jvm.address, reader.address, true));
+    for (int left = 50; left > 0; left--) {
+      run(10);
+      onApp(author, () -> app(author).publish(TOPIC));
+    }
+    jvms.forEach(jvm -> network.net.cut(jvm.address, reader.address, false));
+    run(600);
+
+    assertThat(world.violation()).isNull();
+    assertThat(reader.stored(TOPIC).size()).isEqualTo(50);
+    assertThat(ReplicaSchedule.shortfall(network)).isEmpty();
+  }
+
+  private Node node(int number, boolean isClustered) {
+    return new Node(
+        "n" + number,
+        new ToyIdentity(number),
+        new SimCluster(world, isClustered),
+        new AtomicLong(),
+        new HashMap<>(),
+        false);
+  }
+
+  private ReplicaHost start(Node node, JournalOptions journal, ReplicaHost... dialled) {
+    int address = network.hosts.size();
+    ReplicaHost host =
+        new ReplicaHost(network, node, "h" + address, address, List.of(dialled), journal);
+    host.memoryBytes = 4_096;
+    host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
+    network.net.shape(address, ReplicaNetwork.NORMAL_LINK);
+    network.hosts.add(host);
+    host.start();
+    run(3);
+    return host;
+  }
+
+  private void run(int seconds) {
+    world.runUntil(world.now() + seconds * SECOND);
+  }
+}
