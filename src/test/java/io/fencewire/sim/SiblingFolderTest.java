@@ -18,7 +18,7 @@ class SiblingFolderTest {
   private static final String TOPIC = "busy";
 
   private final World world = new World(new SeededChoices(1), Trace.told());
-  private final ReplicaNetwork network = new ReplicaNetwork(world, 3, Set.of());
+  private final ReplicaNetwork network = new ReplicaNetwork(world, 4, Set.of());
 
   @Test
   void aPeerFindsTheFolderAfterAnOutage() {
@@ -29,15 +29,46 @@ class SiblingFolderTest {
     onApp(reader, () -> app(reader).replay(TOPIC));
     run(30);
 
-    List<ReplicaHost> jvms = List.of(gateway, author);
-    jvms.forEach(jvm -> network.net.cut(jvm.address, reader.address, true));
-    for (int left = 50; left > 0; left--) {
-      run(10);
-      onApp(author, () -> app(author).publish(TOPIC));
-    }
-    jvms.forEach(jvm -> network.net.cut(jvm.address, reader.address, false));
+    cut(List.of(gateway, author), List.of(reader), true);
+    publish(author, TOPIC, 50, 10);
+    cut(List.of(gateway, author), List.of(reader), false);
     run(600);
 
+    assertComplete(reader);
+  }
+
+  @Test
+  void aJvmWithoutTheConnectionFindsThePeersFolder() {
+    Node authors = node(0, true);
+    ReplicaHost gateway = start(authors, JournalOptions.NONE);
+    ReplicaHost author = start(authors, network.journalOptions(true));
+    Node readers = node(1, true);
+    ReplicaHost dialler = start(readers, JournalOptions.NONE, gateway);
+    ReplicaHost reader = start(readers, network.journalOptions(true));
+    onApp(reader, () -> app(reader).replay(TOPIC));
+    run(60);
+
+    cut(List.of(gateway, author), List.of(dialler, reader), true);
+    publish(author, TOPIC, 50, 4);
+    publish(author, "quiet", 20, 1); // evicts the others from memory
+    cut(List.of(gateway, author), List.of(dialler, reader), false);
+    run(600);
+
+    assertComplete(reader);
+  }
+
+  private void cut(List<ReplicaHost> left, List<ReplicaHost> right, boolean isCut) {
+    left.forEach(one -> right.forEach(other -> network.net.cut(one.address, other.address, isCut)));
+  }
+
+  private void publish(ReplicaHost author, String topic, int count, int intervalSeconds) {
+    for (int left = count; left > 0; left--) {
+      run(intervalSeconds);
+      onApp(author, () -> app(author).publish(topic));
+    }
+  }
+
+  private void assertComplete(ReplicaHost reader) {
     assertThat(world.violation()).isNull();
     assertThat(reader.stored(TOPIC).size()).isEqualTo(50);
     assertThat(ReplicaSchedule.shortfall(network)).isEmpty();

@@ -136,8 +136,10 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
                         && !known.contains(TopologyProbeCodec.hash(peer)));
                 boolean isJoining =
                     pending.isJoining() || millis.getAsLong() - startedAt <= STARTUP_MILLIS;
+                // Another JVM of this node may have a folder. The catalog names it.
+                boolean mayBeReplica = isReplica || bus.isClustered();
                 return Buffer.buffer(TopologyProbeCodec.encodeReply(
-                    new ProbeReply(hasOthers, isReplica, isJoining)));
+                    new ProbeReply(hasOthers, mayBeReplica, isJoining)));
               }));
         });
   }
