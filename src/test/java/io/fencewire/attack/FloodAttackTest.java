@@ -42,7 +42,7 @@ class FloodAttackTest {
     Row row = Row.of("F1", "whole handshakes from 250 addresses, for 50 places")
         .with("peers.inbound=" + PLACES, PLAIN);
     row.attack(node -> {
-      crowd(row, node, 5_000); // what a node remembers of the past is full now
+      crowd(row, node, 12_000); // fills the table of 10,000 refused peers
       long before = node.heap();
       long most = crowd(row, node, 20_000);
       long grown = (node.heap() - before) >> 10;
