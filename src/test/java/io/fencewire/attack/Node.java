@@ -76,6 +76,8 @@ final class Node implements AutoCloseable {
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     // Else three collections of four leave some garbage, and count it as in use.
     command.add("-XX:MarkSweepAlwaysCompactCount=1");
+    // Else soft references from the start expire during a row, and that hides a leak.
+    command.add("-XX:SoftRefLRUPolicyMSPerMB=0");
     command.addAll(jvm);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add("io.fencewire.cli.Main");
