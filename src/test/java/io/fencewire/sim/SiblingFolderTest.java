@@ -44,7 +44,7 @@ class SiblingFolderTest {
     ReplicaHost author = start(authors, network.journalOptions(true));
     Node readers = node(1, true);
     ReplicaHost dialler = start(readers, JournalOptions.NONE, gateway);
-    ReplicaHost reader = start(readers, network.journalOptions(true));
+    ReplicaHost reader = start(readers, network.journalOptions(true), gateway);
     onApp(reader, () -> app(reader).replay(TOPIC));
     run(60);
 
@@ -53,6 +53,30 @@ class SiblingFolderTest {
     publish(author, "quiet", 20, 1); // evicts the others from memory
     cut(List.of(gateway, author), List.of(dialler, reader), false);
     run(600);
+
+    assertComplete(reader);
+  }
+
+  @Test
+  void aFolderThatWasOfflineDuringEveryProbeIsFound() {
+    Node authors = node(0, true);
+    ReplicaHost gateway = start(authors, JournalOptions.NONE);
+    Node readers = node(1, true);
+    ReplicaHost dialler = start(readers, JournalOptions.NONE, gateway);
+    ReplicaHost reader = start(readers, network.journalOptions(true), gateway);
+    onApp(reader, () -> app(reader).replay(TOPIC));
+    run(60);
+
+    cut(List.of(gateway), List.of(dialler, reader), true);
+    ReplicaHost author = start(authors, network.journalOptions(true));
+    cut(List.of(author), List.of(dialler, reader), true);
+    publish(author, TOPIC, 50, 4);
+    publish(author, "quiet", 20, 1); // evicts the others from memory
+    author.crash(true);
+    cut(List.of(gateway, author), List.of(dialler, reader), false);
+    run(400);
+    author.start();
+    run(120);
 
     assertComplete(reader);
   }
