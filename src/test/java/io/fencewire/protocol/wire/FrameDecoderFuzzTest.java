@@ -27,6 +27,9 @@ class FrameDecoderFuzzTest {
    */
   private static final int TIMES_IN_PIECES = 5;
 
+  /** Each frame that arrives in pieces takes a new buffer of at least this size. */
+  private static final long BUFFER_MIN = 512;
+
   private static final int ALEO = 1;
   private static final int RUNS = 2;
 
@@ -63,7 +66,9 @@ class FrameDecoderFuzzTest {
         () -> decode(List.of(whole), limits), decoded -> decoded.allowance(whole.length, 1));
     Decoded inPieces = Allocation.held(
         () -> decode(pieces, limits),
-        decoded -> decoded.allowance(whole.length, TIMES_IN_PIECES) + 64L * pieces.size());
+        decoded -> decoded.allowance(whole.length, TIMES_IN_PIECES)
+            + 64L * pieces.size()
+            + BUFFER_MIN * Math.min(decoded.messages().size(), pieces.size()));
     WireOracle.require(inPieces.equals(atOnce), inPieces, "is not " + atOnce);
     for (WireMessage message : atOnce.messages()) {
       WireOracle.checkReread(message);
@@ -82,6 +87,7 @@ class FrameDecoderFuzzTest {
             joined(List.of(new byte[] {ALEO, 7}, all)),
             joined(List.of(new byte[] {0, 1}, Arrays.copyOf(all, 400))),
             longBatch(),
+            Golden.hex("00 02" + " 02000000 0500".repeat(20)),
             Golden.hex("00 00 ae1e00ff 0000"),
             Golden.hex("00 00 16030100 c801")));
   }
@@ -151,7 +157,7 @@ class FrameDecoderFuzzTest {
   }
 
   private static void checkHeld(FrameDecoder decoder, long fed) {
-    if (decoder.capacity() > Math.max(512, 2 * fed)) {
+    if (decoder.capacity() > Math.max(BUFFER_MIN, 2 * fed)) {
       throw new AssertionError(decoder.capacity() + " bytes are held after " + fed);
     }
   }
