@@ -1,5 +1,7 @@
 package io.fencewire.gossip;
 
+import static io.fencewire.gossip.GossipWorld.CURRENT;
+import static io.fencewire.gossip.GossipWorld.LEGACY;
 import static io.fencewire.gossip.GossipWorld.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,8 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A hub and its subscriber catch up after an outage, while the author keeps publishing. */
 @Tag("slow")
 class CatchUpTest {
-  private static final int RELEASED = 3;
-  private static final int CURRENT = 4;
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
@@ -39,7 +39,7 @@ class CatchUpTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
   void aReleasedPeerIsSentNothingBeyondItsWindow(long seed) {
-    Chain chain = new Chain(seed, RELEASED);
+    Chain chain = new Chain(seed, LEGACY);
 
     chain.runOutage();
 
@@ -48,7 +48,7 @@ class CatchUpTest {
 
   @Test
   void aSlowHubSkipsNothingBesideAReleasedPeer() {
-    Chain chain = new Chain(1, RELEASED);
+    Chain chain = new Chain(1, LEGACY);
     chain.world.nanosPerByte = 100_000;
     chain.intervalMillis = 40;
 
@@ -98,7 +98,7 @@ class CatchUpTest {
   /** The author does not know of the loss, and pushes far ahead. So does a released author. */
   @Test
   void aHubDefersPushesThatAReleasedPeerWouldSkipTo() {
-    Chain chain = new Chain(1, RELEASED);
+    Chain chain = new Chain(1, LEGACY);
     chain.world.delayMaxNanos = 20_000_000;
 
     chain.runLoss();
@@ -108,7 +108,7 @@ class CatchUpTest {
 
   @Test
   void aHubDefersPushesForTenMinutes() {
-    Chain chain = new Chain(1, RELEASED);
+    Chain chain = new Chain(1, LEGACY);
     chain.world.measuresLinks = true;
     chain.world.delayMinNanos = 50_000_000;
     chain.world.delayMaxNanos = 50_000_000;
@@ -130,7 +130,7 @@ class CatchUpTest {
 
   @Test
   void aReleasedPeerDoesNotWaitForEvictedBatches() {
-    Chain chain = new Chain(1, RELEASED, 1 << 20);
+    Chain chain = new Chain(1, LEGACY, 1 << 20);
     chain.world.delayMaxNanos = 20_000_000;
 
     chain.runLoss();
@@ -145,7 +145,7 @@ class CatchUpTest {
   /** Deferred pushes would be evicted too, before the hub could request them. */
   @Test
   void aHubAcceptsPushesAgainAfterAGone() {
-    Chain chain = new Chain(1, RELEASED, 256 << 10);
+    Chain chain = new Chain(1, LEGACY, 256 << 10);
     chain.world.delayMinNanos = 50_000_000;
     chain.world.delayMaxNanos = 50_000_000;
 
@@ -174,7 +174,7 @@ class CatchUpTest {
 
   @Test
   void aReleasedPeerWaitsForBatchesThatTheHubStillFetches() {
-    Chain chain = new Chain(1, RELEASED);
+    Chain chain = new Chain(1, LEGACY);
     chain.connect();
     chain.world.run(1_000);
     chain.world.misers.add(chain.author);
@@ -192,7 +192,7 @@ class CatchUpTest {
 
   @Test
   void scatteredLossesHoldNoPushBack() {
-    Chain chain = new Chain(1, RELEASED);
+    Chain chain = new Chain(1, LEGACY);
     chain.world.delayMinNanos = 50_000_000;
     chain.world.delayMaxNanos = 1;
     chain.connect();
@@ -225,8 +225,6 @@ class CatchUpTest {
       author = world.node(cacheBytes);
       hub = world.node(cacheBytes);
       subscriber = world.node();
-      author.extensions = CURRENT;
-      hub.extensions = CURRENT;
       subscriber.extensions = subscriberExtensions;
       hub.keepsSent = true;
       reader = subscriber.subscribe(TOPIC);

@@ -1322,6 +1322,7 @@ class GossipEngineTest {
 
   @Test
   void whatIsPublishedFasterThanPeersBearWaitsAndIsNotLost() {
+    bob.extensions = GossipWorld.LEGACY;
     world.connect(alice, bob);
     Reader reader = bob.subscribe(TOPIC);
     world.run(1_000);

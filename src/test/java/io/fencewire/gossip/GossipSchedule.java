@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class GossipSchedule {
   private static final String ITEMS = "transactions";
   private static final List<String> TOPICS = List.of("news", "chat", ITEMS);
+  private static final int FIRST_RELEASED_VERSION = 2;
   private static final long MILLI = 1_000_000;
 
   private final long seed;
@@ -116,8 +118,11 @@ final class GossipSchedule {
     }
     world.listConnections();
     int count = 2 + random.nextInt(5);
+    SplittableRandom versions = new SplittableRandom(seed); // so that saved seeds keep their events
+    int oldest = versions.nextBoolean() ? GossipWorld.CURRENT : FIRST_RELEASED_VERSION;
     for (int i = 0; i < count; i++) {
       Node node = world.node(small ? 1 << 20 : 64 << 20);
+      node.extensions = versions.nextInt(oldest, GossipWorld.CURRENT + 1);
       if (signsOnWorkers()) {
         node.signsInTurn = world.random::nextBoolean;
       }
@@ -138,7 +143,8 @@ final class GossipSchedule {
         + (instances ? ", instances" : "") + (lossy ? ", lossy" : "")
         + (slowLinks ? ", slow links" : "") + ", judges "
         + judges.stream().map(this::name).toList() + ", plain "
-        + plain.stream().map(this::name).toList());
+        + plain.stream().map(this::name).toList() + ", versions "
+        + nodes.stream().map(node -> node.extensions).toList());
     for (int i = 1; i < count; i++) {
       connect(nodes.get(i), nodes.get(random.nextInt(i)));
     }

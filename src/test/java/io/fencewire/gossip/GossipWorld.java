@@ -29,6 +29,7 @@ import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
@@ -69,6 +70,11 @@ import org.jspecify.annotations.Nullable;
 final class GossipWorld {
   static final String TOPIC = "news";
   static final Bytes NETWORK = Bytes.wrap(new byte[] {1, 2, 3});
+  static final int CURRENT = HandshakeSettings.EXTENSION_VERSION;
+
+  /** The last extension version without topic filters, and with a rate limit by message. */
+  static final int LEGACY = 3;
+
   private static final long MILLI = 1_000_000;
   private static final long WALL = 1_800_000_000_000L;
 
@@ -191,6 +197,7 @@ final class GossipWorld {
   /** Another instance of the same node; they hear each other by the bus. */
   Node sibling(Node one) {
     Node other = new Node(one.id, one.journalBytes);
+    other.extensions = one.extensions;
     nodes.add(other);
     one.meet(other);
     other.meet(one);
@@ -271,11 +278,7 @@ final class GossipWorld {
           new ListenAddress("10.0.0.1", 4130),
           Direction.OUTBOUND,
           new PeerTraits(
-              NodeType.CLIENT,
-              1,
-              plain
-                  ? 0
-                  : node.isEdge || other.isEdge ? 4 : Math.min(node.extensions, other.extensions)),
+              NodeType.CLIENT, 1, plain ? 0 : Math.min(node.extensions, other.extensions)),
           tokens);
     }
 
@@ -326,7 +329,7 @@ final class GossipWorld {
   /** One node: its gossip, and what its applications have heard. */
   final class Node implements GossipPort {
     BooleanSupplier signsInTurn = () -> true;
-    int extensions = 1;
+    int extensions = CURRENT;
     final PeerId id;
     final List<WireMessage> sent = new ArrayList<>();
     final List<WireMessage> received = new ArrayList<>();

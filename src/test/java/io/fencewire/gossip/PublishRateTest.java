@@ -24,16 +24,16 @@ class PublishRateTest {
   private static final int LEGACY_BURST = 2 * LEGACY_RATE;
 
   private final GossipWorld world = new GossipWorld(53);
-  private final Node author = current();
+  private final Node author = world.node();
 
   PublishRateTest() {
     world.delayMaxNanos = 1_000;
     world.nanosPerByte = 1;
   }
 
-  private Node current() {
+  private Node legacy() {
     Node node = world.node();
-    node.extensions = 4;
+    node.extensions = GossipWorld.LEGACY;
     return node;
   }
 
@@ -50,7 +50,7 @@ class PublishRateTest {
 
   @Test
   void smallMessagesAreChargedByTheirSize() {
-    Reader reader = subscriberBehind(author, current());
+    Reader reader = subscriberBehind(author, world.node());
 
     flood();
     flood();
@@ -61,9 +61,9 @@ class PublishRateTest {
 
   @Test
   void aReleasedNodeIsSentNoMoreThanItAcceptsAndGetsAll() {
-    Node relay = current();
+    Node relay = world.node();
     world.connect(author, relay);
-    Reader reader = subscriberBehind(relay, world.node());
+    Reader reader = subscriberBehind(relay, legacy());
 
     flood();
 
@@ -76,8 +76,8 @@ class PublishRateTest {
 
   @Test
   void anAuthorWaitsForAReleasedPeer() {
-    subscriberBehind(author, current());
     subscriberBehind(author, world.node());
+    subscriberBehind(author, legacy());
     flood();
 
     List<Published> next = author.publish(TOPIC, "next");
@@ -88,7 +88,7 @@ class PublishRateTest {
 
   @Test
   void batchesKeepTheirOrderWhereverTheyAreSigned() {
-    Reader reader = subscriberBehind(author, current());
+    Reader reader = subscriberBehind(author, world.node());
     Reader own = author.subscribe(TOPIC);
     author.signsInTurn = world.random::nextBoolean;
     author.judgingNanos = 3_000_000;
@@ -130,7 +130,7 @@ class PublishRateTest {
 
   @Test
   void aFloodOnOneTopicLeavesRoomForAnother() {
-    subscriberBehind(author, world.node());
+    subscriberBehind(author, legacy());
     for (int i = 0; i < MESSAGES / 256; i++) {
       author.publish(TOPIC, Collections.nCopies(256, Bytes.wrap(new byte[10])));
     }
