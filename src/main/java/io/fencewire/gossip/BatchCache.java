@@ -7,6 +7,7 @@ import io.fencewire.storage.journal.JournalRecord;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.LocalStore;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * link and each subscriber has its own read position.
  */
 final class BatchCache {
+  private static final int PINNED_MAX = 256;
+
   private final long bytesMax;
   private final ItemFormat format;
   private final LogRegistry logs;
@@ -43,7 +46,12 @@ final class BatchCache {
   private long end;
   private final Map<RetentionClass, TreeMap<Long, CachedBatch>> spared = new LinkedHashMap<>();
   private final long[] bytes = new long[2];
+  private final Set<CachedBatch> pinned = new LinkedHashSet<>();
   private int size;
+
+  // Where the ring's newest batches begin that fill half of the cache at most, and their bytes.
+  private long half;
+  private long newerBytes;
 
   // For each age limit in milliseconds, the position before which all is older.
   private final Map<Long, Long> expiredUpTo = new HashMap<>();
@@ -128,8 +136,15 @@ final class BatchCache {
       grow();
     }
     ring[index(end++)] = entry;
+    newerBytes += entry.cost();
+    while (newerBytes > bytesMax / 2) {
+      advanceHalf();
+    }
     size++;
     bytes[slot(entry.retention())] += entry.cost();
+    if (!pinned.isEmpty()) {
+      pinned.removeIf(one -> !one.isUnsentEnd() || entry.cost() > bytesMax / 2);
+    }
     while (bytes() > bytesMax && size > 1) {
       RetentionClass retention =
           RetentionClass.tooLarge(bytes[slot(RetentionClass.OTHERS)], bytesMax);
@@ -139,6 +154,28 @@ final class BatchCache {
       drop(oldest(retention));
       counters.add(GossipCounter.EXPIRED);
     }
+  }
+
+  /** How many bytes of topics in use are evicted at most, if so many are added to them. */
+  long wantedExcess(long added) {
+    long others = Math.min(bytes[slot(RetentionClass.OTHERS)], bytesMax / 4);
+    return wantedBytes() + added + others - bytesMax;
+  }
+
+  /**
+   * Keeps the first or last batch of a log until it is sent. From these two, a slow peer's
+   * subscribers learn of the gap between them. Returns false for any other batch, and at the limit.
+   */
+  boolean pin(CachedBatch entry) {
+    if (!entry.isUnsentEnd()) {
+      return false;
+    }
+    if (pinned.size() < PINNED_MAX
+        && !pinned.contains(entry)
+        && pinned.stream().mapToLong(CachedBatch::cost).sum() + entry.cost() <= bytesMax / 4) {
+      pinned.add(entry);
+    }
+    return pinned.contains(entry);
   }
 
   private static int slot(RetentionClass retention) {
@@ -191,8 +228,7 @@ final class BatchCache {
   /** The ring has no holes, so the batches before this one leave it. */
   private void unlink(CachedBatch entry) {
     while (begin <= entry.position()) {
-      CachedBatch next = Objects.requireNonNull(ring[index(begin)]);
-      ring[index(begin++)] = null;
+      CachedBatch next = takeFirst();
       sparedOf(next.retention()).put(next.position(), next);
     }
     sparedOf(entry.retention()).remove(entry.position());
@@ -292,7 +328,20 @@ final class BatchCache {
 
   /** The position that a reader must have reached to be safe from the next evictions. */
   long halfway() {
-    return bytes() < bytesMax / 2 ? 0 : begin + (end - begin) / 2;
+    return bytes() < bytesMax / 2 ? 0 : half;
+  }
+
+  private void advanceHalf() {
+    newerBytes -= Objects.requireNonNull(ring[index(half++)]).cost();
+  }
+
+  private CachedBatch takeFirst() {
+    if (half == begin) {
+      advanceHalf();
+    }
+    CachedBatch first = Objects.requireNonNull(ring[index(begin)]);
+    ring[index(begin++)] = null;
+    return first;
   }
 
   /** How many batches there are. */
@@ -311,13 +360,17 @@ final class BatchCache {
 
   /** Takes the oldest batch of a retention class; those before it in the ring are spared. */
   private CachedBatch oldest(RetentionClass retention) {
-    Map.Entry<Long, CachedBatch> first = sparedOf(retention).pollFirstEntry();
-    CachedBatch entry = first == null ? null : first.getValue();
+    for (Iterator<CachedBatch> older = sparedOf(retention).values().iterator(); older.hasNext(); ) {
+      CachedBatch next = older.next();
+      if (!isPinned(next)) {
+        older.remove();
+        return next;
+      }
+    }
+    CachedBatch entry = null;
     while (entry == null) {
-      CachedBatch next = ring[index(begin)];
-      assert next != null : "nothing at " + begin;
-      ring[index(begin++)] = null;
-      if (next.retention() == retention) {
+      CachedBatch next = takeFirst();
+      if (next.retention() == retention && !isPinned(next)) {
         entry = next;
       } else {
         sparedOf(next.retention()).put(next.position(), next);
@@ -326,7 +379,14 @@ final class BatchCache {
     return entry;
   }
 
+  boolean isPinned(CachedBatch entry) {
+    return !pinned.isEmpty() && pinned.contains(entry);
+  }
+
   private void release(CachedBatch entry) {
+    if (isPinned(entry)) {
+      pinned.remove(entry);
+    }
     size--;
     bytes[slot(entry.retention())] -= entry.cost();
   }
@@ -334,6 +394,9 @@ final class BatchCache {
   private void drop(CachedBatch oldest) {
     release(oldest);
     oldest.log().drop(oldest);
+    if (!oldest.isHandedOver()) {
+      store.markUnsent(oldest.log().id(), oldest.number());
+    }
     store.evict(oldest.log().id(), oldest.number());
     if (!oldest.log().isHeld()) {
       logs.emptied(oldest.log());

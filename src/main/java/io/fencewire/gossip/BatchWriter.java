@@ -25,6 +25,9 @@ final class BatchWriter {
   /** The capacity of the publish queue, in bytes. */
   static final long WAITING_MAX = 32L * 1024 * 1024;
 
+  /** More than a batch takes besides its messages, in the cache or on disk. */
+  static final int BATCH_OVERHEAD_MAX = 2_048;
+
   private static final int OVERHEAD = 64;
 
   private final Bytes network;
@@ -82,6 +85,7 @@ final class BatchWriter {
     private final long time;
     private final Consumer<Published> answer;
     private final ValidationResult[] results;
+    private final long size;
     private int open;
 
     private Draft(Publish command, long time, Consumer<Published> answer) {
@@ -90,6 +94,8 @@ final class BatchWriter {
       this.answer = answer;
       this.results = new ValidationResult[command.messages().size()];
       this.open = results.length;
+      this.size =
+          command.messages().stream().mapToLong(body -> OVERHEAD + body.size()).sum();
     }
 
     /** Records the validation result of one message. */
@@ -103,10 +109,8 @@ final class BatchWriter {
           || results[index] == ValidationResult.UNJUDGED;
     }
 
-    private long size() {
-      return command.messages().stream()
-          .mapToLong(body -> OVERHEAD + body.size())
-          .sum();
+    long deadline() {
+      return command.deadline();
     }
   }
 
@@ -177,10 +181,10 @@ final class BatchWriter {
   @Nullable
   Draft draft(Publish command, long time, Consumer<Published> answer) {
     Draft draft = new Draft(command, time, answer);
-    if (waitingBytes + draft.size() > WAITING_MAX) {
+    if (waitingBytes + draft.size > WAITING_MAX) {
       return null;
     }
-    waitingBytes += draft.size();
+    waitingBytes += draft.size;
     waiting++;
     tail(command.topic()).drafts.add(draft);
     return draft;
@@ -191,6 +195,33 @@ final class BatchWriter {
     return waiting;
   }
 
+  /** Drops the expired drafts of this topic, and returns the next one if it is validated. */
+  @Nullable
+  Draft peek(String topic, long now) {
+    LogTail tail = tail(topic);
+    while (!tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
+      if (now - tail.drafts.element().deadline() <= 0) {
+        return tail.drafts.element();
+      }
+      take(tail); // its caller gets a timeout
+    }
+    return null;
+  }
+
+  private Draft take(LogTail tail) {
+    Draft draft = tail.drafts.remove();
+    waitingBytes -= draft.size;
+    waiting--;
+    return draft;
+  }
+
+  /** The most space that a draft's batches take. */
+  long storedBytesMax(Draft draft) {
+    int count = draft.results.length;
+    long batches = signs ? 1 + count / Batch.MESSAGES_MAX + 2 * draft.size / Batch.SIZE_MAX : count;
+    return draft.size + batches * BATCH_OVERHEAD_MAX;
+  }
+
   /**
    * Numbers the next draft of this topic; null if there is none, or it is not validated yet.
    *
@@ -199,13 +230,11 @@ final class BatchWriter {
   @Nullable
   Unsigned next(String topic, @Nullable String denial, long now) {
     LogTail tail = tail(topic);
-    while (!tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
-      Draft draft = tail.drafts.remove();
-      waitingBytes -= draft.size();
-      waiting--;
+    while (peek(topic, now) != null) {
+      Draft draft = take(tail);
       if (denial != null) {
         draft.answer.accept(Published.denied(tail.log, draft.results.length, denial));
-      } else if (now - draft.command.deadline() <= 0) { // else the caller was told that it failed
+      } else {
         return write(topic, tail, draft);
       }
     }

@@ -151,6 +151,11 @@ final class CachedBatch {
     return handedOver || !holders.isEmpty();
   }
 
+  /** Whether it is the first or the last of its log, and has gone to no peer. */
+  boolean isUnsentEnd() {
+    return !isHandedOver() && (number() == 1 || number() == log.seen());
+  }
+
   void handOver() {
     handedOver = true;
   }

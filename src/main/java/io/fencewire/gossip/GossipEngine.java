@@ -146,7 +146,18 @@ final class GossipEngine {
     this.repair = new RepairScheduler(missing, links, counters);
     this.singleCopies = new SingleCopyScheduler(links, cache);
     this.publishing = new PublishPipeline(
-        format, writer, policy, port, logs, cache, items, links, singleCopies, usage, counters);
+        format,
+        writer,
+        policy,
+        port,
+        logs,
+        cache,
+        replication.store(),
+        items,
+        links,
+        singleCopies,
+        usage,
+        counters);
     this.plain =
         new AleoItemRelay(format, writer.self(), port, items, publishing, counters, wall, now);
     this.subscriptions =

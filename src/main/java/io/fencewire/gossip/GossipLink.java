@@ -360,6 +360,11 @@ final class GossipLink {
     return window.status().delivered();
   }
 
+  /** The bytes of batches that were sent, and that the other end may not have read. */
+  long undeliveredBytes() {
+    return Math.max(0, window.sent() - (isOurs() ? window.arrived() : deliveredBytes()));
+  }
+
   /** Whether the peer has read so many. The server does not report a last small step. */
   boolean hasDelivered(long total) {
     return deliveredBytes() + window.status().stepBytes() > total;

@@ -9,6 +9,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.replica.LocalStore;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -21,11 +22,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes this node's publishes from the call to the cache. They are validated first, and then wait
  * for capacity: the cache must not evict what no peer has got yet, and peers limit the rate of each
- * author.
+ * author. Shortly before its timeout, a publish needs only the consent of {@link UnsentBatchGuard}.
  */
 final class PublishPipeline {
   /** When no peer has asked for a message this long after it was announced, none wants it. */
   static final long UNWANTED_NANOS = 2_000_000_000L;
+
+  /** The wait for peers ends this long before the deadline: timers are late, and signing takes time. */
+  private static final long DEADLINE_MARGIN_NANOS = 1_000_000_000L;
 
   private final ItemFormat format;
   private final BatchWriter writer;
@@ -39,6 +43,7 @@ final class PublishPipeline {
   private final TopicUsageTracker usage;
   private final GossipCounters counters;
   private final SigningQueue signing;
+  private final UnsentBatchGuard guard;
   private final Set<String> writing = new LinkedHashSet<>();
 
   private final Budget own = authorBudget();
@@ -63,6 +68,7 @@ final class PublishPipeline {
       GossipPort port,
       LogRegistry logs,
       BatchCache cache,
+      LocalStore store,
       ItemDeduplicator items,
       Collection<GossipLink> links,
       SingleCopyScheduler singleCopies,
@@ -80,6 +86,7 @@ final class PublishPipeline {
     this.usage = usage;
     this.counters = counters;
     this.signing = new SigningQueue(writer, port, this::accept);
+    this.guard = new UnsentBatchGuard(cache, store, links, this::isUnheard);
   }
 
   /** An author's rate limit: a little below what peers treat as a flood. */
@@ -168,11 +175,36 @@ final class PublishPipeline {
     } else if (!writing.isEmpty() && now - givenAt < UNWANTED_NANOS) {
       writeAt = givenAt + UNWANTED_NANOS;
     }
+    for (String topic : writing) {
+      Draft next = writer.peek(topic, now);
+      if (next != null) {
+        long due = next.deadline() + (isDue(next, now) ? 1 : -DEADLINE_MARGIN_NANOS);
+        if (writeAt == null || due - writeAt < 0) {
+          writeAt = due;
+        }
+      }
+    }
+  }
+
+  private static boolean isDue(Draft draft, long now) {
+    return draft.deadline() - now <= DEADLINE_MARGIN_NANOS;
+  }
+
+  /** Whether the next publish of this topic need not wait for peers. */
+  private boolean mayWrite(String topic, long now) {
+    Draft next = writer.peek(topic, now);
+    if (hasCapacity(topic, now) || next == null) {
+      return true;
+    }
+    usage.use(topic, now); // that sets its retention class
+    return isDue(next, now)
+        && guard.admit(
+            usage.retention(topic, now), signing.storedBytesMax() + writer.storedBytesMax(next));
   }
 
   /** Returns false if a publish of this topic has to wait. */
   private boolean writeAll(String topic, int instances, long now) {
-    while (hasCapacity(topic, now) && !own.isOver(now) && !signing.isFull()) {
+    while (mayWrite(topic, now) && !own.isOver(now) && !signing.isFull()) {
       BatchWriter.Unsigned next = writer.next(topic, policy.denial(topic), now);
       if (next == null) {
         return true;

@@ -42,6 +42,11 @@ final class SigningQueue {
     return queue.size();
   }
 
+  /** The most space that its batches will take. */
+  long storedBytesMax() {
+    return bytes + (long) batches * BatchWriter.BATCH_OVERHEAD_MAX;
+  }
+
   void add(BatchWriter.Unsigned publish, long now) {
     queue.add(publish);
     count(publish, 1);

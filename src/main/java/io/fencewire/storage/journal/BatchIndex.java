@@ -382,13 +382,26 @@ final class BatchIndex {
 
   /** Whether a closed segment has an own batch that no other directory lists. */
   synchronized boolean hasUnreplicated(SegmentInfo segment) {
-    return !segment.kind.isFetched()
-        && segment.ownLogs.stream()
-            .map(logs::get)
-            .filter(Objects::nonNull)
-            .anyMatch(log -> log.extents(segment).stream()
-                .anyMatch(one ->
-                    log.replicated == null || log.replicated.nextAbsent(one.from()) <= one.to()));
+    return !unreplicated(List.of(segment)).isEmpty();
+  }
+
+  /** The own batches in these closed segments that no other directory lists. */
+  synchronized Map<LogId, RangeSet> unreplicated(List<SegmentInfo> closed) {
+    Map<LogId, RangeSet> found = new HashMap<>();
+    for (SegmentInfo segment : closed) {
+      for (LogId id : segment.ownLogs) {
+        LogLocations log = logs.get(id);
+        if (log != null && !segment.kind.isFetched()) {
+          RangeSet batches = found.computeIfAbsent(id, none -> new RangeSet());
+          log.extents(segment).forEach(one -> batches.add(one.from(), one.to()));
+          if (log.replicated != null) {
+            batches.removeAll(log.replicated);
+          }
+        }
+      }
+    }
+    found.values().removeIf(RangeSet::isEmpty);
+    return found;
   }
 
   // Queries. Changing parts of a returned log are read under this lock.

@@ -7,6 +7,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,13 @@ public interface BatchStore {
 
   /** The highest age that {@link #addFetched} would take now; negative if it would take none. */
   long fetchAgeMax(RetentionClass retentionClass);
+
+  /**
+   * The own batches that no other directory lists, and that so many more bytes would evict. Null if
+   * the closed segments can't make that much room.
+   */
+  @Nullable
+  Map<LogId, RangeSet> unreplicatedVictims(RetentionClass retentionClass, long bytes);
 
   /** Another directory lists these own batches, so fetched ones may evict them. */
   void markReplicated(LogId log, RangeSet batches);

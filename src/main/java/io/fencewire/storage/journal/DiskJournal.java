@@ -189,6 +189,15 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public @Nullable Map<LogId, RangeSet> unreplicatedVictims(
+      RetentionClass retentionClass, long bytes) {
+    synchronized (index) {
+      EvictionPolicy.Plan plan = store.eviction.plan(retentionClass, bytes);
+      return plan.fits() ? index.unreplicated(plan.victims()) : null;
+    }
+  }
+
+  @Override
   public void markReplicated(LogId log, RangeSet batches) {
     index.markReplicated(log, batches);
   }

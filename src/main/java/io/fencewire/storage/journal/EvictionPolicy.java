@@ -16,12 +16,13 @@ final class EvictionPolicy {
   private static final int RESERVE = 64;
 
   /**
-   * What a fetched batch would evict.
+   * What a new batch would evict.
    *
    * @param ageMax the highest age that may do so
    * @param isBlocked whether it must wait for the disk, or for a replica of own batches
+   * @param fits whether the victims make enough room
    */
-  record Plan(List<SegmentInfo> victims, long ageMax, boolean isBlocked) {}
+  record Plan(List<SegmentInfo> victims, long ageMax, boolean isBlocked, boolean fits) {}
 
   private final BatchIndex index;
   private final SegmentExpiryTracker retention;
@@ -94,7 +95,7 @@ final class EvictionPolicy {
           retentionClass == RetentionClass.WANTED && from == RetentionClass.OTHERS;
       SegmentInfo victim = oldest(from, victims, reclaimsShare);
       if (victim == null) { // unless the queue has that space, the batch is too large for good
-        return new Plan(victims, index.queuedBytes(from) > 0 ? ageMax : -1, true);
+        return new Plan(victims, index.queuedBytes(from) > 0 ? ageMax : -1, true, false);
       }
       if (!reclaimsShare || !victim.kind.isFetched()) {
         ageMax = Math.min(ageMax, age(victim));
@@ -104,7 +105,7 @@ final class EvictionPolicy {
       total -= victim.bytes;
       others -= from == RetentionClass.OTHERS ? victim.bytes : 0;
     }
-    return new Plan(victims, ageMax, isBlocked);
+    return new Plan(victims, ageMax, isBlocked, true);
   }
 
   /** Live segments are evicted in the order of their numbers, whatever the clock did. */

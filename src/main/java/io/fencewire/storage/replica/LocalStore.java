@@ -97,6 +97,7 @@ public final class LocalStore {
         summary.nextMessage());
     if (log != null) {
       log.onDisk.addAll(batches);
+      log.unsent = isOwn(log) ? log.onDisk.copy() : null;
       log.topic.expose(summary.lastOrder());
       update(log, false, () -> log.stored.addAll(batches));
     }
@@ -215,13 +216,17 @@ public final class LocalStore {
     return log == null ? RangeSet.NONE : log.onDisk.next(from);
   }
 
-  /** The numbers of an own log's messages in memory. It has no holes there. */
+  /** The numbers of an own log's messages in memory. A hole can only follow the first batch. */
   RangeSet messagesInMemory(LogId id) {
     RangeSet numbers = new RangeSet();
     LogIndex log = signed.get(id);
     StoredBatch first = gossip.heldFrom(id, 0);
     if (log != null && first != null && first.batch().first() < log.nextMessage) {
-      numbers.add(first.batch().first(), log.nextMessage - 1);
+      numbers.add(first.batch().first(), first.batch().first() + first.batch().count() - 1);
+      StoredBatch second = gossip.heldFrom(id, first.batch().number() + 1);
+      if (second != null && second.batch().first() < log.nextMessage) {
+        numbers.add(second.batch().first(), log.nextMessage - 1);
+      }
     }
     return numbers;
   }
@@ -430,6 +435,39 @@ public final class LocalStore {
     }
   }
 
+  /** Whether it stores batches on disk. */
+  public boolean hasFolder() {
+    return disk != null;
+  }
+
+  /**
+   * The own batches without a replica that leave the disk if so many bytes are written. Null if the
+   * bytes don't fit, or would evict the last copy of an unsent batch.
+   */
+  public @Nullable Map<LogId, RangeSet> planOwnWrite(RetentionClass retentionClass, long bytes) {
+    applyRemovals();
+    Map<LogId, RangeSet> victims =
+        disk == null ? Map.of() : disk.unreplicatedVictims(retentionClass, bytes);
+    return victims == null
+            || victims.entrySet().stream().anyMatch(one -> hasUnsent(one.getKey(), one.getValue()))
+        ? null
+        : victims;
+  }
+
+  private boolean hasUnsent(LogId id, RangeSet batches) {
+    LogIndex log = signed.get(id);
+    return log != null && log.unsent != null && !log.unsent.intersect(batches).isEmpty();
+  }
+
+  /** A batch leaves memory, and has gone to no peer. */
+  public void markUnsent(LogId id, long number) {
+    LogIndex log = signed.get(id);
+    if (log != null && isOwn(log) && log.onDisk.has(number)) {
+      log.unsent = Objects.requireNonNullElseGet(log.unsent, RangeSet::new);
+      log.unsent.add(number);
+    }
+  }
+
   /** A batch has left memory. */
   public void evict(LogId id, long number) {
     LogIndex log = signed.get(id);
@@ -443,6 +481,9 @@ public final class LocalStore {
     for (LogRange range : disk == null ? List.<LogRange>of() : disk.takeRemoved()) {
       LogIndex log = signed.get(range.log());
       if (log != null) {
+        if (log.unsent != null) {
+          log.unsent.remove(range.from(), range.to());
+        }
         log.onDisk.remove(range.from(), range.to());
         remove(log, range.from(), range.to());
       }

@@ -31,6 +31,10 @@ final class LogIndex {
 
   final RangeSet onDisk = new RangeSet();
 
+  /** Own batches on disk that have left memory unsent, or are of an earlier run. Null for none. */
+  @Nullable
+  RangeSet unsent;
+
   /** Most logs have none, and share the empty map. */
   NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
 
