@@ -4,6 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TwoNodes;
+import io.fencewire.api.PeerNetwork;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Programs that speak JSON with a node over the event bus still understand each other with it. */
@@ -29,6 +31,7 @@ class BusTest {
   }
 
   @Test
+  @Tag("slow")
   void everyAddressTakesWhatItTookAndAnswersWithWhatItDid() throws Exception {
     String peer = nodes.betaId().toString();
     answer(BETA + ".handle.chess", new JsonObject().put("text", "e5"));
@@ -52,6 +55,8 @@ class BusTest {
         "{'do': 'request', 'peer': '" + peer + "', 'topic': 'go', 'body': '', 'seconds': 9}");
     shareWork();
     readHistory();
+    manageReaders();
+    subscribeAndAwaitCopies(peer);
     ask(ALPHA, "{'do': 'disconnect', 'token': '" + token + "'}");
     next("reason");
     try (Nobody nobody = new Nobody()) {
@@ -66,6 +71,7 @@ class BusTest {
     ask(BETA, "{'do': 'handle', 'topic': 'chess', 'atOnce': 4}");
     ask(ALPHA, "{'do': 'request', 'topic': 'chess', 'text': 'e4'}");
     ask(ALPHA, "{'do': 'request', 'topic': 'chess', 'body': '', 'repeatable': true, 'seconds': 9}");
+    ask(BETA, "{'do': 'drain', 'topic': 'chess'}");
   }
 
   private void readHistory() throws InterruptedException {
@@ -78,6 +84,7 @@ class BusTest {
     String table = "{'do': 'latest', 'topic': 'orders', 'key': 'item', ";
     ask(ALPHA, table + "'of': 'tea'}");
     ask(ALPHA, table + "'removed': 'sold', 'after': 'jam', 'most': 5}");
+    ask(ALPHA, table + "'table': 'items'}");
     listen(ALPHA + ".continue.orders.billing", ALPHA + ".continue.orders.billing");
     ask(ALPHA, "{'do': 'continue', 'topic': 'orders', 'as': 'billing'}");
     next("number");
@@ -85,6 +92,36 @@ class BusTest {
     ask(ALPHA, "{'do': 'readers'}");
     ask(ALPHA, "{'do': 'forget', 'topic': 'orders', 'as': 'unused'}");
     ask(ALPHA, "{'do': 'forget', 'topic': 'prices'}");
+  }
+
+  private void manageReaders() {
+    String letter = DeadLetters.leaveOne(PeerNetwork.of(nodes.vertx, "alpha"));
+    String reader = "{'topic': 'invoices', 'as': 'printer', 'do': ";
+    ask(ALPHA, reader + "'deadLetters'}");
+    ask(ALPHA, reader + "'deadLetters', 'most': 5, 'after': '" + letter + "'}");
+    for (String command : new String[] {"'retry'", "'discard'"}) {
+      ask(ALPHA, reader + command + ", 'id': '" + letter + "'}");
+      ask(ALPHA, reader + command + ", 'all': true}");
+    }
+    assertThat(ask(ALPHA, reader + "'seek', 'to': 'end'}").fieldNames()).doesNotContain("error");
+    ask(
+        ALPHA,
+        reader + "'continue', 'maxAttempts': 2, 'deliverLate': true, 'backoff': '500ms',"
+            + " 'maxBackoff': 9, 'timeout': 9}");
+    ask(ALPHA, reader + "'cancel'}");
+  }
+
+  private void subscribeAndAwaitCopies(String peer) {
+    String news = "{'topic': 'news', 'do': ";
+    String board = ask(ALPHA, news + "'subscribe', 'as': 'board'}").getString("address");
+    assertThat(board).isEqualTo(ALPHA + ".subscription.news.board");
+    ask(ALPHA, news + "'unsubscribe', 'as': 'board'}");
+    ask(ALPHA, news + "'unsubscribe'}");
+    for (String copies :
+        new String[] {"'copies': 0}", "'replicas': ['" + peer + "'], 'seconds': 1}"}) {
+      ask(ALPHA, news + "'publish', 'text': 'rain', " + copies);
+      ask(ALPHA, news + "'flush', " + copies);
+    }
   }
 
   private void awaitRoundTrip() {

@@ -44,7 +44,12 @@ class ConfigurationTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"configuration.json", "aleo-configuration.json", "second/configuration.json"})
+      strings = {
+        "configuration.json",
+        "aleo-configuration.json",
+        "second/configuration.json",
+        "third/configuration.json"
+      })
   void aFileOfTheReleaseMeansTheSameHereAndInTheEnvironment(String name) throws Exception {
     JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(name)));
     NodeSettings settings = NodeSettings.read(file);
@@ -55,6 +60,7 @@ class ConfigurationTest {
             value instanceof JsonArray list
                 ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
                 : String.valueOf(value)));
+    variables.remove("FENCEWIRE_NETWORK_INVITATION", ""); // an empty one is refused
 
     assertThat(values(settings.toJson())).containsAllEntriesOf(values(file));
     assertThat(NodeSettings.read(new JsonObject(), variables).toJson())

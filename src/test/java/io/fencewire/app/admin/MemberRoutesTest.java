@@ -21,7 +21,7 @@ class MemberRoutesTest {
   @TempDir
   private Path folder;
 
-  private static Http open(PrivateNetworkFixture network, String... nodes) {
+  static Http open(PrivateNetworkFixture network, String... nodes) {
     AdminVerticle admin = new AdminVerticle(
         AdminOptions.at(0),
         List.of(nodes),

@@ -1,10 +1,14 @@
 package io.fencewire.app.admin;
 
+import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.Node;
+import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.admin.Http.Answer;
 import io.fencewire.app.admin.Http.Events;
+import io.fencewire.released.DeadLetters;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.fencewire.released.Shape;
@@ -12,6 +16,8 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,10 +27,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What asks the admin port of the release gets the same answers from this one. */
 class ReleasedAnswersTest {
   private final AdminPort port = new AdminPort();
+  private Http http = port.http;
   private final Set<String> now = new TreeSet<>();
 
   @AfterEach
@@ -35,8 +43,8 @@ class ReleasedAnswersTest {
   @Test
   @Tag("slow")
   void everyRouteTakesWhatItTookAndAnswersWithWhatItDid() throws Exception {
-    Events events = port.http.events("/api/v1/events?figures=true", Map.of());
-    Events messages = port.http.events("/api/v1/topics/prices/messages", Map.of());
+    Events events = http.events("/api/v1/events?figures=true", Map.of());
+    Events messages = http.events("/api/v1/topics/prices/messages", Map.of());
 
     JsonObject beta = new JsonObject().put("address", port.nodes.betaAddress());
     JsonObject token =
@@ -65,18 +73,27 @@ class ReleasedAnswersTest {
     get("peers/PEER", "peers/" + peer);
     String level = "{\"logger\": \"io.fencewire\", \"level\": \"inherit\"}";
     Map<String, String> json = Map.of("Content-Type", "application/json");
-    take(
-        "PUT /api/v1/log [level, logger]",
-        port.http.ask(HttpMethod.PUT, "/api/v1/log", json, level));
+    take("PUT /api/v1/log [level, logger]", http.ask(HttpMethod.PUT, "/api/v1/log", json, level));
     for (String path : new String[] {"/health/live", "/health/ready"}) {
-      take("GET " + path, port.http.get(path));
+      take("GET " + path, http.get(path));
     }
-    for (String path :
-        new String[] {"/", "/openapi.json", "/metrics", "/api/v1/flight", "/bus/websocket"}) {
-      now.add("GET " + path + " -> " + port.http.get(path).status());
+    for (String path : new String[] {
+      "/",
+      "/openapi.json",
+      "/metrics",
+      "/api/v1/flight",
+      "/bus/websocket",
+      "/bus/text",
+      "/bus/info",
+      "/bus/0/a/websocket"
+    }) {
+      now.add("GET " + path + " -> " + http.get(path).status());
     }
     told("topics/TOPIC/messages", "message", messages.next());
     told("events", "disconnected", next(events, isA("disconnected")));
+    awaitFirst("closes", "closes", "reason");
+    get("closes", "closes");
+    get("members", "members");
     messages.kinds().forEach(kind -> now.add("GET /api/v1/topics/TOPIC/messages tells " + kind));
     events.kinds().forEach(kind -> now.add("GET /api/v1/events tells " + kind));
     readHistory(); // last: its streams take the remaining connections of the client
@@ -87,7 +104,61 @@ class ReleasedAnswersTest {
   @Test
   void everyMetricHasItsTypeAndItsLabels() throws Exception {
     port.connect();
-    String text = port.http.get("/metrics").text();
+    listMetrics(http.get("/metrics").text());
+
+    new Released("metrics.txt").mustBeAmong(now);
+  }
+
+  @Test
+  @Tag("slow")
+  void aPrivateNetworkWithFoldersAnswersWithWhatItDid(@TempDir Path folder) throws Exception {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
+      http = MemberRoutesTest.open(network, "hub", "anna");
+      manageReader(DeadLetters.leaveOne(network.hub.network()));
+      await(PrivateNetworkFixture.table(network.hub, "invoices").complete());
+      Node anna = network.join(network.replica("anna"), "relay");
+      JsonObject order = JsonObject.of("topic", "orders", "text", "tea");
+      JsonObject enough = JsonObject.of("replicas", JsonArray.of(anna.identity().toString()));
+      for (JsonObject copies : List.of(enough, JsonObject.of("copies", 2, "seconds", 1))) {
+        post("publish", order.copy().mergeIn(copies));
+        post("flush", copies.put("topic", "orders"));
+      }
+      post("publish?node=anna", order);
+      for (String path : List.of("members", "tables", "topics?most=1&after=a")) {
+        get(path, path);
+      }
+      get("peers/PEER", "peers/" + anna.identity());
+      now.removeIf(line -> line.contains("peers/PEER") && !line.matches(".* (member|role): text"));
+      take("GET /health/ready", http.get("/health/ready"));
+      listMetrics(http.get("/metrics").text());
+      told(
+          "messages?topic=TOPIC&from=start",
+          "message",
+          http.events("/api/v1/messages?topic=orders&from=start", Map.of()).next());
+      Map<String, String> json = Map.of("Content-Type", "application/json");
+      take(
+          "DELETE /api/v1/topics?topic=TOPIC",
+          http.ask(HttpMethod.DELETE, "/api/v1/topics?topic=news", json, ""));
+    }
+
+    now.removeIf(line -> line.matches("[a-z].*") && !line.startsWith("fencewire_membership"));
+    new Released("admin-private.txt").mustBeAmong(now);
+  }
+
+  private void manageReader(String letter) {
+    for (String path :
+        List.of("readers", "readers/dead-letters?topic=invoices&as=printer&most=5")) {
+      get(path, path);
+    }
+    JsonObject reader = JsonObject.of("topic", "invoices", "as", "printer");
+    for (String path : List.of("readers/retry", "readers/discard")) {
+      post(path, reader.copy().put("id", letter));
+      post(path, reader.copy().put("all", true));
+    }
+    post("readers/seek", reader.put("to", "end"));
+  }
+
+  private void listMetrics(String text) {
     Pattern.compile("^# TYPE (\\w+) (\\w+)$", Pattern.MULTILINE)
         .matcher(text)
         .results()
@@ -99,8 +170,6 @@ class ReleasedAnswersTest {
             .matcher(line.group(2))
             .results()
             .forEach(label -> now.add(line.group(1) + " has the label " + label.group(1))));
-
-    new Released("metrics.txt").mustBeAmong(now);
   }
 
   private void request(String peer) {
@@ -117,14 +186,14 @@ class ReleasedAnswersTest {
     Map<String, String> json = Map.of("Content-Type", "application/json");
     take(
         "DELETE /api/v1/topics/TOPIC",
-        port.http.ask(HttpMethod.DELETE, "/api/v1/topics/news", json, ""));
+        http.ask(HttpMethod.DELETE, "/api/v1/topics/news", json, ""));
     JsonObject order = new JsonObject().put("topic", "orders").put("text", "tea");
     String first = post("publish", order).getString("id");
     post("publish", order);
     for (String query : new String[] {"from=start", "last=1", "after=ID"}) {
       String path = "topics/TOPIC/messages?" + query;
-      Events old = port.http.events(
-          "/api/v1/" + path.replace("TOPIC", "orders").replace("ID", first), Map.of());
+      Events old =
+          http.events("/api/v1/" + path.replace("TOPIC", "orders").replace("ID", first), Map.of());
       told(path, "message", old.next());
       told(path, "complete", next(old, event -> !event.containsKey("id")));
       old.kinds().forEach(kind -> now.add("GET /api/v1/" + path + " tells " + kind));
@@ -137,7 +206,7 @@ class ReleasedAnswersTest {
     JsonArray found;
     do {
       assertThat(System.nanoTime() - end).as(field + " in " + path).isNegative();
-      found = port.http.get("/api/v1/" + path).json().getJsonArray(list);
+      found = http.get("/api/v1/" + path).json().getJsonArray(list);
     } while (found.isEmpty() || found.getJsonObject(0).getValue(field) == null);
   }
 
@@ -159,11 +228,11 @@ class ReleasedAnswersTest {
   }
 
   private void get(String called, String path) {
-    take("GET /api/v1/" + called, port.http.get("/api/v1/" + path));
+    take("GET /api/v1/" + called, http.get("/api/v1/" + path));
   }
 
   private JsonObject post(String path, JsonObject body) {
-    Answer answer = port.http.post("/api/v1/" + path, body);
+    Answer answer = http.post("/api/v1/" + path, body);
     return take("POST /api/v1/" + path + " " + new TreeSet<>(body.fieldNames()), answer);
   }
 

@@ -1,11 +1,20 @@
 package io.fencewire.app.cli;
 
+import static io.fencewire.PrivateNetworkFixture.await;
+
 import io.fencewire.NodeVerticle;
+import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.TwoNodes;
+import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.options.AdminOptions;
 import io.fencewire.options.QuantityFormatter;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.released.DeadLetters;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
+import io.fencewire.released.Shape;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,15 +68,50 @@ class ReleasedCommandsTest {
           "{admin}", nodes.openAdmin(new JsonObject()).toString());
       for (String line : released.lines()) {
         String typed = line.split(" ", 2)[1];
-        String filled = typed;
-        for (var place : places.entrySet()) {
-          filled = filled.replace(place.getKey(), place.getValue());
-        }
-        now.add(CommandRun.of(Map.of(), filled.split(" ")).code() + " " + typed);
+        now.add(CommandRun.of(Map.of(), fill(typed, places)).code() + " " + typed);
       }
     }
 
     released.mustBeAmong(now);
+  }
+
+  @Test
+  @Tag("slow")
+  void anOwnersSessionHasTheSameCodesAndFields() throws Exception {
+    Released released = new Released("session.txt");
+    List<String> now = new ArrayList<>();
+    Set<String> fields = new TreeSet<>();
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
+      AdminVerticle admin = new AdminVerticle(AdminOptions.at(0), List.of("hub"), new JsonObject());
+      await(network.vertx.deployVerticle(admin));
+      DeadLetters.leaveOne(network.hub.network());
+      await(PrivateNetworkFixture.table(network.hub, "invoices").complete());
+      Map<String, String> places = Map.of(
+          "{folder}", folder.toString(),
+          "{hub}", network.hub.address().toString(),
+          "{stranger}", Ed25519Identity.fromSeed(new byte[32]).peerId().toString(),
+          "{admin}", "127.0.0.1:" + admin.port());
+      for (String line : released.lines()) {
+        String[] words = line.split(" ", 3);
+        CommandRun run = CommandRun.in(folder, fill(words[2], places));
+        now.add(words[0] + " " + run.code() + " " + words[2]);
+        if (run.code() == 0 && line.contains("--json")) {
+          Shape.of(JsonObject.of("out", Json.decodeValue(run.out())))
+              .forEach(field -> fields.add(words[2] + " -> " + field));
+        }
+      }
+    }
+
+    new Released("command-output.txt").mustBeAmong(fields);
+    released.mustBeAmong(now);
+  }
+
+  private static String[] fill(String typed, Map<String, String> places) {
+    String filled = typed;
+    for (var place : places.entrySet()) {
+      filled = filled.replace(place.getKey(), place.getValue());
+    }
+    return filled.split(" ");
   }
 
   private static void describe(String name, CommandLine line, Set<String> now) {
