@@ -173,6 +173,29 @@ record DuplicateConnectionResolver(
       connection.contender(null);
       closer.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
     }
+    if (connection.remote().isThrough()) {
+      PeerId peer = connection.handshake().proven().peer();
+      table.list().stream()
+          .filter(dial -> peer.equals(dial.expected()) && !dial.isProven())
+          .toList()
+          .forEach(dial -> cancel(dial, now));
+    }
+  }
+
+  /** Whether a handshake may begin. A relayed dial to a connected peer is cancelled. */
+  boolean mayBegin(ServerConnection dial, long now) {
+    PeerId peer = dial.expected();
+    ServerConnection held = peer != null && dial.remote().isThrough() ? table.of(peer) : null;
+    if (held == null) {
+      return true;
+    }
+    cancel(dial, now);
+    return false;
+  }
+
+  /** Only safe before the dial has sent our proof. After that, the peer may have chosen it. */
+  private void cancel(ServerConnection dial, long now) {
+    closer.close(dial, CloseReason.ALREADY_CONNECTED, "another route has connected", now);
   }
 
   /** The stronger dial has not completed in time: the connection that waits for it proceeds. */
@@ -228,9 +251,20 @@ record DuplicateConnectionResolver(
 
   /** The probe has timed out: the connection yields, if there still is another. */
   void unanswered(ServerConnection silent, long now) {
-    if (isProbed(silent)) {
+    ServerConnection newer = silent.contender();
+    if (newer != null && isHedge(newer, silent, now)) {
+      answered(silent, now);
+    } else if (isProbed(silent)) {
       closer.close(silent, CloseReason.SUPERSEDED, "probe timed out after a redial", now);
     }
+  }
+
+  /** A relayed dial is no redial if the peer has used the older connection since it began. */
+  private static boolean isHedge(ServerConnection newer, ServerConnection older, long now) {
+    return newer.remote().isThrough()
+        && newer.direction() == Direction.INBOUND
+        && (isAccepted(older) || older.hasReceivedAfterHandshake())
+        && older.activity().silentNanos(now) < now - newer.openedAt();
   }
 
   /**

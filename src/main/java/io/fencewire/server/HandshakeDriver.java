@@ -58,7 +58,7 @@ final class HandshakeDriver {
 
   /** Starts the handshake on an open socket, unless the connection is already closed. */
   void begin(ServerConnection connection, long now) {
-    if (!connection.is(ConnectionState.DIALING)) {
+    if (!connection.is(ConnectionState.DIALING) || !duplicates.mayBegin(connection, now)) {
       return;
     }
     boolean dialled = connection.direction() == Direction.OUTBOUND;

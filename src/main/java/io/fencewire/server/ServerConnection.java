@@ -70,6 +70,7 @@ final class ServerConnection {
   private long provenAt;
   private long handshakeDueAt;
   private long tokenAt;
+  private long handshakeBytes;
   private long number;
 
   /** A connection to or from {@code remote}, which for an outbound one is the address dialled. */
@@ -410,6 +411,7 @@ final class ServerConnection {
     facts = told;
     protocol = spoken;
     tokenAt = now;
+    handshakeBytes = received.fed();
     window.measured(provenAt - openedAt);
     if (MessageType.FRAGMENT.isIn(told.traits().extensions())) {
       received.acceptFragments();
@@ -417,6 +419,10 @@ final class ServerConnection {
       ownTopics = isEdge ? TopicFilter.NONE : null;
     }
     return now - openedAt;
+  }
+
+  boolean hasReceivedAfterHandshake() {
+    return received.fed() > handshakeBytes;
   }
 
   /** How long it has had its token. */

@@ -218,7 +218,7 @@ final class HouseRules {
               + " PendingPeersClient SyncClient SyncException SyncServer TableRegistry TableStore"),
       room(
           "service.reach",
-          "CircuitGroup NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+          "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(

@@ -88,6 +88,41 @@ class HedgedRouteTest {
     assertStreamsSurvive(2);
   }
 
+  /** The target has replaced the first circuit when its verdict reaches the caller. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void oneCircuitSurvivesAStalledVerdict(long seed) {
+    startNodes(seed);
+    net.shape(TARGET, new SimNet.Uplink(Long.MAX_VALUE, 20 * MILLI));
+    on(TARGET, peers -> Future.succeededFuture(peers.onEvent(event -> {
+      if (event instanceof PeerEvent.Connected first && closes.isEmpty()) {
+        net.cut(CALLER, relayOf(first), true);
+      }
+    })));
+    on(CALLER, peers -> peers.openStream(new ToyIdentity(TARGET).peerId(), TOPIC).otherwiseEmpty());
+    while (closes.isEmpty() && world.now() < 60 * SECOND) {
+      run(MILLI);
+    }
+    assertThat(closes).as("seed %d", seed).isNotEmpty();
+    net.cut(CALLER, 0, false);
+    net.cut(CALLER, 1, false);
+    run(2 * SECOND);
+
+    List<Long> sessions = new ArrayList<>();
+    for (int end : List.of(CALLER, TARGET)) {
+      on(end, peers -> peers.peers().onSuccess(all -> all.stream()
+          .filter(one -> one.connection().address().isThrough())
+          .forEach(one -> sessions.add(one.connection().session()))));
+    }
+    run(SECOND);
+    assertThat(world.violation()).isNull();
+    assertThat(sessions).as("seed %d", seed).hasSize(2).containsOnly(sessions.get(0));
+  }
+
+  private static int relayOf(PeerEvent.Connected event) {
+    return event.connection().address().isThrough(new ToyIdentity(0).peerId()) ? 0 : 1;
+  }
+
   private void openWithoutStall(int from, int to) {
     on(
         from,
@@ -144,7 +179,7 @@ class HedgedRouteTest {
     if (event instanceof PeerEvent.Disconnected) {
       closes.add(event);
     } else if (event instanceof PeerEvent.Connected relayed && writers.isEmpty()) {
-      relayInUse = relayed.connection().address().isThrough(new ToyIdentity(0).peerId()) ? 0 : 1;
+      relayInUse = relayOf(relayed);
     }
   }
 

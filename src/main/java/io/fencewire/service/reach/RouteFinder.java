@@ -110,7 +110,6 @@ final class RouteFinder {
     }
     RunningLookup running = lookups.get(peer);
     if (running != null) {
-      running.circuits.connected(connection);
       running.connected();
     }
   }
@@ -135,7 +134,6 @@ final class RouteFinder {
   private final class RunningLookup implements RouteLookup.Port {
     private final PeerId peer;
     private final Promise<Reached> end = Promise.promise();
-    private final CircuitGroup circuits = new CircuitGroup();
     private @Nullable RouteLookup lookup;
     private boolean wasRefused;
     private long retryNanos = Long.MAX_VALUE;
@@ -220,8 +218,8 @@ final class RouteFinder {
 
     private void tryRouteNow(PeerRoute route) {
       Future<ConnectAnswer> taken = route.address() == null
-          ? connectThrough(Objects.requireNonNull(route.relay()), peer, circuits)
-          : dialRoute(route, peer, circuits);
+          ? connectThrough(Objects.requireNonNull(route.relay()), peer)
+          : dialRoute(route, peer);
       taken.onComplete(answer -> later(() -> dials.ended(!timedOut(answer))));
       taken.onComplete(answer -> later(() -> dispatch(one -> {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
@@ -348,13 +346,13 @@ final class RouteFinder {
     return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
-  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer, CircuitGroup circuits) {
+  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
     return network
         .openStream(relay, ReachVerticle.PASS)
-        .compose(stream -> circuits.dial(stream, () -> {
+        .compose(stream -> {
           var unused = stream.write(Buffer.buffer(peer.toBytes())); // else connect fails, too
           return onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer));
-        }))
+        })
         .onSuccess(answer -> {
           if (answer.refusal() == null) {
             relayFailures.remove(relay);
@@ -374,7 +372,7 @@ final class RouteFinder {
   }
 
   /** Dials the route's address, which is that of the peer or of its relay. */
-  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer, CircuitGroup circuits) {
+  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer) {
     ListenAddress address = Objects.requireNonNull(route.address());
     PeerId there = route.relay() == null ? peer : route.relay();
     return neighbours.peers().compose(all -> {
@@ -383,7 +381,7 @@ final class RouteFinder {
               .anyMatch(one ->
                   NeighbourClient.isNeighbour(one) && one.connection().peer().equals(there))) {
         // On a slow link, a second connection to the relay would replace the first.
-        return connectThrough(there, peer, circuits);
+        return connectThrough(there, peer);
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
@@ -397,7 +395,7 @@ final class RouteFinder {
         records.authenticated(address);
         return route.relay() == null
             ? Future.succeededFuture(answer)
-            : connectThrough(route.relay(), peer, circuits);
+            : connectThrough(route.relay(), peer);
       });
     });
   }
@@ -422,7 +420,7 @@ final class RouteFinder {
   Future<Void> dial(@Nullable ListenAddress address, PeerId peer) {
     return address == null
         ? Future.failedFuture("the peer is not dialable")
-        : dialRoute(new PeerRoute(null, address), peer, new CircuitGroup())
+        : dialRoute(new PeerRoute(null, address), peer)
             .compose(answer -> answer.refusal() == null
                 ? Future.succeededFuture()
                 : Future.failedFuture("the peer is not dialable"));
