@@ -112,8 +112,17 @@ final class DialBackoff {
 
   /** One side does not admit the other, and that may change at any moment. */
   void notAdmittedYet(DialTarget address, long now) {
+    denied(address, ADMISSION_NANOS, now);
+  }
+
+  /** The same for an address where a peer has authenticated: the wait doubles from 2 s to 10 min. */
+  void notAdmittedByKnownPeer(DialTarget address, long now) {
+    denied(address, CEILING_NANOS, now);
+  }
+
+  private void denied(DialTarget address, long longest, long now) {
     Wait wait = touch(address, now);
-    long ceiling = Math.min(ceilingNanos(++wait.denials + 1), ADMISSION_NANOS);
+    long ceiling = Math.min(ceilingNanos(++wait.denials + 1), longest);
     long until = now + ceiling / 2 + jittered(ceiling / 2);
     wait.atLeast(until, until);
   }

@@ -82,6 +82,7 @@ final class PeerSelector {
   private final PendingDials dials = new PendingDials();
   private final AddressExchange exchange;
   private final PeerRotation rotation;
+  private final BootstrapTracker bootstrapTracker;
   private final NoPeerReporter noPeerReporter = new NoPeerReporter();
   private final List<DialTarget> dialsNow = new ArrayList<>();
   private final List<Close> closesNow = new ArrayList<>();
@@ -112,6 +113,7 @@ final class PeerSelector {
     this.exchange = new AddressExchange(book, rules, peers, random);
     this.rotation = new PeerRotation(options, random, peers, new RotationPort(log), now);
     this.bootstrap = options.bootstrap();
+    this.bootstrapTracker = new BootstrapTracker(options.dialled() > 0 ? bootstrap : List.of(), now);
     this.missing = options.dialled();
     this.startedAt = now;
     this.candidateAt = now;
@@ -188,6 +190,9 @@ final class PeerSelector {
     boolean knowsTooFew =
         candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
     boolean asks = knowsTooFew && !options.trustedOnly();
+    lostBootstrap(now).forEach(this::dial);
+    dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
+    closeSurplus(now);
     return new Actions(
         dialsNow,
         probes(now),
@@ -319,10 +324,7 @@ final class PeerSelector {
       if (!peers.isConnectedOnce(victim)) {
         return; // a server is about to close one of its connections: the next snapshot will tell
       }
-      closesNow.add(new Close(victim.token(), CloseReason.ROTATION));
-      peers
-          .addressesOf(victim.id())
-          .forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
+      rotateAway(victim, now);
     }
 
     @Override
@@ -475,6 +477,37 @@ final class PeerSelector {
     return RandomSample.draw(due, 1, random);
   }
 
+  /** All lost addresses, however often they have failed, and at most one spare address. */
+  private List<DialTarget> lostBootstrap(long now) {
+    Map<Boolean, List<DialTarget>> bySpare = bootstrapTracker.due(peers::isConnected, now).stream()
+        .filter(address -> isFree(address) && backoff.isOverWithoutPeers(address, now))
+        .filter(address -> backoff.cooldownNanos(address, now) <= 0)
+        .collect(Collectors.partitioningBy(bootstrapTracker::isSpare));
+    List<DialTarget> due = new ArrayList<>(bySpare.getOrDefault(false, List.of()));
+    due.addAll(RandomSample.draw(bySpare.getOrDefault(true, List.of()), 1, random));
+    return due;
+  }
+
+  /** A bootstrap peer that is back takes the slot of the newest idle peer from the book. */
+  private void closeSurplus(long now) {
+    List<Peer> own = peers.live().stream()
+        .filter(peer -> peer.isDialled() && ownDials.containsKey(peer.token()))
+        .filter(peer -> !peer.isEdge() && !isTrusted(peer) && peers.isConnectedOnce(peer))
+        .toList();
+    if (own.size() > options.dialled() && !rotation.isRunning()) {
+      own.stream()
+          .filter(peer -> !peer.busy())
+          .filter(peer -> peers.addressesOf(peer.id()).stream().noneMatch(options.bootstrap()::contains))
+          .max(Comparator.comparingLong(Peer::since))
+          .ifPresent(peer -> rotateAway(peer, now));
+    }
+  }
+
+  private void rotateAway(Peer victim, long now) {
+    closesNow.add(new Close(victim.token(), CloseReason.ROTATION));
+    peers.addressesOf(victim.id()).forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
+  }
+
   private boolean mayDialNow(DialTarget address, long now) {
     return isFree(address) && !peers.isConnected(address) && backoff.isOver(address, now);
   }
@@ -522,6 +555,7 @@ final class PeerSelector {
     if (answer.refusal() == CloseReason.SURPLUS) {
       dials.refused(now);
     }
+    bootstrapTracker.ended(address, answer.refusal(), now);
     noPeerReporter.failed(address, answer.refusal(), answer.detail());
     refused(address, answer.refusal(), now);
   }
@@ -560,6 +594,7 @@ final class PeerSelector {
         : peer.live() ? RedialPolicy.afterLive(reason) : RedialPolicy.after(reason);
     boolean lasted = peer.live() && now - peer.since() >= LASTING_NANOS;
     for (DialTarget address : peers.addressesOf(peer.id())) {
+      bootstrapTracker.ended(address, reason, now);
       if (lasted) {
         backoff.reset(address, now);
       }
@@ -583,6 +618,8 @@ final class PeerSelector {
       case RARELY -> {
         if (isPrivate || now - startedAt < NEW_NODE_NANOS) {
           backoff.notAdmittedYet(address, now);
+        } else if (peers.ownerOf(address) != null) {
+          backoff.notAdmittedByKnownPeer(address, now);
         } else {
           backoff.notAdmitted(address, now);
         }

@@ -1,5 +1,8 @@
 package io.fencewire.refresh;
 
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Duration;
 import static io.fencewire.refresh.Stage.SECOND;
 import static io.fencewire.refresh.Stage.address;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +25,33 @@ class RefusalTest {
   private static final HostAddress NAME = new HostAddress("nodes.example.org", 4130);
 
   private Stage stage = new Stage(Stage.options(3), 1);
+
+  @ParameterizedTest
+  @CsvSource({"DIAL_FAILED, 40", "SHUTDOWN, 40", "SURPLUS, 0"})
+  void withFullSlotsABootstrapPeerIsDialledUntilItRefersUs(CloseReason reason, int expected) {
+    stage = new Stage(new RefreshOptions(1, Duration.ofDays(100), List.of(BOOTSTRAP), List.of(), null, false), 1);
+    assertThat(stage.tick().dials()).containsExactly(BOOTSTRAP);
+    stage.refused(BOOTSTRAP, reason, address(1));
+    stage.live(1);
+    int dials = 0;
+    for (int second = 0; second < 600; second += 5) {
+      if (stage.tickAfter(5).dials().contains(BOOTSTRAP)) {
+        dials++;
+        stage.refused(BOOTSTRAP, reason);
+      }
+    }
+    assertThat(dials).isEqualTo(expected);
+  }
+
+  @Test
+  void anAuthenticatedPeerThatDoesNotAdmitUsIsRetriedWithinSeconds() {
+    stage.tickAfter(600);
+    stage.know(2);
+    assertThat(stage.tick().dials()).containsExactly(address(2));
+    stage.refresh.dialed(address(2), ConnectAnswer.refused(Stage.id(2), CloseReason.NOT_ADMITTED, "", stage.now), stage.now);
+    assertThat(stage.tick().dials()).isEmpty();
+    assertThat(stage.tickAfter(2).dials()).containsExactly(address(2));
+  }
 
   @Test
   void anAddressThatIsOurOwnIsNeverDialledAgain() {
@@ -116,7 +146,7 @@ class RefusalTest {
   }
 
   @Test
-  void whoFellOffTheListIsLeftAlone() {
+  void whoFellOffTheListIsRetriedLessAndLess() {
     stage.tickAfter(600); // a new node retries sooner
     stage.live(1);
     ConnectionToken token = stage.live(2);
@@ -124,8 +154,14 @@ class RefusalTest {
     stage.gone(token);
     stage.refresh.ended(token, CloseReason.NOT_ADMITTED, stage.now);
 
-    assertThat(stage.tickAfter(299).dials()).isEmpty();
-    assertThat(stage.tickAfter(601).dials()).containsExactly(address(2));
+    int dials = 0;
+    for (int second = 0; second < 600; second++) {
+      if (stage.tickAfter(1).dials().contains(address(2))) {
+        dials++;
+        stage.refused(address(2), CloseReason.NOT_ADMITTED);
+      }
+    }
+    assertThat(dials).isBetween(3, 10);
   }
 
   @Test
@@ -236,7 +272,7 @@ class RefusalTest {
     stage = new Stage(Stage.options(3, List.of(BOOTSTRAP), List.of()), 1);
     assertThat(longestPause(BOOTSTRAP)).isLessThanOrEqualTo(3);
     stage.live(1);
-    assertThat(longestPause(BOOTSTRAP)).as("beside a peer there is time").isGreaterThan(100);
+    assertThat(longestPause(BOOTSTRAP)).as("beside a peer there is time").isBetween(10, 15);
   }
 
   @Test

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopySchedule implements Schedule {
   private static final String TOPIC = "busy";
   private static final int FAULT_MILLIS = 20_000;
-
-  /** An address that is dialled while its host restarts is then blocked for ten minutes. */
-  private static final long RECOVER_NANOS = 780 * SECOND;
+  private static final long RECOVER_NANOS = 600 * SECOND;
 
   /** With these, a replica would lose messages by itself. */
   private static final Set<Fault> LOSSES = Set.of(

@@ -63,15 +63,20 @@ final class DrainHost implements SimServers.Deployer {
 
   /** Starts the node, which dials the first hosts. Call it on {@link #main}. */
   Future<?> start(long startNumber, ReachOptions reach, int dialled, boolean isEdge) {
-    SigningIdentity identity = new ToyIdentity(address);
-    ServerOptions options = SimServers.options(SimNet.address(address), isEdge);
-    GossipOptions gossip = isEdge ? DEFAULTS.gossip().asEdge() : DEFAULTS.gossip();
-    SimServers servers = new SimServers(node, options, identity, net, address, this);
     List<TrustedPeer> hub = IntStream.range(0, dialled)
         .mapToObj(host -> TrustedPeer.parse(SimNet.address(host).toString()))
         .toList();
     RefreshOptions refresh =
         new RefreshOptions(0, DEFAULTS.refresh().interval(), List.of(), hub, null, false);
+    return start(startNumber, reach, refresh, isEdge);
+  }
+
+  /** Starts the node, which chooses its own peers. Call it on {@link #main}. */
+  Future<?> start(long startNumber, ReachOptions reach, RefreshOptions refresh, boolean isEdge) {
+    SigningIdentity identity = new ToyIdentity(address);
+    ServerOptions options = SimServers.options(SimNet.address(address), isEdge);
+    GossipOptions gossip = isEdge ? DEFAULTS.gossip().asEdge() : DEFAULTS.gossip();
+    SimServers servers = new SimServers(node, options, identity, net, address, this);
     net.reappear(address);
     JobRegistry.acquire(jvm.vertx(), node);
     return deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor))

@@ -10,14 +10,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches received peer records, and remembers which of their addresses were dialled. A record may
  * name a victim's address. So an address is dialled only when an application needs its peer, and
- * only once in ten minutes unless that peer has authenticated there.
+ * only once in ten minutes. If that peer has authenticated there, the backoff starts at seconds.
  */
 final class PeerRouteCache {
   static final int RECORDS_MAX = 10_000;
   static final long AGE_NANOS = 600_000_000_000L;
+  private static final long FIRST_BACKOFF_NANOS = 2_000_000_000L;
 
   private final Map<PeerId, Entry> records = new BoundedMap<>(RECORDS_MAX);
   private final Map<ListenAddress, Long> dialled = new BoundedMap<>(RECORDS_MAX);
+  private final Map<ListenAddress, Owner> owners = new BoundedMap<>(RECORDS_MAX);
+
+  /** The peer that has authenticated at an address, and the backoff since then. */
+  private record Owner(PeerId peer, long retryAt, long backoffNanos) {}
 
   private record Entry(PeerRouteRecord peerRecord, long at) {}
 
@@ -34,8 +39,21 @@ final class PeerRouteCache {
     return known != null && now - known.at < AGE_NANOS ? known.peerRecord : null;
   }
 
-  /** Whether this address may be dialled now. If so, it counts as dialled. */
-  boolean mayDial(ListenAddress address, long now) {
+  /** Whether this address may be dialled for this peer now. If so, it counts as dialled. */
+  boolean mayDial(ListenAddress address, PeerId peer, long now) {
+    Owner owner = owners.get(address);
+    if (owner == null || !owner.peer.equals(peer)) {
+      return mayDialClaimed(address, now);
+    }
+    if (now - owner.retryAt < 0) {
+      return false;
+    }
+    long next = Math.min(AGE_NANOS, owner.backoffNanos * 5 / 4);
+    owners.put(address, new Owner(peer, now + owner.backoffNanos, next));
+    return true;
+  }
+
+  private boolean mayDialClaimed(ListenAddress address, long now) {
     Long before = dialled.get(address);
     if (before != null && now - before < AGE_NANOS) {
       return false;
@@ -46,8 +64,18 @@ final class PeerRouteCache {
   }
 
   /** The expected peer has authenticated at this address, so it may be dialled again. */
-  void authenticated(ListenAddress address) {
+  void authenticated(ListenAddress address, PeerId peer, long now) {
     dialled.remove(address);
+    owners.remove(address);
+    owners.put(address, new Owner(peer, now, FIRST_BACKOFF_NANOS));
+  }
+
+  /** The expected peer has authenticated at this address, and has refused us. The backoff goes on. */
+  void refused(ListenAddress address, PeerId peer, long now) {
+    Owner owner = owners.get(address);
+    if (owner == null || !owner.peer.equals(peer)) {
+      owners.put(address, new Owner(peer, now + FIRST_BACKOFF_NANOS, FIRST_BACKOFF_NANOS));
+    }
   }
 
   /** The numbers of records and of dialled addresses. */

@@ -107,6 +107,9 @@ final class RouteFinder {
       relayed.add(peer);
     } else {
       relayed.remove(peer);
+      if (connection.direction() == Direction.OUTBOUND) {
+        records.authenticated(connection.address(), peer, now());
+      }
     }
     RunningLookup running = lookups.get(peer);
     if (running != null) {
@@ -385,14 +388,17 @@ final class RouteFinder {
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
-      if (address.port() == 0 || !reachable || !records.mayDial(address, now())) {
+      if (address.port() == 0 || !reachable || !records.mayDial(address, there, now())) {
         return Future.failedFuture("the address is not dialable, or was dialled recently");
       }
       return onDemand.visit(address, there).compose(answer -> {
         if (answer.refusal() != null) {
+          if (there.equals(answer.peer())) {
+            records.refused(address, there, now());
+          }
           return Future.succeededFuture(answer);
         }
-        records.authenticated(address);
+        records.authenticated(address, there, now());
         return route.relay() == null
             ? Future.succeededFuture(answer)
             : connectThrough(route.relay(), peer);

@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,21 @@ class PeerRouteRecordTest {
 
   private static PeerRouteRecord read(byte[] bytes) throws WireException {
     return PeerRouteRecord.decode(new ByteReader(bytes, 1, bytes.length));
+  }
+
+  @Test
+  void theBackoffStartsAtSecondsOnlyForThePeerThatHasAuthenticated() {
+    long second = 1_000_000_000L;
+    byte[] bytes = ANN.toBytes();
+    bytes[0]++;
+    PeerId claimant = PeerId.of(bytes);
+    cards.authenticated(FOUR, ANN, 0);
+
+    assertThat(cards.mayDial(FOUR, claimant, 0)).isTrue();
+    assertThat(cards.mayDial(FOUR, claimant, 599 * second)).isFalse();
+    assertThat(LongStream.range(0, 600).filter(at -> cards.mayDial(FOUR, ANN, at * second)))
+        .startsWith(0L, 2L, 5L)
+        .hasSizeBetween(15, 25);
   }
 
   @Test
@@ -58,12 +74,12 @@ class PeerRouteRecordTest {
 
   @Test
   void anAddressIsDialledOnceInTenMinutesUnlessThePeerWasThere() {
-    assertThat(cards.mayDial(FOUR, 0)).isTrue();
-    assertThat(cards.mayDial(FOUR, PeerRouteCache.AGE_NANOS - 1)).isFalse();
-    assertThat(cards.mayDial(SIX, 0)).isTrue();
-    assertThat(cards.mayDial(FOUR, PeerRouteCache.AGE_NANOS)).isTrue();
-    cards.authenticated(FOUR);
-    assertThat(cards.mayDial(FOUR, PeerRouteCache.AGE_NANOS)).isTrue();
+    assertThat(cards.mayDial(FOUR, ANN, 0)).isTrue();
+    assertThat(cards.mayDial(FOUR, ANN, PeerRouteCache.AGE_NANOS - 1)).isFalse();
+    assertThat(cards.mayDial(SIX, ANN, 0)).isTrue();
+    assertThat(cards.mayDial(FOUR, ANN, PeerRouteCache.AGE_NANOS)).isTrue();
+    cards.authenticated(FOUR, ANN, PeerRouteCache.AGE_NANOS);
+    assertThat(cards.mayDial(FOUR, ANN, PeerRouteCache.AGE_NANOS)).isTrue();
   }
 
   @Test

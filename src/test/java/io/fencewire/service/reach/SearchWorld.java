@@ -398,11 +398,11 @@ final class SearchWorld {
       ListenAddress address = way.address();
       if (address == null) {
         through(way, relay);
-      } else if (!asker.cards.mayDial(address, crowd.now())) {
+      } else if (!asker.cards.mayDial(address, relay.id, crowd.now())) {
         lose(way, 0);
       } else if (relay.lives()) {
         crowd.after(DIAL_ROUNDS * round(asker, relay), () -> {
-          asker.cards.authenticated(address);
+          asker.cards.authenticated(address, relay.id, crowd.now());
           through(way, relay);
         });
       } else {

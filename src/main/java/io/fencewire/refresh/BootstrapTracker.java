@@ -1,0 +1,66 @@
+package io.fencewire.refresh;
+
+import java.util.function.Predicate;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.List;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
+
+/**
+ * Says which configured bootstrap addresses to dial although no slot is free. Nodes behind NAT can
+ * fill their slots with each other, and a hub outside can't dial them. Each address counts by itself,
+ * because another one may be inside the same site.
+ */
+final class BootstrapTracker {
+  /** With the delay of a tick, an address is dialled about every 15 s. */
+  private static final long INTERVAL_NANOS = 12_000_000_000L;
+
+  private enum State {
+    /** It was not dialled, or was left on purpose. It is needed only if no other one counts. */
+    SPARE,
+    /** It was dialled. Without a connection, it is lost. */
+    WANTED,
+    /** It was full, and has referred us to its network. That counts like a connection. */
+    REFERRED
+  }
+
+  private record Entry(State state, long since) {}
+
+  private final Map<DialTarget, Entry> entries = new LinkedHashMap<>();
+
+  BootstrapTracker(List<DialTarget> addresses, long now) {
+    addresses.forEach(address -> entries.put(address, new Entry(State.SPARE, now)));
+  }
+
+  /** A dial has begun. */
+  void dialled(DialTarget address, long now) {
+    entries.replace(address, new Entry(State.WANTED, now));
+  }
+
+  /** A dial was refused, or a connection has ended. */
+  void ended(DialTarget address, CloseReason reason, long now) {
+    switch (reason) {
+      case SURPLUS, EVICTED -> entries.replace(address, new Entry(State.REFERRED, now));
+      case ROTATION, REQUESTED, SELF_CONNECTION -> entries.replace(address, new Entry(State.SPARE, now));
+      default -> {}
+    }
+  }
+
+  /** The addresses that are due for a dial. */
+  List<DialTarget> due(Predicate<DialTarget> isConnected, long now) {
+    boolean hasOne = entries.entrySet().stream()
+        .anyMatch(one -> one.getValue().state == State.REFERRED || isConnected.test(one.getKey()));
+    return entries.entrySet().stream()
+        .filter(one -> one.getValue().state == State.WANTED || !hasOne)
+        .filter(one -> now - one.getValue().since >= INTERVAL_NANOS)
+        .map(Map.Entry::getKey)
+        .filter(isConnected.negate())
+        .toList();
+  }
+
+  boolean isSpare(DialTarget address) {
+    Entry entry = entries.get(address);
+    return entry != null && entry.state == State.SPARE;
+  }
+}
