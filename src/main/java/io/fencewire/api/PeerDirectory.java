@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * server at any time. If the cached server no longer has it, all servers are queried.
  */
 final class PeerDirectory {
-  private static final long RELAYED_TTL_NANOS = 1_000_000_000L;
+  private static final long TTL_NANOS = 1_000_000_000L;
 
   /** How long an application's stream waits for a route. Two satellite links need 7 s. */
   private static final long STREAM_ROUTE_NANOS = 30_000_000_000L;
@@ -60,9 +60,17 @@ final class PeerDirectory {
   /**
    * The server that is connected to a peer, and whether it runs in this JVM.
    *
-   * @param usedUntil when the entry of a relayed connection expires: a better one may exist by then
+   * @param usedUntil when the entry of a relayed or unresponsive connection expires: a better one may
+   *     exist by then
    */
-  private record Location(ServerId server, boolean isHere, OptionalLong usedUntil) {}
+  private record Location(ServerId server, boolean isHere, Path path, OptionalLong usedUntil) {}
+
+  /** The kinds of connection, the best first. */
+  private enum Path {
+    DIRECT,
+    RELAYED,
+    UNRESPONSIVE
+  }
 
   /** A pending lookup of a peer's server. */
   private record Lookup(PeerId peer, Promise<Void> learned) {}
@@ -162,8 +170,10 @@ final class PeerDirectory {
       T nowhere,
       long until) {
     Function<Location, Future<T>> request = location -> {
-      if (location.usedUntil.isPresent() && !topic.startsWith(TopicMessage.OF_NODES)) {
+      if (location.path == Path.RELAYED && !topic.startsWith(TopicMessage.OF_NODES)) {
         bus.tell(bus.addresses().reach(), new BypassRelay(peer));
+      } else if (location.path == Path.UNRESPONSIVE && !topic.startsWith(TopicMessage.OF_NODES)) {
+        return detour(peer, location, until).compose(send);
       }
       return send.apply(location);
     };
@@ -179,6 +189,15 @@ final class PeerDirectory {
           .compose(location ->
               location == null ? Future.succeededFuture(nowhere) : request.apply(location));
     });
+  }
+
+  /** Looks for another route for half of the time. Without one, the link may still come back. */
+  private Future<Location> detour(PeerId peer, Location unresponsive, long until) {
+    long millis = Math.max(1, (until - nanoTime.getAsLong()) / 2_000_000);
+    return reach(new Reach(peer, millis, false))
+        .compose(reached -> reached.connected()
+            ? find(peer, until).map(found -> found == null ? unresponsive : found)
+            : Future.succeededFuture(unresponsive));
   }
 
   private boolean isInUse(Location location) {
@@ -277,15 +296,17 @@ final class PeerDirectory {
     locations.values().removeIf(location -> location.server.equals(server));
     if (shown != null) {
       boolean isHere = shown.jvm().equals(bus.jvm());
-      Location location = new Location(server, isHere, OptionalLong.empty());
-      Location relayed =
-          new Location(server, isHere, OptionalLong.of(nanoTime.getAsLong() + RELAYED_TTL_NANOS));
+      OptionalLong expiry = OptionalLong.of(nanoTime.getAsLong() + TTL_NANOS);
       for (Holding holding : shown.holdings()) {
-        if (holding.isLive() && holding.connection().address().isThrough()) {
-          locations.putIfAbsent(
-              holding.connection().peer(), relayed); // a direct connection is preferred
-        } else if (holding.isLive()) {
-          locations.put(holding.connection().peer(), location);
+        if (holding.isLive()) {
+          Path path = !holding.isResponsive()
+              ? Path.UNRESPONSIVE
+              : holding.connection().address().isThrough() ? Path.RELAYED : Path.DIRECT;
+          locations.merge(
+              holding.connection().peer(),
+              new Location(
+                  server, isHere, path, path == Path.DIRECT ? OptionalLong.empty() : expiry),
+              (known, found) -> known.path.compareTo(found.path) < 0 ? known : found);
         }
       }
     }

@@ -88,6 +88,11 @@ public record BusAddresses(String node) {
     return prefix() + "claims." + topic.length() + "." + topic + "." + name;
   }
 
+  /** Where servers publish which peers are unresponsive. */
+  public String responsiveness() {
+    return prefix() + "responsiveness";
+  }
+
   /** Where the sync status of each JVM is published. */
   public String syncStatus() {
     return prefix() + "sync-status";

@@ -333,8 +333,18 @@ final class GossipEngine {
     replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
   }
 
+  /** A peer has become unresponsive, or responds again. */
+  void setResponsive(ConnectionToken token, boolean isResponsive) {
+    GossipLink link = peers.get(token);
+    if (link != null && link.isLive() && link.isResponsive() != isResponsive) {
+      link.setResponsive(isResponsive);
+      replication.setResponsive(link.replica(writer.self()), isResponsive);
+    }
+  }
+
   /** A connection has closed. */
   void ended(ConnectionToken token, long now) {
+    setResponsive(token, true); // replication counts the unresponsive links
     GossipLink link = peers.remove(token);
     if (link != null) {
       end(link, now);
@@ -370,6 +380,7 @@ final class GossipEngine {
         announcedAgain.forEach(log -> link.announceAgain(log, now));
         if (holding.isLive()) {
           promoted(holding.connection().token(), now);
+          setResponsive(holding.connection().token(), holding.isResponsive());
         }
       }
     }

@@ -62,6 +62,7 @@ final class GossipLink {
   private long validatingBytes;
   private long heardAt;
   private long receivingAt;
+  private boolean isResponsive = true;
   private long liveAt;
   private long repairedAt;
 
@@ -331,6 +332,14 @@ final class GossipLink {
   void measured(LinkStatus status, long now) {
     window.measured(status);
     receivingAt = status.isReceiving() ? now : receivingAt;
+  }
+
+  boolean isResponsive() {
+    return isResponsive;
+  }
+
+  void setResponsive(boolean responsive) {
+    isResponsive = responsive;
   }
 
   long rttNanos() {

@@ -500,6 +500,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       return new RoleAnswer.Prepared(prepare.connection().token(), prepare.lease());
     } else if (message instanceof RoleMessage.Promoted promoted) {
       gossip.promoted(promoted.token(), now);
+    } else if (message instanceof RoleMessage.Responsiveness report) {
+      gossip.setResponsive(report.connection().token(), report.isResponsive());
     } else if (message instanceof RoleMessage.Ended ended) {
       gossip.ended(ended.token(), now);
     } else if (message instanceof RoleMessage.Snapshot snapshot) {

@@ -108,7 +108,8 @@ final class SourceSelector {
   private @Nullable GossipLink another(LogState log) {
     return links.stream()
         .filter(link -> !link.isPlain() && link.mayHaveTo(log.id()) > 0)
-        .min(Comparator.comparing(link -> link.isFedByUs(log)))
+        .min(Comparator.comparing((GossipLink link) -> !link.isResponsive())
+            .thenComparing(link -> link.isFedByUs(log)))
         .orElse(null);
   }
 

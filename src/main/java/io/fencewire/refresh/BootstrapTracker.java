@@ -1,11 +1,11 @@
 package io.fencewire.refresh;
 
-import java.util.function.Predicate;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.List;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Says which configured bootstrap addresses to dial although no slot is free. Nodes behind NAT can
@@ -42,7 +42,8 @@ final class BootstrapTracker {
   void ended(DialTarget address, CloseReason reason, long now) {
     switch (reason) {
       case SURPLUS, EVICTED -> entries.replace(address, new Entry(State.REFERRED, now));
-      case ROTATION, REQUESTED, SELF_CONNECTION -> entries.replace(address, new Entry(State.SPARE, now));
+      case ROTATION, REQUESTED, SELF_CONNECTION ->
+        entries.replace(address, new Entry(State.SPARE, now));
       default -> {}
     }
   }

@@ -113,7 +113,8 @@ final class PeerSelector {
     this.exchange = new AddressExchange(book, rules, peers, random);
     this.rotation = new PeerRotation(options, random, peers, new RotationPort(log), now);
     this.bootstrap = options.bootstrap();
-    this.bootstrapTracker = new BootstrapTracker(options.dialled() > 0 ? bootstrap : List.of(), now);
+    this.bootstrapTracker =
+        new BootstrapTracker(options.dialled() > 0 ? bootstrap : List.of(), now);
     this.missing = options.dialled();
     this.startedAt = now;
     this.candidateAt = now;
@@ -497,7 +498,8 @@ final class PeerSelector {
     if (own.size() > options.dialled() && !rotation.isRunning()) {
       own.stream()
           .filter(peer -> !peer.busy())
-          .filter(peer -> peers.addressesOf(peer.id()).stream().noneMatch(options.bootstrap()::contains))
+          .filter(peer ->
+              peers.addressesOf(peer.id()).stream().noneMatch(options.bootstrap()::contains))
           .max(Comparator.comparingLong(Peer::since))
           .ifPresent(peer -> rotateAway(peer, now));
     }
@@ -505,7 +507,9 @@ final class PeerSelector {
 
   private void rotateAway(Peer victim, long now) {
     closesNow.add(new Close(victim.token(), CloseReason.ROTATION));
-    peers.addressesOf(victim.id()).forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
+    peers
+        .addressesOf(victim.id())
+        .forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
   }
 
   private boolean mayDialNow(DialTarget address, long now) {

@@ -182,11 +182,11 @@ record DuplicateConnectionResolver(
     }
   }
 
-  /** Whether a handshake may begin. A relayed dial to a connected peer is cancelled. */
+  /** Whether a handshake may begin. A relayed dial may replace only an unresponsive connection without streams. */
   boolean mayBegin(ServerConnection dial, long now) {
     PeerId peer = dial.expected();
     ServerConnection held = peer != null && dial.remote().isThrough() ? table.of(peer) : null;
-    if (held == null) {
+    if (held == null || (!held.replies().isResponsive() && held.streams().open() == 0)) {
       return true;
     }
     cancel(dial, now);

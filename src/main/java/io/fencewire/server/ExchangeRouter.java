@@ -123,6 +123,7 @@ final class ExchangeRouter {
     byte[] next = connection.requests().next(bytesMax, now);
     while (next != null && sender.data(connection, next) == Outcome.WRITTEN) {
       counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_SENT);
+      connection.replies().asked(now);
       next = connection.requests().next(bytesMax, now);
     }
     if (next != null) {
@@ -147,6 +148,7 @@ final class ExchangeRouter {
     long stream = connection.streams().open(open.topic(), open.end());
     sender.touch(connection);
     counters.count(ServerCounters.Event.EXCHANGE_STREAMS_OPENED);
+    connection.replies().asked(now);
     return new Opened(null, connection.token(), stream, now);
   }
 

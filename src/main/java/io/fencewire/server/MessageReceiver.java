@@ -43,6 +43,7 @@ record MessageReceiver(
 
   /** Bytes have arrived. */
   void received(ServerConnection connection, byte[] bytes, long now) {
+    connection.replies().heard(now);
     connection.activity().heard(now);
     connection.received().feed(bytes);
     drain(connection, now);
@@ -203,7 +204,7 @@ record MessageReceiver(
   /** Marker pings only measure how far the peer has read; their pongs are not forwarded. */
   private void ponged(ServerConnection connection, ReceiveBuffer.Arrived arrived, long now) {
     if (arrived.message() instanceof NoncePong pong) {
-      if (sender.answered(connection, pong, now)) {
+      if (ReplyMonitor.isOfProbe(pong) || sender.answered(connection, pong, now)) {
         return;
       }
       connection.activity().ponged(pong.nonce(), now).ifPresent(connection.window()::measured);

@@ -94,6 +94,7 @@ final class MessageSender {
       if (outcome == Outcome.WRITTEN) {
         connection.questions().pinged(ping);
         connection.activity().pinged(nonce, now);
+        connection.replies().pinged(now);
       }
     }
     port.note(connection, permit.told(Order.PING, MessageType.PING.name(), outcome, now));

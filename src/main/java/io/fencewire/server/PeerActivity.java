@@ -45,6 +45,7 @@ final class PeerActivity {
     reading = false;
     pausedAt = pauses.awake(now);
     pardon(TimeoutKind.SILENCE);
+    pardon(TimeoutKind.REPLY);
     pardon(TimeoutKind.PROBE);
   }
 
@@ -60,6 +61,7 @@ final class PeerActivity {
   void heard(long now) {
     heardAt = pauses.awake(now);
     pardon(TimeoutKind.SILENCE);
+    pardon(TimeoutKind.REPLY);
   }
 
   /** How long nothing was heard. */

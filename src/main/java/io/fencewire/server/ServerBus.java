@@ -221,7 +221,8 @@ final class ServerBus implements ServerPort {
         connection.protocol().landmarks(),
         connection.peerTopics(),
         connection.ownTopics(),
-        connection.membership().status());
+        connection.membership().status(),
+        connection.replies().isResponsive());
   }
 
   private Snapshot snapshot(List<Holding> holdings) {
@@ -374,6 +375,18 @@ final class ServerBus implements ServerPort {
       parcel.written.put(connection.token(), status.written());
       parcel.links.put(connection.token(), status);
     }
+  }
+
+  @Override
+  public void responsiveness(ServerConnection connection) {
+    var report = new RoleMessage.Responsiveness(
+        connection.facts(), connection.replies().isResponsive(), reading());
+    RoleInstance gossip = connection.leases().holder(Role.GOSSIP);
+    if (gossip != null) {
+      deliver();
+      bus.tell(gossip, report);
+    }
+    bus.publish(bus.addresses().responsiveness(), report);
   }
 
   /** Gossip has written a batch for which there was no room. */

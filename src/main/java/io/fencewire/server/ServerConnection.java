@@ -42,6 +42,7 @@ final class ServerConnection {
   private final ReceiveRateLimiter rate;
   private final CongestionWindow window = new CongestionWindow();
   private final PeerActivity activity;
+  private final ReplyMonitor replies;
   private final ReceiveBuffer received;
   private final PendingQueries questions = new PendingQueries();
   private final ConnectionRoleAssignments leases = new ConnectionRoleAssignments();
@@ -96,6 +97,7 @@ final class ServerConnection {
     this.credit = new ReceiveCredit(options.queues());
     this.rate = new ReceiveRateLimiter(published);
     this.activity = new PeerActivity(pauses);
+    this.replies = new ReplyMonitor(this, observer);
     this.received = new ReceiveBuffer(options.profile().protocol().limits(), options.queues());
   }
 
@@ -341,6 +343,11 @@ final class ServerConnection {
   /** How long the peer has kept us waiting. */
   PeerActivity activity() {
     return activity;
+  }
+
+  /** Whether the peer answers. */
+  ReplyMonitor replies() {
+    return replies;
   }
 
   /** Pauses or resumes the socket, as {@link #mayTake} says. */

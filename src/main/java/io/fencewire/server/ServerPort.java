@@ -70,6 +70,9 @@ interface ServerPort {
    */
   void received(Role role, ServerConnection connection, WireMessage message);
 
+  /** Tells that a peer is unresponsive, or responds again. */
+  default void responsiveness(ServerConnection connection) {}
+
   /** Tells gossip how far its batches have come, and how fast the connection is. */
   default void measured(ServerConnection connection, LinkStatus status) {}
 

@@ -52,6 +52,7 @@ record TimeoutHandler(
       }
       case MARKER -> sender.touch(connection);
       case REQUEST -> exchanges.wake(connection, now);
+      case REPLY -> connection.replies().wake(sender, now);
       case IDLE -> idle(connection, now);
       case FLUSH -> closer.finish(connection);
     }
@@ -104,8 +105,7 @@ record TimeoutHandler(
    * twice, one event-loop task apart. A pause too short for {@link LocalPauseDetector} also makes
    * timers fire before the waiting bytes, which are read in between.
    */
-  private static boolean isOver(
-      ServerConnection connection, TimeoutKind timeout, long left, long now) {
+  static boolean isOver(ServerConnection connection, TimeoutKind timeout, long left, long now) {
     if (left <= 0 && connection.activity().blames(timeout, now)) {
       return true;
     }

@@ -24,6 +24,8 @@ enum TimeoutKind {
   MARKER,
   /** A request to the peer should have been answered by now. */
   REQUEST,
+  /** A peer that owes a reply should have sent something by now. */
+  REPLY,
   /** An on-demand connection may be idle. */
   IDLE,
   /** The reason should be flushed by now. */

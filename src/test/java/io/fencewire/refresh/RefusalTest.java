@@ -1,21 +1,21 @@
 package io.fencewire.refresh;
 
-import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
 import static io.fencewire.refresh.Stage.SECOND;
 import static io.fencewire.refresh.Stage.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What follows from a dial that was refused, and from a connection that ended. */
@@ -29,7 +29,8 @@ class RefusalTest {
   @ParameterizedTest
   @CsvSource({"DIAL_FAILED, 40", "SHUTDOWN, 40", "SURPLUS, 0"})
   void withFullSlotsABootstrapPeerIsDialledUntilItRefersUs(CloseReason reason, int expected) {
-    stage = new Stage(new RefreshOptions(1, Duration.ofDays(100), List.of(BOOTSTRAP), List.of(), null, false), 1);
+    stage = new Stage(
+        new RefreshOptions(1, Duration.ofDays(100), List.of(BOOTSTRAP), List.of(), null, false), 1);
     assertThat(stage.tick().dials()).containsExactly(BOOTSTRAP);
     stage.refused(BOOTSTRAP, reason, address(1));
     stage.live(1);
@@ -48,7 +49,10 @@ class RefusalTest {
     stage.tickAfter(600);
     stage.know(2);
     assertThat(stage.tick().dials()).containsExactly(address(2));
-    stage.refresh.dialed(address(2), ConnectAnswer.refused(Stage.id(2), CloseReason.NOT_ADMITTED, "", stage.now), stage.now);
+    stage.refresh.dialed(
+        address(2),
+        ConnectAnswer.refused(Stage.id(2), CloseReason.NOT_ADMITTED, "", stage.now),
+        stage.now);
     assertThat(stage.tick().dials()).isEmpty();
     assertThat(stage.tickAfter(2).dials()).containsExactly(address(2));
   }

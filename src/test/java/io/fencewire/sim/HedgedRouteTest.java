@@ -94,12 +94,16 @@ class HedgedRouteTest {
   void oneCircuitSurvivesAStalledVerdict(long seed) {
     startNodes(seed);
     net.shape(TARGET, new SimNet.Uplink(Long.MAX_VALUE, 20 * MILLI));
-    on(TARGET, peers -> Future.succeededFuture(peers.onEvent(event -> {
-      if (event instanceof PeerEvent.Connected first && closes.isEmpty()) {
-        net.cut(CALLER, relayOf(first), true);
-      }
-    })));
-    on(CALLER, peers -> peers.openStream(new ToyIdentity(TARGET).peerId(), TOPIC).otherwiseEmpty());
+    on(
+        TARGET,
+        peers -> Future.succeededFuture(peers.onEvent(event -> {
+          if (event instanceof PeerEvent.Connected first && closes.isEmpty()) {
+            net.cut(CALLER, relayOf(first), true);
+          }
+        })));
+    on(
+        CALLER,
+        peers -> peers.openStream(new ToyIdentity(TARGET).peerId(), TOPIC).otherwiseEmpty());
     while (closes.isEmpty() && world.now() < 60 * SECOND) {
       run(MILLI);
     }
@@ -110,9 +114,13 @@ class HedgedRouteTest {
 
     List<Long> sessions = new ArrayList<>();
     for (int end : List.of(CALLER, TARGET)) {
-      on(end, peers -> peers.peers().onSuccess(all -> all.stream()
-          .filter(one -> one.connection().address().isThrough())
-          .forEach(one -> sessions.add(one.connection().session()))));
+      on(
+          end,
+          peers -> peers
+              .peers()
+              .onSuccess(all -> all.stream()
+                  .filter(one -> one.connection().address().isThrough())
+                  .forEach(one -> sessions.add(one.connection().session()))));
     }
     run(SECOND);
     assertThat(world.violation()).isNull();

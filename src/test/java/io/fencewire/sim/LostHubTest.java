@@ -1,19 +1,20 @@
 package io.fencewire.sim;
 
-import io.fencewire.service.reach.ReachOptions;
-import io.fencewire.refresh.RefreshOptions;
-import io.fencewire.api.PeerStatus;
-import io.fencewire.peer.Direction;
-import io.fencewire.peer.DialTarget;
-import org.junit.jupiter.params.provider.CsvSource;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fencewire.api.PeerNetwork;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
+import io.fencewire.api.PeerStatus;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Direction;
+import io.fencewire.refresh.RefreshOptions;
+import io.fencewire.service.reach.ReachOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import static io.fencewire.sim.ReplicaNetwork.SECOND;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tills know the hub and one other till. The hub dials nobody, as if they were behind NAT. */
 @SuppressWarnings("NullAway.Init")
@@ -33,7 +34,8 @@ class LostHubTest {
     DrainHost hub = start(0, 0, List.of());
     List<DrainHost> tills = new ArrayList<>();
     for (int till = 1; till <= TILLS; till++) {
-      tills.add(start(till, 0, List.of(SimNet.address(0), SimNet.address(till == 1 ? 2 : till - 1))));
+      tills.add(
+          start(till, 0, List.of(SimNet.address(0), SimNet.address(till == 1 ? 2 : till - 1))));
     }
     for (int restart = 1; restart <= 2; restart++) {
       int before = peers(hub).size();
@@ -62,14 +64,18 @@ class LostHubTest {
     DrainHost host = new DrainHost(world, net, address);
     RefreshOptions refresh = new RefreshOptions(
         address == 0 ? 0 : DIALLED, Duration.ofDays(100), bootstrap, List.of(), null, false);
-    host.main.post(() -> host.start(startNumber, ReachOptions.DEFAULT, refresh, false).onFailure(this::failed));
+    host.main.post(() ->
+        host.start(startNumber, ReachOptions.DEFAULT, refresh, false).onFailure(this::failed));
     run(2);
     return host;
   }
 
   private List<PeerStatus> peers(DrainHost host) {
     List<PeerStatus> all = new ArrayList<>();
-    host.main.post(() -> PeerNetwork.of(host.jvm.vertx(), host.node).peers().onSuccess(all::addAll).onFailure(this::failed));
+    host.main.post(() -> PeerNetwork.of(host.jvm.vertx(), host.node)
+        .peers()
+        .onSuccess(all::addAll)
+        .onFailure(this::failed));
     run(1);
     return all;
   }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerTopics what its peer wants; null unless that is an edge node
  * @param ownTopics what its peer takes us to want; null for all
  * @param member who its peer is; null in an open network
+ * @param isResponsive false from an unanswered probe until the peer's next byte
  */
 public record Holding(
     PeerConnection connection,
@@ -31,7 +32,8 @@ public record Holding(
     List<Locator> landmarks,
     @Nullable TopicFilter peerTopics,
     @Nullable TopicFilter ownTopics,
-    @Nullable MemberStatus member) {
+    @Nullable MemberStatus member,
+    boolean isResponsive) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
@@ -55,7 +57,18 @@ public record Holding(
       List<Locator> landmarks,
       @Nullable TopicFilter peerTopics,
       @Nullable TopicFilter ownTopics) {
-    this(connection, state, lease, busy, height, traffic, landmarks, peerTopics, ownTopics, null);
+    this(
+        connection,
+        state,
+        lease,
+        busy,
+        height,
+        traffic,
+        landmarks,
+        peerTopics,
+        ownTopics,
+        null,
+        true);
   }
 
   /** A connection between two nodes that carry every topic. */

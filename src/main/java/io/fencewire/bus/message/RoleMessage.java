@@ -72,6 +72,18 @@ public sealed interface RoleMessage extends BusRecord {
     }
   }
 
+  /** A peer has left a probe unanswered, or has sent its first byte since. Services get it too. */
+  record Responsiveness(PeerConnection connection, boolean isResponsive, long reading)
+      implements RoleMessage {
+    /** An unresponsive peer is reported again this often. */
+    public static final long REPEAT_NANOS = 5_000_000_000L;
+
+    @Override
+    public ServerId serverId() {
+      return connection.token().serverId();
+    }
+  }
+
   /** An application has new blocks for pings to advertise. */
   record NewBlocks(ServerId serverId, long reading) implements RoleMessage {}
 

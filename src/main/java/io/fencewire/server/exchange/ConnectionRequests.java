@@ -140,6 +140,11 @@ public final class ConnectionRequests {
     return one;
   }
 
+  /** Whether the peer owes a reply. */
+  public boolean awaitsReply() {
+    return !asked.isEmpty();
+  }
+
   /** Whether the peer has been asked this, and has not answered. */
   public boolean isAsked(long id) {
     return asked.containsKey(id);

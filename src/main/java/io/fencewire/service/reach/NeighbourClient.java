@@ -3,6 +3,7 @@ package io.fencewire.service.reach;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.UnresponsivePeers;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
@@ -36,6 +37,7 @@ final class NeighbourClient {
   private final PeerNetwork network;
   private final PeerId self;
   private final RuntimeEnvironment environment;
+  private final UnresponsivePeers unresponsive = new UnresponsivePeers();
   private Future<List<PeerStatus>> listed = Future.succeededFuture(List.of());
   private long allowanceNanos;
   private long listedAt = Long.MIN_VALUE;
@@ -86,24 +88,42 @@ final class NeighbourClient {
     listedAt = Long.MIN_VALUE;
   }
 
-  /** Whether a peer has a LIVE connection. The servers confirm a cached one: it may be closing. */
+  /** Whether a peer has a responsive connection. The servers confirm a cached one: it may be closing. */
   Future<Boolean> isConnected(PeerId peer) {
     return peers()
         .compose(cached -> hasLive(cached, peer) ? network.peers() : Future.succeededFuture(cached))
         .map(all -> hasLive(all, peer));
   }
 
-  private static boolean hasLive(List<PeerStatus> all, PeerId peer) {
+  private boolean hasLive(List<PeerStatus> all, PeerId peer) {
     return all.stream()
-        .filter(one -> one.state() == ConnectionState.LIVE)
+        .filter(one -> one.state() == ConnectionState.LIVE && isResponsive(one))
         .anyMatch(one -> one.connection().peer().equals(peer));
   }
 
-  /** All neighbours, shuffled. */
+  UnresponsivePeers unresponsive() {
+    return unresponsive;
+  }
+
+  boolean isResponsive(PeerStatus peer) {
+    return !unresponsive.contains(peer.connection(), environment.nanoTime().getAsLong());
+  }
+
+  /** Whether a peer is a responsive neighbour. */
+  Future<Boolean> mayRelayTo(@Nullable PeerId peer) {
+    return peers()
+        .map(all -> all.stream()
+            .anyMatch(one ->
+                isNeighbour(one) && isResponsive(one) && one.connection().peer().equals(peer)));
+  }
+
+  /** The responsive neighbours, shuffled. Without any, all: a query must fail, and not find nothing. */
   Future<List<PeerId>> all() {
     return peers().map(all -> {
+      boolean anyResponds = all.stream().anyMatch(one -> isNeighbour(one) && isResponsive(one));
       List<PeerId> some = new ArrayList<>(all.stream()
           .filter(NeighbourClient::isNeighbour)
+          .filter(one -> !anyResponds || isResponsive(one))
           .map(one -> one.connection().peer())
           .distinct()
           .toList());

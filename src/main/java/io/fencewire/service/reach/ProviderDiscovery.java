@@ -232,13 +232,17 @@ final class ProviderDiscovery {
           if (peers.stream().noneMatch(one -> one.state() == ConnectionState.LIVE)) {
             return Future.succeededFuture(false); // no peer would receive a query
           }
+          // An unresponsive peer may be the only provider.
+          boolean missesNobody = wanted.odds() != FindProviders.FEW
+              || peers.stream().allMatch(neighbours::isResponsive);
           return neighbours
               .all()
               .compose(all -> new RunningSearch(wanted, ask == Ask.OFF ? List.of() : all)
                   .end
                   .future()
-                  .map(isSure ->
-                      isSure && (seen == peersSeen || ProviderQuery.isOfHistory(service))));
+                  .map(isSure -> isSure
+                      && ((missesNobody && seen == peersSeen)
+                          || ProviderQuery.isOfHistory(service))));
         });
   }
 

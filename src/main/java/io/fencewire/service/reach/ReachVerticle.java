@@ -14,6 +14,7 @@ import io.fencewire.bus.message.DirectMessage.Reach;
 import io.fencewire.bus.message.DirectMessage.Searched;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
+import io.fencewire.bus.message.RoleMessage.Responsiveness;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
@@ -134,13 +135,19 @@ public final class ReachVerticle extends VerticleBase {
         neighbours.changed();
         routes.connected(now.connection());
         providers.connected();
-      } else if (event instanceof PeerEvent.Disconnected) {
+      } else if (event instanceof PeerEvent.Disconnected ended) {
+        neighbours.unresponsive().remove(ended.connection());
         neighbours.changed();
       }
     });
     return Future.all(
         wanted.completion(),
         metrics.completion(),
+        bus.listen(
+                bus.addresses().responsiveness(),
+                Responsiveness.class,
+                report -> update(report.body()))
+            .completion(),
         network.handle(NeighbourClient.TOPIC, this::answer),
         network.onStream(PASS, this::relay),
         network.onStream(COME, onDemand::accept));
@@ -169,6 +176,13 @@ public final class ReachVerticle extends VerticleBase {
           .find(search)
           .onComplete(
               end -> NodeBus.answer(message, new Searched(end.succeeded() && end.result())));
+    }
+  }
+
+  private void update(Responsiveness report) {
+    neighbours.unresponsive().update(report, now());
+    if (report.isResponsive()) {
+      routes.connected(report.connection());
     }
   }
 
@@ -209,7 +223,7 @@ public final class ReachVerticle extends VerticleBase {
     }
     return switch (asked.kind()) {
       case WHERE ->
-        neighbours.all().map(all -> yes(options.passBytes() > 0 && all.contains(asked.peer())));
+        neighbours.mayRelayTo(asked.peer()).map(may -> yes(options.passBytes() > 0 && may));
       case ASK_NETWORK ->
         askNetwork(request.from(), PeerRouteRecord.query(Objects.requireNonNull(asked.peer())));
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
@@ -224,8 +238,8 @@ public final class ReachVerticle extends VerticleBase {
 
   private Future<PeerStream> onward(PeerId peer) {
     return neighbours
-        .all()
-        .compose(all -> all.contains(peer)
+        .mayRelayTo(peer)
+        .compose(may -> may
             ? network.openStream(peer, COME)
             : Future.failedFuture("the relay target is not connected"));
   }
@@ -338,6 +352,7 @@ public final class ReachVerticle extends VerticleBase {
       Stream<PeerRoute> dialled = all.stream()
           .filter(one ->
               NeighbourClient.isNeighbour(one) && one.connection().address().port() != 0)
+          .filter(neighbours::isResponsive)
           .sorted(Comparator.comparing(one -> one.connection().direction() != Direction.OUTBOUND))
           .map(one -> new PeerRoute(one.connection().peer(), one.connection().address()));
       return options.card() == Tells.ADDRESSES

@@ -379,10 +379,15 @@ final class RouteFinder {
     ListenAddress address = Objects.requireNonNull(route.address());
     PeerId there = route.relay() == null ? peer : route.relay();
     return neighbours.peers().compose(all -> {
-      if (route.relay() != null
-          && all.stream()
-              .anyMatch(one ->
-                  NeighbourClient.isNeighbour(one) && one.connection().peer().equals(there))) {
+      List<PeerStatus> direct = all.stream()
+          .filter(
+              one -> NeighbourClient.isNeighbour(one) && one.connection().peer().equals(there))
+          .toList();
+      if (!direct.isEmpty() && direct.stream().noneMatch(neighbours::isResponsive)) {
+        // A second connection would replace the first, which may survive the outage.
+        return Future.failedFuture("the node at this address is unresponsive");
+      }
+      if (route.relay() != null && !direct.isEmpty()) {
         // On a slow link, a second connection to the relay would replace the first.
         return connectThrough(there, peer);
       }

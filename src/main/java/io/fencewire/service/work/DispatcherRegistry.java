@@ -1,6 +1,7 @@
 package io.fencewire.service.work;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.UnresponsivePeers;
 import io.fencewire.bus.WorkerSelector;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
@@ -20,10 +21,12 @@ final class DispatcherRegistry implements WorkerSelector {
   private final Context context;
   private final NodeBus bus;
   private final PeerId self;
+  private final UnresponsivePeers unresponsive;
   private final Map<Service, JobDispatcher> all = new BoundedMap<>(SERVICES_MAX, true);
   private volatile boolean isClosed;
 
-  DispatcherRegistry(Context context, NodeBus bus, PeerId self) {
+  DispatcherRegistry(Context context, NodeBus bus, PeerId self, UnresponsivePeers unresponsive) {
+    this.unresponsive = unresponsive;
     this.context = context;
     this.bus = bus;
     this.self = self;
@@ -63,7 +66,8 @@ final class DispatcherRegistry implements WorkerSelector {
 
   /** The first request for a service creates its dispatcher. */
   private synchronized JobDispatcher of(Service service) {
-    return all.computeIfAbsent(service, none -> new JobDispatcher(context, bus, none));
+    return all.computeIfAbsent(
+        service, none -> new JobDispatcher(context, bus, none, unresponsive));
   }
 
   /** The dispatcher of a service; null if no application has used it. */

@@ -3,6 +3,7 @@ package io.fencewire.service.work;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.UnresponsivePeers;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Searched;
 import io.fencewire.peer.Failure;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class JobDispatcher implements JobQueue.Port {
   private final NodeBus bus;
   private final Service service;
   private final JobQueue jobs;
+  private final UnresponsivePeers unresponsive;
   private final List<Runnable> callbacks = new ArrayList<>();
   private final SingleTimer timer;
   private long millisLeft = NEVER;
@@ -40,7 +43,8 @@ final class JobDispatcher implements JobQueue.Port {
   private long redelivered;
   private long refused;
 
-  JobDispatcher(Context context, NodeBus bus, Service service) {
+  JobDispatcher(Context context, NodeBus bus, Service service, UnresponsivePeers unresponsive) {
+    this.unresponsive = unresponsive;
     this.context = context;
     this.timer = new SingleTimer(context.owner());
     this.bus = bus;
@@ -144,6 +148,16 @@ final class JobDispatcher implements JobQueue.Port {
   /** A node has closed its connection because it stops. */
   void stopped(PeerId peer) {
     dispatch(same -> same.stopped(peer, now()));
+  }
+
+  /** An unresponsive peer responds again. */
+  void responds(PeerId peer) {
+    dispatch(same -> same.responds(peer, now()));
+  }
+
+  @Override
+  public Set<PeerId> unresponsive(long now) {
+    return unresponsive.peers(now);
   }
 
   /** A node provides the service, or may do so. */

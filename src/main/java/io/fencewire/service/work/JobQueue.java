@@ -5,9 +5,10 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.List;
+import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,11 @@ final class JobQueue {
      *     {@link FindProviders#FEW}, or {@link FindProviders#OTHERS}
      */
     void search(Reach reach, int odds);
+
+    /** The peers that have left a probe unanswered. */
+    default Set<PeerId> unresponsive(long now) {
+      return Set.of();
+    }
   }
 
   /**
@@ -181,8 +187,10 @@ final class JobQueue {
    */
   void chooseHedge(Collection<PeerId> without, Consumer<Choice> callback, long now) {
     askedAt = now;
+    Set<PeerId> excluded = new HashSet<>(without);
+    excluded.addAll(port.unresponsive(now));
     WorkerState worker =
-        hedges * REQUESTS_PER_HEDGE < assigned ? workers.choose(without, now) : null;
+        hedges * REQUESTS_PER_HEDGE < assigned ? workers.choose(excluded, now) : null;
     hedges += worker == null ? 0 : 1;
     callback.accept(worker == null ? Choice.none(Failure.BUSY, "") : choice(worker, now));
     settle(now);
@@ -220,6 +228,16 @@ final class JobQueue {
   void stopped(PeerId peer, long now) {
     workers.stopped(peer, now);
     settle(now);
+  }
+
+  /** An unresponsive peer responds again. */
+  void responds(PeerId peer, long now) {
+    workers.responds(peer, now);
+    settle(now);
+  }
+
+  private Set<PeerId> avoided(long now) {
+    return workers.avoided(port.unresponsive(now));
   }
 
   /** A node provides the service, or may do so. */
@@ -291,7 +309,7 @@ final class JobQueue {
       } else if (isTooLate(first, now)) {
         queue.remove().callback.accept(expired(first.asked));
       } else {
-        return workers.choose(List.of(), now);
+        return workers.choose(avoided(now), now);
       }
     }
     return null;
@@ -402,7 +420,7 @@ final class JobQueue {
   OptionalLong deadline(long now) {
     long left = Long.MAX_VALUE;
     if (!queue.isEmpty()) {
-      OptionalLong capacityAt = workers.capacityAt();
+      OptionalLong capacityAt = workers.capacityAt(avoided(now));
       left = Math.min(
           failsAt(queue.element()) - now,
           capacityAt.isPresent() ? capacityAt.getAsLong() - now : left);

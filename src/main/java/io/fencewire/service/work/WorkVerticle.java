@@ -2,6 +2,7 @@ package io.fencewire.service.work;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.UnresponsivePeers;
 import io.fencewire.bus.WorkerSelector;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage.Choose;
@@ -9,6 +10,7 @@ import io.fencewire.bus.message.DirectMessage.Chosen;
 import io.fencewire.bus.message.DirectMessage.Done;
 import io.fencewire.bus.message.DirectMessage.Provides;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleMessage.Responsiveness;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.CloseOrigin;
@@ -34,6 +36,7 @@ public final class WorkVerticle extends VerticleBase {
   private final String node;
   private final PeerId self;
   private final Map<Long, Assignment> assignments = new BoundedMap<>(ASSIGNMENTS_MAX);
+  private final UnresponsivePeers unresponsive = new UnresponsivePeers();
   private long count;
 
   /** The worker assigned to another JVM's request, and that request's deadline. */
@@ -54,11 +57,16 @@ public final class WorkVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     bus = new NodeBus(vertx, node);
-    dispatchers = new DispatcherRegistry(context, bus, self);
+    dispatchers = new DispatcherRegistry(context, bus, self, unresponsive);
     WorkerSelector.all(vertx).put(node, dispatchers);
     vertx.setPeriodic(EXPIRY_MILLIS, due -> expireAssignments());
     return Future.all(
         bus.onEvent(this::onPeerEvent).completion(),
+        bus.listen(
+                bus.addresses().responsiveness(),
+                Responsiveness.class,
+                report -> update(report.body()))
+            .completion(),
         bus.listen(bus.addresses().work(), Choose.class, this::choose).completion(),
         bus.listen(bus.addresses().work(bus.jvm()), this::received).completion());
   }
@@ -86,8 +94,20 @@ public final class WorkVerticle extends VerticleBase {
     }
   }
 
+  private void update(Responsiveness report) {
+    unresponsive.update(report, RuntimeEnvironment.of(vertx).nanoTime().getAsLong());
+    if (report.isResponsive()) {
+      dispatchers
+          .list()
+          .forEach(dispatcher -> dispatcher.responds(report.connection().peer()));
+    }
+  }
+
   /** A worker that stops between two jobs hands none back. */
   private void onPeerEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Disconnected ended) {
+      unresponsive.remove(ended.connection());
+    }
     if (event instanceof PeerEvent.Disconnected ended
         && ended.reason() == CloseReason.SHUTDOWN
         && ended.origin() == CloseOrigin.PEER) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,22 @@ final class WorkerPool {
       chosen.begin(time);
     }
     return chosen;
+  }
+
+  /** The unresponsive workers, unless no other one is left. They may only be slow. */
+  Set<PeerId> avoided(Set<PeerId> unresponsive) {
+    return !unresponsive.isEmpty()
+            && any(one -> !one.isAway() && !unresponsive.contains(one.peer()))
+        ? unresponsive
+        : Set.of();
+  }
+
+  /** A peer's link is back, which ends the backoff after its timeouts. */
+  void responds(PeerId peer, long now) {
+    WorkerState worker = all.get(peer);
+    if (worker != null && (worker.isSilent() || worker.backoffUntil() < 0)) {
+      worker.rejoin(least(worker, time(now)));
+    }
   }
 
   private static boolean mayHave(WorkerState one, double time) {
@@ -240,8 +257,9 @@ final class WorkerPool {
   }
 
   /** When the next backoff ends, or a worker's concurrency limit may grow. */
-  OptionalLong capacityAt() {
+  OptionalLong capacityAt(Set<PeerId> avoided) {
     double first = all.values().stream()
+        .filter(one -> !avoided.contains(one.peer()))
         .mapToDouble(one -> Math.max(one.backoffUntil(), one.moreAt()))
         .filter(until -> until >= 0)
         .min()

@@ -164,6 +164,12 @@ final class WorkerState {
     spent = Math.max(spent, least);
   }
 
+  /** Its link is back. The time that requests have waited for that does not count. */
+  void rejoin(double least) {
+    endBackoff(least);
+    spent = least;
+  }
+
   /** Whether it is backed off, though it has not denied the service. */
   boolean isMissed() {
     return isAway && (isSure || (hasAnswered && !hasNoHandler));

@@ -52,6 +52,7 @@ final class PullScheduler {
     private int window = 2 * WINDOW_MIN;
     private int rangesMax = 64;
     private boolean isBusy;
+    private List<LogIndex> reserved = List.of();
   }
 
   private static final class Deferral {
@@ -154,8 +155,14 @@ final class PullScheduler {
   /** The best source chooses first: reachable, trusted, connected, fast. */
   private void run() {
     sources.keySet().removeIf(replica -> replica.isRemoved);
+    sources.entrySet().stream()
+        .filter(one -> one.getKey().isUnresponsive())
+        .flatMap(one -> release(one.getValue()).stream())
+        .toList()
+        .forEach(this::requeue);
     List<Map.Entry<ReplicaState, SourceQueue>> idle = sources.entrySet().stream()
         .filter(one -> !one.getValue().isBusy && replicas.mayAsk(one.getKey()))
+        .filter(one -> !one.getKey().isUnresponsive())
         .filter(one ->
             !one.getValue().demanded.isEmpty() || !one.getValue().background.isEmpty())
         .sorted(Comparator.comparing(
@@ -194,9 +201,18 @@ final class PullScheduler {
       return false;
     }
     source.isBusy = true;
-    inFlight.addAll(transfer.logs());
+    source.reserved = transfer.logs();
+    inFlight.addAll(source.reserved);
     transfer.send(source.window, () -> finished(source, transfer));
     return true;
+  }
+
+  /** Lets other sources pull the logs of this one's pull. Returns them. */
+  private List<LogIndex> release(SourceQueue source) {
+    List<LogIndex> logs = source.reserved;
+    source.reserved = List.of();
+    logs.forEach(inFlight::remove);
+    return logs;
   }
 
   private boolean isBackingOff(LogIndex log, boolean isDemand) {
@@ -289,6 +305,7 @@ final class PullScheduler {
 
   private void finished(SourceQueue source, PullTransfer transfer) {
     source.isBusy = false;
+    release(source);
     if (transfer.millis() > 8_000 || transfer.answers() == 0) {
       source.window = Math.max(WINDOW_MIN, source.window / 2);
     } else if (transfer.millis() < 4_000 && transfer.bytes() > source.window / 8) {
@@ -298,7 +315,6 @@ final class PullScheduler {
     // Ranges that the reply has no space for only make the request longer.
     source.rangesMax = Math.max(16, Math.min(SyncMessage.RANGES_MAX, 2 * transfer.answers()));
     for (LogIndex log : transfer.logs()) {
-      inFlight.remove(log);
       if (transfer.hasTimedOut(log) || transfer.lackedSpace(log)) {
         Deferral deferral = defer(log);
         deferral.backgroundAt =

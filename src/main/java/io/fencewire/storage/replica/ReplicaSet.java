@@ -97,6 +97,15 @@ final class ReplicaSet {
     return links > 0;
   }
 
+  boolean hasResponsiveLinks() {
+    return all.stream().anyMatch(one -> one.links > one.unresponsiveLinks);
+  }
+
+  void setResponsive(ReplicaAddress address, boolean isResponsive) {
+    obtain(address).unresponsiveLinks += isResponsive ? -1 : 1;
+    changed();
+  }
+
   boolean hasSiblings() {
     return all.stream().anyMatch(one -> one.isConnected() && !one.address.jvm().isEmpty());
   }

@@ -31,6 +31,8 @@ final class ReplicaState {
   /** Its number of gossip links. Without one it is reached on demand. */
   int links;
 
+  int unresponsiveLinks;
+
   /** The stores of its node's other JVMs, by their numbers. They share its links. */
   final Map<Long, ReplicaState> secondaries = new LinkedHashMap<>();
 
@@ -118,6 +120,11 @@ final class ReplicaState {
 
   boolean isConnected() {
     return primary == null ? links > 0 : primary.isConnected();
+  }
+
+  /** Whether it is connected, and none of its links responds. */
+  boolean isUnresponsive() {
+    return primary == null ? links > 0 && unresponsiveLinks == links : primary.isUnresponsive();
   }
 
   /** Whether it is no peer, and its messages normally come through its own peer's folder. */

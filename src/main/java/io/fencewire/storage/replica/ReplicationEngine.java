@@ -243,6 +243,11 @@ public final class ReplicationEngine {
     }
   }
 
+  /** A link has become unresponsive, or is so no more. Gaps and rounds still wait for its store. */
+  public void setResponsive(ReplicaAddress address, boolean isResponsive) {
+    replicas.setResponsive(address, isResponsive);
+  }
+
   /** A link has ended. */
   public void disconnected(ReplicaAddress address) {
     replicas.disconnected(address);

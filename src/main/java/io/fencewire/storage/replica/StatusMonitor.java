@@ -23,14 +23,14 @@ final class StatusMonitor {
   /** Whether the catalogs are known, whatever is missing. */
   SyncStatus ofReplicas() {
     ReplicaSet replicas = node.replicas();
-    if (!replicas.hasLinks()) {
+    if (!replicas.hasResponsiveLinks()) {
       return SyncStatus.ALONE;
     }
     boolean isComparing =
         replicas.isActive() && (!node.rounds().hasSearched() || replicas.hasUnlisted());
     long count = replicas.all().stream()
         .filter(one -> one.isListed && !one.isDown() && one.isTrusted() && !one.isTruncated)
-        .filter(one -> one.kind != StoreKind.MEMORY && one.isDurable())
+        .filter(one -> one.kind != StoreKind.MEMORY && one.isDurable() && !one.isUnresponsive())
         .count();
     return new SyncStatus(
         isComparing ? SyncStatus.State.SYNCING : SyncStatus.State.IN_SYNC,
