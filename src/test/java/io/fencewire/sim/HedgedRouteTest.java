@@ -88,6 +88,29 @@ class HedgedRouteTest {
     assertStreamsSurvive(2);
   }
 
+  /** The slower dial has sent its proof, which reaches the target during the stall. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLateProofDoesNotReplaceTheCircuitInUse(long seed) {
+    startNodes(seed);
+    net.shape(TARGET, new SimNet.Uplink(Long.MAX_VALUE, 100 * MILLI));
+    on(
+        TARGET,
+        peers -> Future.succeededFuture(peers.onEvent(event -> {
+          if (event instanceof PeerEvent.Connected first) {
+            net.cut(1 - relayOf(first), TARGET, true);
+            world.after(1_500 * MILLI, () -> net.cut(1 - relayOf(first), TARGET, false));
+          }
+        })));
+    net.cut(0, TARGET, true);
+    net.cut(1, TARGET, true);
+    open(CALLER, TARGET);
+    run(1_500 * MILLI);
+    net.cut(0, TARGET, false);
+    net.cut(1, TARGET, false);
+    assertStreamsSurvive(1);
+  }
+
   /** The target has replaced the first circuit when its verdict reaches the caller. */
   @ParameterizedTest
   @MethodSource("seeds")

@@ -14,11 +14,11 @@ class ReplicaSchedulesTest {
     assertNoViolation(Schedules.named("replica"));
   }
 
-  /** A frozen JVM answers the peer's listing, and its notice then fails. */
+  /** A JVM freezes, and the other one takes its connection over. */
   @Test
   @Tag("slow")
   void aPeerFollowsANodeWhoseConnectionMovesToAnotherJvm() {
-    assertRepeatable(Schedules.named("replica"), 836, "n1b: freezes", "SUPERSEDED", "converged");
+    assertRepeatable(Schedules.named("replica"), 285, "n1b: freezes", "SUPERSEDED", "converged");
   }
 
   @Test
