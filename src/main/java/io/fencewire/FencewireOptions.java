@@ -4,12 +4,10 @@ import io.fencewire.api.Discovery;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.server.net.HandshakeWarmUp;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +22,7 @@ public final class FencewireOptions {
   private final String drawn;
   private JsonObject keys;
   private NodeSettings settings;
-  private Discovery discovery = () -> Future.succeededFuture(List.of());
+  private @Nullable Discovery discovery;
 
   /** Creates the default options. */
   public FencewireOptions() {
@@ -159,6 +157,7 @@ public final class FencewireOptions {
     return keys.containsKey("key");
   }
 
+  @Nullable
   Discovery discovery() {
     return discovery;
   }

@@ -107,6 +107,6 @@ public final class Node {
           ? vertx.undeploy(deployment)
           : Future.succeededFuture();
     }
-    return closed;
+    return bus.toCaller(closed);
   }
 }

@@ -1,13 +1,12 @@
 package io.fencewire;
 
-import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.function.ToIntFunction;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 final class NodeLayer implements Deployable {
   private final Deployable part;
   private final ArrayDeque<Deployable> above;
-  private final ToIntFunction<Deployable> loops;
+  private final BiFunction<Deployable, Context, Context> loops;
   private @Nullable Context context;
 
   /**
    * Takes the first of these parts.
    *
-   * @param loops the index of a part's event loop
+   * @param loops moves a part's context to its event loop
    */
-  NodeLayer(ArrayDeque<Deployable> parts, ToIntFunction<Deployable> loops) {
+  NodeLayer(ArrayDeque<Deployable> parts, BiFunction<Deployable, Context, Context> loops) {
     this.part = parts.remove();
     this.above = parts;
     this.loops = loops;
@@ -35,7 +34,7 @@ final class NodeLayer implements Deployable {
 
   @Override
   public Future<?> deploy(Context given) {
-    Context own = VertxInternals.onLoop(given, loops.applyAsInt(part));
+    Context own = loops.apply(part, given);
     context = own;
     return run(
         own,
@@ -51,7 +50,8 @@ final class NodeLayer implements Deployable {
     return run(own, () -> part.undeploy(own));
   }
 
-  private static Future<?> run(Context context, Callable<Future<?>> step) {
+  /** Runs a step of a deployment on a context. */
+  static Future<?> run(Context context, Callable<Future<?>> step) {
     return Future.future(ended -> context.runOnContext(turn -> {
       try {
         step.call().onComplete(result -> ended.succeed(), ended::fail);

@@ -1,10 +1,9 @@
 package io.fencewire;
 
-import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import java.util.ArrayList;
@@ -16,11 +15,13 @@ import java.util.List;
  */
 final class NodeReservations {
   private final LocalMap<String, String> taken;
+  private final EventLoopRegistry loops;
   private String node;
   private final List<String> own = new ArrayList<>();
 
   NodeReservations(Vertx vertx, String node) {
     this.taken = vertx.sharedData().getLocalMap("fencewire.reservations");
+    this.loops = EventLoopRegistry.of(vertx);
     this.node = node;
   }
 
@@ -60,21 +61,10 @@ final class NodeReservations {
             + " Vert.x; give each node a key of its own, with another file in 'key' or none");
   }
 
-  /** Chooses an event loop: that of this context, unless another one has fewer nodes. */
-  int eventLoop(Context preferred) {
-    int count = VertxInternals.loopCount(preferred.owner());
-    int first = Math.max(0, VertxInternals.loopIndex(preferred));
-    for (int i = 0; ; i++) {
-      int index = (first + i) % count;
-      String slot = "loop " + index + " slot " + i / count;
-      if (taken.putIfAbsent(slot, node) == null) {
-        own.add(slot);
-        return index;
-      }
-    }
-  }
-
   void release() {
+    if (!own.isEmpty()) { // else the name is another node's
+      loops.remove(node);
+    }
     own.forEach(taken::remove);
     own.clear();
   }

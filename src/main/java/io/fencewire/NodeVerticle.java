@@ -4,10 +4,12 @@ import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
 import io.fencewire.api.JsonGateway;
 import io.fencewire.bus.DrainVerticle;
+import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
@@ -43,6 +45,7 @@ import io.fencewire.storage.journal.StorageDirectory;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.io.Closeable;
 import java.io.IOException;
@@ -75,7 +78,7 @@ public final class NodeVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
 
   private final @Nullable NodeOptions options;
-  private final Discovery discovery;
+  private final @Nullable Discovery discovery;
   private final boolean mayRename;
   private @Nullable SigningIdentity identity;
   private long startNumber;
@@ -106,12 +109,12 @@ public final class NodeVerticle extends VerticleBase {
     this.options = options;
     this.identity = identity;
     this.startNumber = StartCounter.byClock(System.currentTimeMillis());
-    this.discovery = () -> Future.succeededFuture(List.of());
+    this.discovery = null;
     this.mayRename = false;
   }
 
-  /** Has the node share the event loop of this context, unless another node does. */
-  NodeVerticle beside(Context application) {
+  /** Sets the context of the discovery. If it is a verticle's, the node may share its event loop. */
+  NodeVerticle startedBy(Context application) {
     caller = application;
     return this;
   }
@@ -413,26 +416,33 @@ public final class NodeVerticle extends VerticleBase {
       parts.add(new RefreshVerticle(node, chosen.refresh(), this::discover));
     }
     if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
-      parts.add(new ReachVerticle(
-          node, known.peerId(), chosen.reach(), new OnDemandServers(vertx, chosen, known)));
+      OnDemandServers onDemand = new OnDemandServers(chosen, known);
+      parts.add(new ReachVerticle(node, known.peerId(), chosen.reach(), onDemand));
+      parts.add(onDemand);
       parts.add(new WorkVerticle(node, known.peerId()));
     }
     parts.add(new JsonGateway(node));
     parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
     jobs = JobRegistry.acquire(vertx, node);
     jobs.setLimit(chosen.drain());
-    int loop =
-        Objects.requireNonNull(reservations).eventLoop(Objects.requireNonNullElse(caller, context));
-    // Each further server has the next event loop.
+    EventLoopRegistry loops = EventLoopRegistry.of(vertx);
+    loops.add(node, Objects.requireNonNullElse(caller, context), caller != null);
     return vertx.deployVerticle(new NodeLayer(
         parts,
-        part -> loop + (part instanceof PeerServerVerticle server ? servers.indexOf(server) : 0)));
+        (part, given) -> loops.onLoop(
+            given, node, part instanceof PeerServerVerticle server ? servers.indexOf(server) : 0)));
   }
 
   private Future<List<DialTarget>> discover() {
-    return Future.succeededFuture()
-        .compose(asked -> discovery.find())
-        .map(found -> found.stream().map(DialTarget::parse).toList());
+    Discovery source = discovery;
+    if (source == null) {
+      return Future.succeededFuture(List.of());
+    }
+    Promise<List<String>> addresses = VertxInternals.promise(vertx.getOrCreateContext());
+    Objects.requireNonNullElse(caller, context)
+        .runOnContext(
+            turn -> Future.succeededFuture().compose(asked -> source.find()).onComplete(addresses));
+    return addresses.future().map(found -> found.stream().map(DialTarget::parse).toList());
   }
 
   private PeerServerVerticle first() {

@@ -1,7 +1,8 @@
 package io.fencewire;
 
 import io.fencewire.api.PeerStream;
-import io.fencewire.bus.DrainVerticle;
+import io.fencewire.bus.EventLoopRegistry;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
@@ -12,37 +13,65 @@ import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.RelayCircuit;
 import io.fencewire.server.ServerOptions.Purpose;
 import io.fencewire.service.reach.ReachVerticle;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * The node's servers for on-demand and relayed connections. Each starts on first use, and is
- * undeployed with the verticle that asked for it.
+ * The node's servers for on-demand and relayed connections. Each starts on first use, and stops
+ * with this part. They are no deployments: those begin on a loop that a handler may block.
  */
-final class OnDemandServers implements ReachVerticle.Guests {
-  private final Vertx vertx;
+final class OnDemandServers implements ReachVerticle.Guests, Deployable {
+  private final Promise<Context> deployed = Promise.promise();
+  private final List<Supplier<Future<?>>> stops = new ArrayList<>();
   private final NodeOptions options;
   private final SigningIdentity identity;
   private final Map<Purpose, Future<PeerServerVerticle>> servers = new EnumMap<>(Purpose.class);
+  private boolean isStopped;
 
-  OnDemandServers(Vertx vertx, NodeOptions options, SigningIdentity identity) {
-    this.vertx = vertx;
+  OnDemandServers(NodeOptions options, SigningIdentity identity) {
+
     this.options = options;
     this.identity = identity;
   }
 
+  @Override
+  public Future<?> deploy(Context context) {
+    deployed.complete(context);
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public Future<?> undeploy(Context context) {
+    isStopped = true;
+    return Future.join(stops.stream().map(Supplier::get).toList());
+  }
+
   private <T> Future<T> with(Purpose purpose, Function<PeerServerVerticle, Future<T>> call) {
-    return servers.computeIfAbsent(purpose, this::start).compose(call);
+    return isStopped
+        ? Future.failedFuture(new IllegalStateException("the node has stopped"))
+        : servers.computeIfAbsent(purpose, this::start).compose(call);
   }
 
   private Future<PeerServerVerticle> start(Purpose purpose) {
     PeerServerVerticle server =
         PeerServerVerticle.forGuests(options.node(), options.server(), identity, purpose);
-    return vertx.deployVerticle(DrainVerticle.guarding(options.node(), server)).map(server);
+    int number = options.server().loops() + servers.size();
+    return deployed.future().compose(context -> {
+      Context own = EventLoopRegistry.of(context.owner()).onLoop(context, options.node(), number);
+      Promise<PeerServerVerticle> started = VertxInternals.promise(context);
+      NodeLayer.run(own, () -> server.deploy(own)).map(server).onComplete(started);
+      stops.add(() ->
+          started.future().transform(end -> NodeLayer.run(own, () -> server.undeploy(own))));
+      return started.future();
+    });
   }
 
   @Override

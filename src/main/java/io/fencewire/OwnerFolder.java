@@ -2,6 +2,7 @@ package io.fencewire;
 
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.TextFileDecoder;
@@ -90,7 +91,7 @@ final class OwnerFolder {
     if (VertxInternals.isClosed(vertx)) {
       return Future.failedFuture(new IllegalStateException("this Vert.x is closed"));
     }
-    Promise<T> result = VertxInternals.promise(vertx.getOrCreateContext());
+    Promise<T> result = VertxInternals.promise(EventLoopRegistry.of(vertx).callerContext());
     Promise<Void> ended = Promise.promise();
     last.onComplete(earlier -> context.runOnContext(turn -> Future.succeededFuture()
         .compose(begun -> task.get())

@@ -16,6 +16,7 @@ import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.monitor.PartClient;
 import io.fencewire.storm.Patience;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +42,20 @@ class EventLoopTest {
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(4));
 
+  private final Context verticle = deploy();
+
+  private Context deploy() {
+    return await(Future.future(deployed -> vertx.deployVerticle(context -> {
+      deployed.complete(context);
+      return Future.succeededFuture();
+    })));
+  }
+
+  private <T> T inVerticle(Supplier<Future<T>> call) {
+    return await(
+        Future.future(result -> verticle.runOnContext(turn -> call.get().onComplete(result))));
+  }
+
   @AfterEach
   void stop() {
     await(vertx.close());
@@ -49,7 +65,7 @@ class EventLoopTest {
   private Set<Thread> threadsOf(FencewireOptions options) {
     String name = "node" + System.identityHashCode(options);
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    Node node = await(Fencewire.start(vertx, options.setName(name)));
+    Node node = inVerticle(() -> Fencewire.start(vertx, options.setName(name)));
     vertx.eventBus().addInboundInterceptor(delivery -> {
       boolean isProbe = delivery.body() instanceof RoleQuestion.AskStats
           || delivery.body() instanceof ServerCommand.AskStats;
@@ -65,9 +81,9 @@ class EventLoopTest {
   }
 
   @Test
-  void theFirstNodeSharesItsCallersLoopAndFurtherNodesSpread() {
+  void theFirstNodeSharesItsVerticlesLoopAndFurtherNodesSpread() {
     Promise<Thread> caller = Promise.promise();
-    vertx.runOnContext(turn -> caller.complete(Thread.currentThread()));
+    verticle.runOnContext(turn -> caller.complete(Thread.currentThread()));
 
     List<Set<Thread>> nodes =
         Stream.generate(() -> threadsOf(new FencewireOptions())).limit(4).toList();
@@ -103,7 +119,7 @@ class EventLoopTest {
         .hasMessageContaining("failed validation");
   }
 
-  /** A node on the test's event loop, and a peer on another. */
+  /** A node on the verticle's event loop, and a peer on another. */
   private record Pair(Node busy, Node caller) {
     Future<Buffer> request() {
       return caller.network().request(busy.identity(), "echo", BODY);
@@ -111,9 +127,10 @@ class EventLoopTest {
   }
 
   private Pair startPair() {
-    Node busy = await(Fencewire.start(vertx));
+    Node busy = inVerticle(() -> Fencewire.start(vertx));
     Node caller = await(Fencewire.start(vertx));
-    await(busy.network().handle("echo", request -> Future.succeededFuture(request.body())));
+    inVerticle(
+        () -> busy.network().handle("echo", request -> Future.succeededFuture(request.body())));
     await(caller.network().connect(busy.address()));
     return new Pair(busy, caller);
   }
@@ -125,7 +142,7 @@ class EventLoopTest {
     AtomicInteger published = new AtomicInteger();
     AtomicInteger polls = new AtomicInteger();
     Promise<Void> ended = Promise.promise();
-    vertx.runOnContext(turn -> {
+    verticle.runOnContext(turn -> {
       countPolls(polls, ended.future());
       publishInTurn(pair.busy().network(), published, ended);
     });
@@ -176,11 +193,12 @@ class EventLoopTest {
     };
 
     switch (kind) {
-      case "replay" -> orders.replay().handler(order -> handler.run());
+      case "replay" ->
+        verticle.runOnContext(turn -> orders.replay().handler(order -> handler.run()));
       case "table" ->
-        vertx.runOnContext(turn -> orders.latest(Key::of).onChange(change -> handler.run()));
+        verticle.runOnContext(turn -> orders.latest(Key::of).onChange(change -> handler.run()));
       default ->
-        await(orders.read("billing", order -> {
+        inVerticle(() -> orders.read("billing", order -> {
           handler.run();
           return Future.succeededFuture();
         }));

@@ -74,7 +74,7 @@ public final class Blocks {
    */
   public PeerNetwork.Subscription onQuestion(Consumer<PeerQuestion> listener) {
     given(listener, "listener");
-    return UndeployHook.listenUnlessUndeployed(() -> {
+    return UndeployHook.listenUnlessUndeployed(bus, () -> {
       var consumer = bus.listen(
           bus.addresses().requests(), PeerAsks.class, message -> asked(message, listener));
       return () -> bus.stop(consumer);

@@ -27,8 +27,10 @@ final class ChangeListeners<C> {
     if (UndeployHook.reportIfLate()) {
       return;
     }
-    Context caller = Vertx.currentContext();
-    Listener listener = new Listener(caller == null ? tableContext : caller, consumer);
+    Context context = Vertx.currentContext() == null
+        ? bus.loops().avoidNodes(tableContext)
+        : bus.loops().callerContext();
+    Listener listener = new Listener(context, consumer);
     listener.hook.add();
     bus.run(tableContext, () -> {
       all.add(listener);

@@ -9,7 +9,7 @@ public interface Discovery {
   /**
    * Returns peer addresses: {@code ip:port}, {@code [ipv6]:port} or {@code name:port}. Called at
    * startup, and every 30 s while the node has too few peers. Each result replaces the previous
-   * one.
+   * one. It runs on the context that started the node.
    */
   Future<List<String>> find();
 }

@@ -113,6 +113,8 @@ public final class Latest<T> {
   private volatile @Nullable TableSubscription feed;
   private volatile @Nullable TableSubscription auditFeed;
   private volatile SyncStatus status = SubscriptionClient.ATTACHING;
+  // For the node's loop. It must not wait for the lock, under which a codec or a rule may block.
+  private volatile boolean wasComplete;
   private boolean hasCaughtUp;
   private boolean isServed;
   private boolean isServedOnlyWhole;
@@ -259,6 +261,7 @@ public final class Latest<T> {
   private void failOpen(Throwable problem) {
     synchronized (this) {
       hasCaughtUp = false;
+      wasComplete = false;
     }
     attached.tryFail(problem);
     readable.tryFail(problem);
@@ -476,6 +479,7 @@ public final class Latest<T> {
     }
     if (!next.equals(status) && !over) {
       status = next;
+      wasComplete = isComplete();
       statusListeners.send(() -> List.of(next));
     }
   }
@@ -599,6 +603,7 @@ public final class Latest<T> {
   }
 
   private void notifyListeners(Collection<String> changed) {
+    wasComplete = isComplete();
     listeners.send(() -> changes(changed));
   }
 
@@ -639,7 +644,7 @@ public final class Latest<T> {
    * only tables with stale keys have; {@link #isComplete} is false then.
    */
   public Future<Void> complete() {
-    return complete.future();
+    return bus.toCaller(complete.future());
   }
 
   /** Completes when its file is loaded and the node lists it for other nodes. */
@@ -723,7 +728,7 @@ public final class Latest<T> {
       endAuditPause();
       stopFeeds(TableSubscription::stop);
     });
-    return end();
+    return bus.toCaller(end());
   }
 
   private Future<Void> end() {
@@ -755,7 +760,7 @@ public final class Latest<T> {
   private final class Holder implements TableService.Holder {
     @Override
     public boolean isComplete() {
-      return Latest.this.isComplete();
+      return wasComplete;
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class Membership {
 
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
   public Subscription onChange(Consumer<MemberStatus> listener) {
-    return UndeployHook.listenUnlessUndeployed(() -> {
+    return UndeployHook.listenUnlessUndeployed(bus, () -> {
       StatusWatcher watcher = new StatusWatcher(PeerNetwork.given(listener, "listener"));
       Context context = vertx.getOrCreateContext();
       var consumer = bus.listen(bus.addresses().membership(), message -> watcher.check());
@@ -90,7 +90,7 @@ public final class Membership {
    * have been delivered. Nothing is repeated after a restart.
    */
   public Subscription onInvalidated(Consumer<MessageId> listener) {
-    return UndeployHook.listenUnlessUndeployed(() -> {
+    return UndeployHook.listenUnlessUndeployed(bus, () -> {
       InvalidationQueue queue = new InvalidationQueue(
           vertx.getOrCreateContext(), PeerNetwork.given(listener, "listener"));
       var consumer = bus.listen(bus.addresses().membership(), message -> {

@@ -568,7 +568,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       endHandler = null;
       exceptionHandler = null;
     });
-    return feed.stop();
+    return bus.toCaller(feed.stop());
   }
 
   /**

@@ -71,10 +71,10 @@ public final class PeerNetwork {
     this.bus = bus;
     this.readers = new ReaderClient(vertx, bus);
     LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
-    Context owner = vertx.getOrCreateContext();
+    Context owner = bus.loops().clientContext(bus.addresses().node());
     this.servers = new ServerDirectory(owner, bus, nanoTime);
     this.dialer = new DialClient(vertx, servers);
-    this.publisher = new PublishClient(vertx, bus, servers, nanoTime);
+    this.publisher = new PublishClient(owner, bus, servers, nanoTime);
     this.blocks = new Blocks(bus, servers, nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, nanoTime);
     this.requests = new RequestClient(vertx, bus, peers, nanoTime);
@@ -223,7 +223,7 @@ public final class PeerNetwork {
       @Nullable Comparator<Message<T>> rule) {
     Latest<T> table = new Latest<>(
         bus,
-        vertx.getOrCreateContext(),
+        bus.loops().callerContext(),
         topic,
         name,
         codec,
@@ -269,8 +269,10 @@ public final class PeerNetwork {
    * changes. May be called before the node starts.
    */
   public Subscription onSyncStatus(Consumer<SyncStatus> listener) {
-    return UndeployHook.listenUnlessUndeployed(() ->
-        new StatusListener(bus, vertx.getOrCreateContext(), given(listener, "listener")).start());
+    return UndeployHook.listenUnlessUndeployed(
+        bus,
+        () -> new StatusListener(bus, vertx.getOrCreateContext(), given(listener, "listener"))
+            .start());
   }
 
   /**
@@ -303,7 +305,8 @@ public final class PeerNetwork {
 
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
     TopicMessage.check(topic);
-    MessageStream<T> stream = new MessageStream<>(vertx, bus, topic, from, codec);
+    MessageStream<T> stream =
+        bus.loops().asCaller(() -> new MessageStream<>(vertx, bus, topic, from, codec));
     if (UndeployHook.reportIfLate()) {
       stream.cancel().onFailure(bus.reporter());
     }
@@ -435,7 +438,7 @@ public final class PeerNetwork {
 
   /** Adds a listener for every connection that becomes LIVE or closes. */
   public Subscription onEvent(Consumer<PeerEvent> listener) {
-    return UndeployHook.listenUnlessUndeployed(() -> {
+    return UndeployHook.listenUnlessUndeployed(bus, () -> {
       var consumer = bus.onEvent(given(listener, "listener"));
       return () -> bus.stop(consumer);
     });
@@ -519,7 +522,7 @@ public final class PeerNetwork {
     return bus.call(
         UndeployHook.reportIfLate()
             ? () -> UndeployHook.refuseLateCall(vertx, topic)
-            : registration);
+            : () -> registration.get().map(made -> () -> bus.toCaller(made.cancel())));
   }
 
   private static List<PeerStatus> peers(List<Snapshot> shown, Map<ConnectionToken, Rtt> measured) {

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.HistoryMessage.AskKept;
 import io.fencewire.bus.message.RoleAnswer.Here;
@@ -19,7 +20,6 @@ import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
@@ -30,8 +30,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -62,13 +64,14 @@ final class PublishClient {
   private final CopyClient copies;
   private final LongSupplier nanoTime;
   private final Set<Future<Published>> writing = ConcurrentHashMap.newKeySet();
+  private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicLong inFlight = new AtomicLong();
 
   // The next batch of each topic that has a write in flight.
   private final Map<String, List<PendingMessage>> waiting = new HashMap<>();
 
-  PublishClient(Vertx vertx, NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
-    this.context = vertx.getOrCreateContext();
+  PublishClient(Context context, NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
+    this.context = context;
     this.bus = bus;
     this.servers = servers;
     this.copies = new CopyClient(bus, servers);
@@ -90,7 +93,12 @@ final class PublishClient {
     }
     Promise<MessageId> result = Promise.promise();
     PendingMessage message = new PendingMessage(Bytes.wrap(body.getBytes()), wanted, result);
-    context.runOnContext(now -> add(topic, message));
+    submitted.add(() -> add(topic, message));
+    if (Context.isOnEventLoopThread() && !VertxInternals.inThread(context)) {
+      bus.afterTurn(this::wake); // so that the messages of the caller's task share a batch
+    } else {
+      wake();
+    }
     result.future().onComplete(done -> inFlight.addAndGet(-size));
     return result.future();
   }
@@ -98,6 +106,7 @@ final class PublishClient {
   /** Waits for the copies of all that was published, also if its future is still open. */
   Future<Void> flush(AwaitCopies command) {
     return Future.<Void>future(written -> context.runOnContext(turn -> {
+          addSubmitted();
           waiting.forEach((topic, messages) -> {
             if (!messages.isEmpty()) {
               sendBatch(topic, messages);
@@ -107,6 +116,18 @@ final class PublishClient {
           Future.join(List.copyOf(writing)).onComplete(all -> written.complete());
         }))
         .compose(written -> copies.flush(command));
+  }
+
+  private void wake() {
+    if (!submitted.isEmpty()) {
+      context.runOnContext(turn -> addSubmitted());
+    }
+  }
+
+  private void addSubmitted() {
+    for (Runnable add = submitted.poll(); add != null; add = submitted.poll()) {
+      add.run();
+    }
   }
 
   private void add(String topic, PendingMessage message) {

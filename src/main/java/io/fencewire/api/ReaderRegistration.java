@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Context;
@@ -63,7 +64,7 @@ final class ReaderRegistration implements Subscription {
       return release().eventually(claims::close);
     });
     // Not the verticle's context: a lock granted to an undeployed one would never be released.
-    this.lockContext = VertxInternals.createEventLoopContext(vertx);
+    this.lockContext = EventLoopRegistry.of(vertx).newInternalContext();
   }
 
   /** Succeeds when the reader runs or is a standby. Fails if its offsets can't be opened. */

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
 import io.vertx.core.Closeable;
@@ -59,8 +60,12 @@ final class UndeployHook implements Closeable {
   }
 
   /** Adds no listener for an undeployed verticle: nothing would remove it. */
-  static Subscription listenUnlessUndeployed(Supplier<Subscription> listen) {
-    return reportIfLate() ? Future::succeededFuture : listen.get();
+  static Subscription listenUnlessUndeployed(NodeBus bus, Supplier<Subscription> listen) {
+    if (reportIfLate()) {
+      return Future::succeededFuture;
+    }
+    Subscription made = bus.loops().asCaller(listen);
+    return () -> bus.toCaller(made.cancel());
   }
 
   /** Does nothing outside a verticle, or after its undeploy. */

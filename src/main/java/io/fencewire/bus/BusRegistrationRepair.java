@@ -60,7 +60,7 @@ final class BusRegistrationRepair implements Shareable {
   private BusRegistrationRepair(Vertx vertx) {
     this.vertx = vertx;
     this.cluster = VertxInternals.clusterManager(vertx);
-    this.context = VertxInternals.createEventLoopContext(vertx);
+    this.context = EventLoopRegistry.of(vertx).newInternalContext();
     // On its own context it keeps running when the caller is undeployed.
     context.runOnContext(turn -> pollLater(watch(listenForNewConsumers())));
   }

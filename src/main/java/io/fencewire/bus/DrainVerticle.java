@@ -1,7 +1,6 @@
 package io.fencewire.bus;
 
 import io.vertx.core.Context;
-import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.function.Supplier;
@@ -24,22 +23,6 @@ public final class DrainVerticle extends VerticleBase {
       JobRegistry registry = JobRegistry.find(context.owner(), node);
       return registry == null ? Future.succeededFuture() : registry.drain();
     });
-  }
-
-  /** A part of a node that is undeployed only after the node's jobs have drained. */
-  public static Deployable guarding(String node, Deployable part) {
-    return new Deployable() {
-      @Override
-      public Future<?> deploy(Context context) throws Exception {
-        return part.deploy(context)
-            .compose(started -> context.owner().deployVerticle(ofNode(context, node)));
-      }
-
-      @Override
-      public Future<?> undeploy(Context context) throws Exception {
-        return part.undeploy(context);
-      }
-    };
   }
 
   @Override

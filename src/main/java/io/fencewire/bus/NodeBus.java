@@ -62,6 +62,7 @@ public final class NodeBus {
   private static final long KNOWN_MILLIS = 10_000;
 
   private final Vertx vertx;
+  private final EventLoopRegistry loops;
   private final BusAddresses addresses;
   private final PendingRemoteCalls remoteCalls;
   private final DeliveryOptions here;
@@ -73,6 +74,7 @@ public final class NodeBus {
   /** The bus of the node with this name. */
   public NodeBus(Vertx vertx, String node) {
     this.vertx = vertx;
+    this.loops = EventLoopRegistry.of(vertx);
     this.addresses = new BusAddresses(node);
     this.remoteCalls = new PendingRemoteCalls(vertx, this::members);
     boolean alone = !vertx.isClustered();
@@ -114,6 +116,11 @@ public final class NodeBus {
       return members; // the last known ones: only this JVM is leaving
     }
     return members;
+  }
+
+  /** The event loops of this Vert.x. */
+  public EventLoopRegistry loops() {
+    return loops;
   }
 
   /** The node's addresses. */
@@ -557,12 +564,28 @@ public final class NodeBus {
   public <T> Future<T> call(Supplier<Future<T>> call) {
     try {
       mustRun(vertx);
-      Promise<T> answer = VertxInternals.promise(vertx.getOrCreateContext());
-      begin(call).onComplete(answer);
-      return answer.future();
+      return loops.asCaller(() -> {
+        Promise<T> answer = VertxInternals.promise(vertx.getOrCreateContext());
+        begin(call).onComplete(answer);
+        return answer.future();
+      });
     } catch (RejectedExecutionException closed) {
       return Future.failedFuture(closed(closed));
     }
+  }
+
+  /** The same result, whose listeners run on the caller's context unless Vert.x is closed. */
+  public <T> Future<T> toCaller(Future<T> result) {
+    if (VertxInternals.isClosed(vertx)) {
+      return result;
+    }
+    Promise<T> passed = VertxInternals.promise(loops.callerContext());
+    if (result.isComplete()) {
+      passed.handle(result);
+    } else {
+      result.onComplete(end -> deliver(() -> passed.handle(end)));
+    }
+    return passed.future();
   }
 
   private static <T> Future<T> begin(Supplier<Future<T>> call) {
@@ -588,7 +611,7 @@ public final class NodeBus {
   public Future<Void> whenAllIsHeard() {
     Context context = vertx.getOrCreateContext();
     List<Future<Void>> turns = new ArrayList<>();
-    for (EventExecutor loop : VertxInternals.eventLoops(vertx)) {
+    for (EventExecutor loop : loops.all()) {
       Promise<Void> turn = VertxInternals.promise(context);
       loop.execute(() -> loop.execute(turn::complete));
       turns.add(turn.future());

@@ -43,7 +43,7 @@ final class PendingRemoteCalls {
   /** On a caller's context, the timer would be cancelled when that verticle is undeployed. */
   private void pollLater() {
     if (context == null) {
-      context = VertxInternals.createEventLoopContext(vertx);
+      context = EventLoopRegistry.of(vertx).newInternalContext();
     }
     VertxInternals.setTimer(context, POLL_MILLIS, fired -> poll());
   }

@@ -61,7 +61,7 @@ public final class PolicyRegistry {
         && ofNode(vertx, node) == null
         && map(vertx, FOLLOWED).putIfAbsent(node, new Entry(null)) == null) {
       NodeBus bus = new NodeBus(vertx, node);
-      Context context = VertxInternals.createEventLoopContext(vertx);
+      Context context = EventLoopRegistry.of(vertx).newInternalContext();
       bus.run(
           context,
           () -> new PolicyFollower(bus, (network, self) -> followed(vertx, bus, network, self))

@@ -3,24 +3,31 @@ package io.fencewire.bus;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
+import io.vertx.core.spi.VertxThreadFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.transport.Transport;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VertxInternals {
   /** The bus's consumers by address; null on the module path, or if a Vert.x release has moved them. */
-  private static final @Nullable Field CONSUMERS = findConsumers();
+  private static final @Nullable Field CONSUMERS =
+      findField("io.vertx.core.eventbus.impl.EventBusImpl", "handlerMap");
+
+  /** Makes the threads of event loops; null in the same cases. */
+  private static final @Nullable Field LOOP_THREADS =
+      findField("io.vertx.core.impl.VertxImpl", "eventLoopThreadFactory");
 
   private static final Object DETACHED_KEY = new Object();
 
@@ -109,38 +121,84 @@ public final class VertxInternals {
   /** The same, on the event loop of this context. Repeated calls return one instance. */
   public static Context detached(Context context) {
     return (Context) contextData(context)
-        .computeIfAbsent(
-            DETACHED_KEY,
-            none -> ((VertxInternal) context.owner())
-                .contextBuilder()
-                .withEventLoop(((ContextInternal) context).nettyEventLoop())
-                .build());
+        .computeIfAbsent(DETACHED_KEY, none -> detached(context.owner(), eventLoop(context)));
   }
 
-  static @Nullable EventLoop eventLoop(Context context) {
+  static Context detached(Vertx vertx, EventLoop loop) {
+    Context context =
+        ((VertxInternal) vertx).contextBuilder().withEventLoop(loop).build();
+    contextData(context).put(DETACHED_KEY, context);
+    return context;
+  }
+
+  static boolean isDetached(Context context) {
+    return unwrap(context).equals(contextData(context).get(DETACHED_KEY));
+  }
+
+  /** The original of a duplicated context. */
+  static Context unwrap(Context context) {
+    return ((ContextInternal) context).unwrap();
+  }
+
+  /** Runs a call on this thread, with this as the current context. */
+  static <T> T callAs(Context context, Supplier<T> call) {
+    if (context.equals(Vertx.currentContext())) {
+      return call.get();
+    }
+    ContextInternal previous = ((ContextInternal) context).beginDispatch();
+    try {
+      return call.get();
+    } finally {
+      ((ContextInternal) context).endDispatch(previous);
+    }
+  }
+
+  static EventLoop eventLoop(Context context) {
     return ((ContextInternal) context).nettyEventLoop();
   }
 
-  /** The number of event loops. */
-  public static int loopCount(Vertx vertx) {
-    return loopList(vertx).size();
+  /** A context of the same verticle, on this event loop. */
+  static Context onLoop(Context context, EventLoop loop) {
+    return ((ContextInternal) context).toBuilder().withEventLoop(loop).build();
   }
 
-  /** The index of a context's event loop; -1 if it is none of its Vert.x. */
-  public static int loopIndex(Context context) {
-    return loopList(context.owner()).indexOf(((ContextInternal) context).nettyEventLoop());
+  /** An event loop outside the pool of this Vert.x. It ends with the pool. */
+  static EventLoop newEventLoop(Vertx vertx, String name) {
+    AtomicReference<EventLoop> loop = new AtomicReference<>();
+    ThreadFactory threads =
+        task -> newLoopThread(vertx, Objects.requireNonNull(loop.get()), task, name);
+    EventLoopGroup group = ((VertxInternal) vertx)
+        .transport()
+        .eventLoopGroup(Transport.IO_EVENT_LOOP_GROUP, 1, threads, 50);
+    loop.set(group.next());
+    var unused = eventLoops(vertx).terminationFuture().addListener(ended -> {
+      var unusedEnd = group.shutdownGracefully(0, 10, TimeUnit.SECONDS);
+    });
+    return group.next();
   }
 
-  /** A context of the same verticle, on the event loop with this index. The index wraps around. */
-  public static Context onLoop(Context context, int index) {
-    List<EventLoop> loops = loopList(context.owner());
-    return ((ContextInternal) context)
-        .toBuilder().withEventLoop(loops.get(index % loops.size())).build();
+  /** Only a thread from Vert.x's own factory has its options and its blocked-thread check. */
+  private static Thread newLoopThread(Vertx vertx, EventLoop loop, Runnable task, String name) {
+    if (read(LOOP_THREADS, vertx) instanceof ThreadFactory factory) {
+      Thread thread = factory.newThread(task);
+      thread.setName(name);
+      return thread;
+    }
+    // Without a current context, Vert.x would take it for a plain thread, and call back on the
+    // pool.
+    return VertxThreadFactory.INSTANCE.newVertxThread(
+        () -> dispatch(detached(vertx, loop), task, Runnable::run),
+        name,
+        false,
+        0,
+        TimeUnit.SECONDS);
   }
 
-  private static List<EventLoop> loopList(Vertx vertx) {
+  static List<EventLoop> loopList(Vertx vertx) {
     List<EventLoop> loops = new ArrayList<>();
-    eventLoops(vertx).forEach(loop -> loops.add((EventLoop) loop));
+    for (EventExecutor loop : eventLoops(vertx)) {
+      loops.add((EventLoop) loop);
+    }
     return loops;
   }
 
@@ -149,21 +207,21 @@ public final class VertxInternals {
    * request costs a reply consumer, a timer and an exception.
    */
   static boolean mayHaveConsumer(Vertx vertx, String address) {
-    EventBus bus = vertx.eventBus();
+    return !(read(CONSUMERS, vertx.eventBus()) instanceof Map<?, ?> consumers)
+        || consumers.containsKey(address);
+  }
+
+  private static @Nullable Object read(@Nullable Field field, Object owner) {
     try {
-      return CONSUMERS == null
-          || !CONSUMERS.getDeclaringClass().isInstance(bus)
-          || !(CONSUMERS.get(bus) instanceof Map<?, ?> consumers)
-          || consumers.containsKey(address);
+      return field != null && field.getDeclaringClass().isInstance(owner) ? field.get(owner) : null;
     } catch (IllegalAccessException unknown) {
-      return true;
+      return null;
     }
   }
 
-  private static @Nullable Field findConsumers() {
+  private static @Nullable Field findField(String type, String name) {
     try {
-      Field field =
-          Class.forName("io.vertx.core.eventbus.impl.EventBusImpl").getDeclaredField("handlerMap");
+      Field field = Class.forName(type).getDeclaredField(name);
       return field.trySetAccessible() ? field : null;
     } catch (ReflectiveOperationException otherVersion) {
       return null;
@@ -175,7 +233,7 @@ public final class VertxInternals {
     return eventLoops(vertx).isShuttingDown();
   }
 
-  static EventLoopGroup eventLoops(Vertx vertx) {
+  private static EventLoopGroup eventLoops(Vertx vertx) {
     return ((VertxInternal) vertx).nettyEventLoopGroup();
   }
 

@@ -207,7 +207,7 @@ final class HouseRules {
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),
       room(
           "bus",
-          "BusCodec JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
+          "BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),

@@ -2,6 +2,7 @@ package io.fencewire.junit5;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.vertx.core.transport.Transport;
 import java.lang.reflect.InvocationTargetException;
@@ -9,6 +10,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.ConnectException;
 import java.net.SocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 
 /**
  * A transport that redirects the outbound sockets of one Vert.x. A node dials the address that it
@@ -22,10 +26,16 @@ final class Detour implements Transport {
   }
 
   private final io.vertx.core.spi.transport.Transport plain = Transport.NIO.implementation();
+  private final List<Executor> loops = new CopyOnWriteArrayList<>();
   private final Signpost signpost;
 
   Detour(Signpost signpost) {
     this.signpost = signpost;
+  }
+
+  /** The event loops that were made with this transport, except the acceptor's. */
+  List<Executor> loops() {
+    return loops;
   }
 
   private final class RedirectedChannel extends NioSocketChannel {
@@ -65,7 +75,12 @@ final class Detour implements Transport {
 
   private Object delegate(Method method, Object[] arguments) throws Throwable {
     try {
-      return method.invoke(plain, arguments);
+      Object result = method.invoke(plain, arguments);
+      if (result instanceof EventLoopGroup group
+          && arguments[0].equals(io.vertx.core.spi.transport.Transport.IO_EVENT_LOOP_GROUP)) {
+        group.forEach(loops::add);
+      }
+      return result;
     } catch (InvocationTargetException problem) {
       throw problem.getCause();
     }

@@ -11,7 +11,6 @@ import io.fencewire.peer.PeerEvent.Connected;
 import io.fencewire.peer.PeerEvent.Disconnected;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.net.InetSocketAddress;
@@ -35,6 +34,7 @@ final class Member {
   private final Set<Member> dialled = ConcurrentHashMap.newKeySet();
   private final Set<PeerId> refusals = ConcurrentHashMap.newKeySet();
   private volatile Vertx vertx;
+  private volatile Detour transport;
   private volatile Node node;
   private volatile PeerId identity;
   private volatile int port;
@@ -60,9 +60,10 @@ final class Member {
   }
 
   Future<?> start(Detour.Signpost signpost) {
+    transport = new Detour(signpost);
     vertx = Vertx.builder()
-        .with(new VertxOptions().setEventLoopPoolSize(1)) // one to stop in a pause
-        .withTransport(new Detour(signpost))
+        .with(new VertxOptions().setEventLoopPoolSize(1))
+        .withTransport(transport)
         .build();
     // Short timeouts, so that a paused peer is disconnected within a test's wait.
     FencewireOptions options = new FencewireOptions()
@@ -178,12 +179,13 @@ final class Member {
     for (int worker = 0; worker < VertxOptions.DEFAULT_WORKER_POOL_SIZE; worker++) {
       vertx.executeBlocking(() -> block(end), false);
     }
-    Promise<Void> begun = Promise.promise();
-    vertx.runOnContext(turn -> {
-      begun.complete();
-      block(end);
-    });
-    return begun.future();
+    return Future.all(transport.loops().stream()
+            .map(loop -> Future.future(begun -> loop.execute(() -> {
+              begun.complete();
+              block(end);
+            })))
+            .toList())
+        .mapEmpty();
   }
 
   private static Void block(CountDownLatch end) {

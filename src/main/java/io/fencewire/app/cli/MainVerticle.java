@@ -2,7 +2,6 @@ package io.fencewire.app.cli;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.app.admin.AdminVerticle;
-import io.fencewire.bus.VertxInternals;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
 import io.vertx.core.Future;
@@ -24,16 +23,13 @@ final class MainVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    // The node's servers take the loops after this one, so it is the last that they reach.
-    int loop = VertxInternals.loopIndex(context);
-    Future<?> started =
-        vertx.deployVerticle(new PinnedVerticle(new NodeVerticle(node, null), loop + 1));
-    return admin.enabled() ? started.compose(up -> deployAdmin(loop)) : started;
+    Future<?> started = vertx.deployVerticle(new NodeVerticle(node, null));
+    return admin.enabled() ? started.compose(up -> deployAdmin()) : started;
   }
 
-  private Future<?> deployAdmin(int loop) {
+  private Future<?> deployAdmin() {
     adminVerticle = new AdminVerticle(admin, List.of(node.node()), config());
-    return vertx.deployVerticle(new PinnedVerticle(adminVerticle, loop));
+    return vertx.deployVerticle(adminVerticle);
   }
 
   int adminPort() {
