@@ -9,16 +9,22 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Fencewire with its defaults. -Dfw.KEY=VALUE sets a configuration key, and -Dloops=N the event loops. */
+/** Fencewire with its defaults. -Dfw.KEY=VALUE sets a configuration key, and -Dloops=N the event loops.
+ * With -Dverticle=true each node is started and used by a verticle, and otherwise by the main thread.
+ */
 @SuppressWarnings("NullAway.Init") // open sets the fields.
 final class FencewireContender implements ContenderPort {
+  private static final boolean IN_VERTICLE = Boolean.getBoolean("verticle");
+
   private Vertx vertx;
   private Context context;
   private PeerNetwork network;
@@ -28,16 +34,42 @@ final class FencewireContender implements ContenderPort {
   public String open(@Nullable String peer, @Nullable String folder) {
     int loops = Integer.getInteger("loops", VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE);
     vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
-    context = vertx.getOrCreateContext();
-    Node node = start(folder);
+    context = newContext();
+    Node node = start(context, folder);
     network = node.network();
     if (peer != null) {
-      other = network.connect(peer).await().peer();
+      other = call(context, () -> network.connect(peer)).peer();
     }
     return node.address();
   }
 
-  private Node start(@Nullable String folder) {
+  private Context newContext() {
+    if (!IN_VERTICLE) {
+      return vertx.getOrCreateContext();
+    }
+    Promise<Context> deployed = Promise.promise();
+    vertx
+        .deployVerticle(own -> {
+          deployed.complete(own);
+          return Future.succeededFuture();
+        })
+        .await();
+    return deployed.future().await();
+  }
+
+  /** Calls from the verticle, if there is one, and waits for the result. */
+  private static <T> T call(Context from, Supplier<Future<T>> call) {
+    return IN_VERTICLE
+        ? Future.<T>future(result -> from.runOnContext(now -> call.get().onComplete(result)))
+            .await()
+        : call.get().await();
+  }
+
+  private <T> T register(Supplier<T> registration) {
+    return call(context, () -> Future.succeededFuture(registration.get()));
+  }
+
+  private Node start(Context from, @Nullable String folder) {
     FencewireOptions options = new FencewireOptions();
     if (folder != null) {
       options.set("gossip.folder", folder).setKeyFile(folder + ".key");
@@ -47,7 +79,7 @@ final class FencewireContender implements ContenderPort {
         options.set(key.substring("fw.".length()), System.getProperty(key));
       }
     }
-    return Fencewire.start(vertx, options).await();
+    return call(from, () -> Fencewire.start(vertx, options));
   }
 
   @Override
@@ -62,7 +94,7 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public void echo() {
-    network.handle("echo", request -> Future.succeededFuture(request.body())).await();
+    call(context, () -> network.handle("echo", request -> Future.succeededFuture(request.body())));
   }
 
   @Override
@@ -74,10 +106,10 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public void subscribe(String topic, Consumer<byte[]> handler) {
-    network
+    register(() -> network
         .subscribe(topic)
         .gapHandler(FailureLatch::fail)
-        .handler(message -> handler.accept(message.body().getBytes()));
+        .handler(message -> handler.accept(message.body().getBytes())));
   }
 
   @Override
@@ -87,14 +119,15 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public void worker(String peer, Runnable counter) {
-    PeerNetwork worker = start(null).network();
-    worker
-        .handle("job", request -> {
+    Context own = newContext();
+    PeerNetwork worker = start(own, null).network();
+    call(
+        own,
+        () -> worker.handle("job", request -> {
           counter.run();
           return Future.succeededFuture(request.body());
-        })
-        .await();
-    worker.connect(peer).await();
+        }));
+    call(own, () -> worker.connect(peer));
   }
 
   @Override
@@ -111,22 +144,22 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public AutoCloseable read(String topic, String name, Consumer<byte[]> handler) {
-    var reader = network
-        .read(topic, name, message -> {
+    var reader = call(
+        context,
+        () -> network.read(topic, name, message -> {
           handler.accept(message.body().getBytes());
           return Future.succeededFuture();
-        })
-        .await();
+        }));
     return () -> reader.cancel().await();
   }
 
   @Override
   public AutoCloseable replay(String topic, Consumer<byte[]> handler, Runnable caughtUp) {
-    var stream = network
+    var stream = register(() -> network
         .replay(topic)
         .gapHandler(FailureLatch::fail)
         .caughtUpHandler(all -> caughtUp.run())
-        .handler(message -> handler.accept(message.body().getBytes()));
+        .handler(message -> handler.accept(message.body().getBytes())));
     return () -> stream.cancel().await();
   }
 
@@ -137,11 +170,11 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public void watch(Consumer<byte[]> handler, Runnable complete) {
-    network
+    register(() -> network
         .topic("table", Codec.<byte[]>of(Buffer::buffer, Buffer::getBytes))
         .latest(body -> Key.of("k" + BodyFormat.number(body)))
         .onChange(change -> handler.accept(Objects.requireNonNull(change.value())))
         .complete()
-        .onComplete(all -> complete.run(), FailureLatch::fail);
+        .onComplete(all -> complete.run(), FailureLatch::fail));
   }
 }
