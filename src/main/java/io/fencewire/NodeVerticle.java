@@ -3,6 +3,7 @@ package io.fencewire;
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
 import io.fencewire.api.JsonGateway;
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.JobRegistry;
@@ -94,6 +95,9 @@ public final class NodeVerticle extends VerticleBase {
   private final Set<Supplier<Future<?>>> stopListeners = ConcurrentHashMap.newKeySet();
   private volatile boolean isStopped;
 
+  @SuppressWarnings("NullAway.Init")
+  private DiskExecutor diskThreads;
+
   /** A node that takes its options from the verticle's configuration. */
   public NodeVerticle() {
     this(null, null);
@@ -159,7 +163,14 @@ public final class NodeVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    NodeOptions requested = options != null ? options : configured();
+    diskThreads = new DiskExecutor(vertx);
+    // A configuration may name files.
+    return options != null
+        ? start(options)
+        : diskThreads.executeBlocking(this::configured).compose(this::start);
+  }
+
+  private Future<?> start(NodeOptions requested) {
     requested.rolesMustSuit(vertx.isClustered());
     warnOfName(requested.server().profile().network());
     NodeReservations made = new NodeReservations(vertx, requested.node());
@@ -170,7 +181,7 @@ public final class NodeVerticle extends VerticleBase {
           made.port(requested.server().listen());
           return begin(requested.named(made.node()), made);
         })
-        .onFailure(problem -> release());
+        .recover(problem -> release().transform(released -> Future.failedFuture(problem)));
   }
 
   /** Nodes with another network name can't connect, and a copied name may look the same. */
@@ -204,7 +215,7 @@ public final class NodeVerticle extends VerticleBase {
     if (invitation == null && !isOnDisk) {
       return Future.succeededFuture(given);
     }
-    return vertx.executeBlocking(() -> {
+    return diskThreads.executeBlocking(() -> {
       if (invitation != null) {
         given.in(invitation.network(), List.of()); // nothing is stored for a start that fails
       } else if (given.member().folder() == null && Files.notExists(given.memberFolder())) {
@@ -242,12 +253,10 @@ public final class NodeVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     isStopped = true;
-    try {
-      // Before another node can take the name.
-      return Future.join(stopListeners.stream().map(Supplier::get).toList());
-    } finally {
-      release();
-    }
+    // Before another node can take the name.
+    Future<?> told = Future.succeededFuture()
+        .compose(begun -> Future.join(stopListeners.stream().map(Supplier::get).toList()));
+    return Future.join(told, release());
   }
 
   boolean isStopped() {
@@ -264,7 +273,7 @@ public final class NodeVerticle extends VerticleBase {
     stopListeners.remove(listener);
   }
 
-  private void release() {
+  private Future<?> release() {
     if (jobs != null) {
       jobs.reopen();
       jobs.release();
@@ -276,13 +285,16 @@ public final class NodeVerticle extends VerticleBase {
       }
       reservations.release();
     }
-    if (keyLock != null) {
-      try {
-        keyLock.close();
-      } catch (IOException problem) {
-        LOG.warn("Failed to release the lock of the key file", problem);
-      }
-    }
+    Closeable lock = keyLock;
+    return lock == null
+        ? Future.succeededFuture()
+        : diskThreads
+            .executeBlocking(() -> {
+              lock.close();
+              return lock;
+            })
+            .onFailure(problem -> LOG.warn("Failed to release the lock of the key file", problem))
+            .otherwiseEmpty();
   }
 
   private NodeOptions configured() {
@@ -299,7 +311,7 @@ public final class NodeVerticle extends VerticleBase {
     if (identity != null) {
       return Future.succeededFuture(identity);
     }
-    return vertx.executeBlocking(() -> {
+    return diskThreads.executeBlocking(() -> {
       chosen.mustSuit(vertx.isClustered());
       boolean isNew = Files.notExists(chosen.key());
       SigningIdentity kept = KeyFile.loadOrCreate(chosen.key(), chosen.keys(), new SecureRandom());
@@ -319,7 +331,7 @@ public final class NodeVerticle extends VerticleBase {
     JournalOptions config = chosen.journal();
     return config.folder() == null || !chosen.roles().contains(Role.GOSSIP)
         ? Future.succeededFuture()
-        : vertx.executeBlocking(() -> {
+        : diskThreads.executeBlocking(() -> {
           try {
             journal = DiskJournal.open(
                 diskWrapper.apply(StorageDirectory.folder(Objects.requireNonNull(config.folder()))),
@@ -360,7 +372,7 @@ public final class NodeVerticle extends VerticleBase {
     DiskJournal opened = journal;
     return opened == null
         ? Future.succeededFuture()
-        : vertx.executeBlocking(() -> {
+        : diskThreads.executeBlocking(() -> {
           opened.close();
           return opened;
         });

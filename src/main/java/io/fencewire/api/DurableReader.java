@@ -26,8 +26,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * messages are handled in order, and different authors concurrently. A failed message is retried
  * after a backoff, or becomes a dead letter. It blocks only its own author's later messages. If too
  * many of those queue up, they are dropped from memory and read again later.
+ *
+ * <p>No handler call begins while an offset is being written, so a crash repeats only the calls that ran.
  */
 final class DurableReader<T> {
   /** The limit of bytes that are queued for the application. */
@@ -63,6 +67,10 @@ final class DurableReader<T> {
   private final LongSupplier nanoTime;
   private final Map<PeerId, AuthorQueue> authors = new LinkedHashMap<>();
   private final Set<PeerId> reserved = new LinkedHashSet<>();
+  // The authors that wait for an offset's write, by the arrival of their next item.
+  private final NavigableMap<Long, PeerId> ready = new TreeMap<>();
+  private long arrivals;
+  private int writes;
   private long held;
   private long failedBytes;
   private int failedCount;
@@ -80,6 +88,7 @@ final class DurableReader<T> {
     private @Nullable Gap gap;
     private @Nullable LogRange batches;
     private @Nullable Batch source;
+    private long arrival;
     private int attempts;
 
     // Set from the last attempt until the node has taken the dead letter.
@@ -151,6 +160,7 @@ final class DurableReader<T> {
       missed.putIfAbsent(log, first(item));
       return;
     }
+    item.arrival = arrivals++;
     author.waiting.add(item);
     held += item.size;
     handle(log.author(), author);
@@ -171,6 +181,11 @@ final class DurableReader<T> {
         && !author.isBackingOff
         && !author.waiting.isEmpty()
         && !reserved.contains(peer)) {
+      long arrival = author.waiting.element().arrival;
+      if (writes > 0 || ready.lowerKey(arrival) != null) {
+        ready.put(arrival, peer);
+        break;
+      }
       if (EventLoopBudget.isSpent(context)) {
         defer(peer, author);
         break;
@@ -292,7 +307,33 @@ final class DurableReader<T> {
         late.refreshSoon();
       }
     }
-    bookmark.put(item.next);
+    Future<?> written = bookmark.put(item.next);
+    if (!written.succeeded()) {
+      writes++;
+      written.onComplete(end -> context.runOnContext(turn -> offsetWritten(end)));
+    }
+  }
+
+  private void offsetWritten(AsyncResult<?> write) {
+    writes--;
+    if (write.failed()) {
+      handler.reportFailure(context, write.cause());
+    }
+    handleReady();
+  }
+
+  /** One author in each task: on a virtual thread its handler may wait, and the others must go on. */
+  private void handleReady() {
+    if (writes == 0 && !ready.isEmpty()) {
+      PeerId peer = ready.pollFirstEntry().getValue();
+      if (!ready.isEmpty()) {
+        context.runOnContext(turn -> handleReady());
+      }
+      AuthorQueue author = authors.get(peer);
+      if (author != null) {
+        handle(peer, author);
+      }
+    }
   }
 
   private void release(Item item) {

@@ -34,8 +34,12 @@ public interface ReaderOffsets extends Shareable {
      */
     void skip(Gap gap, @Nullable LogRange batches);
 
-    /** Saves an offset. It waits for the fsync of earlier gaps and dead letters of its log. */
-    void put(Position offset);
+    /**
+     * Saves an offset. It stays in memory until earlier gaps and dead letters of its log are fsynced.
+     *
+     * @return completes, on any thread, when the reader may go on
+     */
+    Future<?> put(Position offset);
 
     /** Logs and counts messages that were skipped. */
     void logSkip(String messages);

@@ -108,9 +108,10 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   }
 
   @Override
-  public synchronized void put(Position offset) {
+  public synchronized Future<?> put(Position offset) {
     offsets.put(offset.log(), offset);
     queueCommit();
+    return Future.succeededFuture();
   }
 
   @Override

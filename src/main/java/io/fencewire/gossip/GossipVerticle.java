@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
@@ -124,6 +125,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private WorkerExecutor workers;
 
   @SuppressWarnings("NullAway.Init")
+  private DiskExecutor diskThreads;
+
+  @SuppressWarnings("NullAway.Init")
   private GossipEngine gossip;
 
   @SuppressWarnings("NullAway.Init")
@@ -220,12 +224,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   @Override
   public Future<?> start() {
+    diskThreads = new DiskExecutor(vertx);
     DiskJournal disk = journal;
     policy = PolicyRegistry.ofNode(vertx, node);
     Authorizer first = policy == null ? Authorizer.OPEN : policy.current();
     return disk == null
         ? begin(first, RecoveredBatches.NONE, null, null)
-        : vertx
+        : diskThreads
             .executeBlocking(() -> read(disk))
             .compose(found -> begin(first, found.recovery, found.inventory, found.copies));
   }
@@ -376,7 +381,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         start,
         number);
     start = number;
-    vertx
+    diskThreads
         .executeBlocking(() -> {
           startSaver.accept(number);
           return number;
@@ -639,7 +644,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       disk.putMetadata(
           USED + topic,
           Bytes.wrap(new ByteWriter(Long.BYTES).u64(wallMillis.getAsLong()).toArray()));
-      vertx
+      diskThreads
           .executeBlocking(() -> disk.want(topic), false)
           .onFailure(
               problem -> disk.failures().report("move a topic to reserved storage", problem));

@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.StoreMessage.TopicPage;
@@ -46,7 +47,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   private static final long TABLE_TIMEOUT_MILLIS = 30_000;
 
-  private final Vertx vertx;
+  private final DiskExecutor diskThreads;
   private final NodeBus bus;
   private final String history;
   private final @Nullable DiskJournal journal;
@@ -64,7 +65,7 @@ final class ReplicationAdapter implements ReplicationPort {
       FailureLog failures,
       LongSupplier wallMillis,
       Consumer<Runnable> turns) {
-    this.vertx = vertx;
+    this.diskThreads = new DiskExecutor(vertx);
     this.bus = bus;
     this.history = bus.addresses().history(bus.jvm());
     this.journal = journal;
@@ -128,7 +129,7 @@ final class ReplicationAdapter implements ReplicationPort {
     if (disk == null) {
       return Future.succeededFuture(page);
     }
-    Future<TopicPage> result = measured.transform(earlier -> vertx.executeBlocking(
+    Future<TopicPage> result = measured.transform(earlier -> diskThreads.executeBlocking(
         () -> {
           List<TopicSummary> topics = new ArrayList<>();
           for (TopicSummary topic : page.topics()) {
@@ -143,7 +144,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure) {
-    vertx
+    diskThreads
         .executeBlocking(task, false)
         .onComplete(done -> turns.accept(() -> {
           if (done.succeeded()) {
@@ -164,7 +165,7 @@ final class ReplicationAdapter implements ReplicationPort {
   public void saveCopies(byte[] content) {
     StorageDirectory disk = Objects.requireNonNull(journal).disk();
     saved = saved
-        .compose(earlier -> vertx.executeBlocking(
+        .compose(earlier -> diskThreads.executeBlocking(
             () -> {
               disk.replace(CopyFile.NAME, content);
               return content;

@@ -1,5 +1,6 @@
 package io.fencewire.refresh;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.message.KnownAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -18,7 +19,7 @@ final class AddressBookSaver {
 
   private static final Logger LOG = LoggerFactory.getLogger(AddressBookSaver.class);
 
-  private final Vertx vertx;
+  private final DiskExecutor diskThreads;
   private final AddressBook book;
   private final @Nullable AddressBookFile file;
   private Future<Void> writing = Future.succeededFuture();
@@ -29,7 +30,7 @@ final class AddressBookSaver {
 
   /** Saves the book to this file; without one, it stays in memory only. */
   AddressBookSaver(Vertx vertx, AddressBook book, @Nullable AddressBookFile file, long now) {
-    this.vertx = vertx;
+    this.diskThreads = new DiskExecutor(vertx);
     this.book = book;
     this.file = file;
     this.writtenAt = now;
@@ -41,7 +42,7 @@ final class AddressBookSaver {
     if (kept == null) {
       return Future.succeededFuture(List.of());
     }
-    return vertx.executeBlocking(kept::load).map(loaded -> {
+    return diskThreads.executeBlocking(kept::load).map(loaded -> {
       if (!loaded.problem().isEmpty()) {
         LOG.warn("Starting with an empty address book: {}", loaded.problem());
       }
@@ -74,7 +75,7 @@ final class AddressBookSaver {
     unwritten = false;
     writtenAt = now;
     List<KnownAddress> entries = book.saved(now);
-    writing = vertx
+    writing = diskThreads
         .<Void>executeBlocking(() -> {
           kept.save(entries);
           return null;

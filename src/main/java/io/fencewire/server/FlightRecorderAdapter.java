@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerAnswer.FlightAnswer;
@@ -35,6 +36,7 @@ final class FlightRecorderAdapter {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Context context;
+  private final DiskExecutor diskThreads;
   private final LongSupplier nanoTime;
   private final Self self;
   private final BiConsumer<@Nullable ServerConnection, FlightEvent> witness;
@@ -55,6 +57,7 @@ final class FlightRecorderAdapter {
       BiConsumer<@Nullable ServerConnection, FlightEvent> witness) {
     this.witness = witness;
     this.context = context;
+    this.diskThreads = new DiskExecutor(context.owner());
     this.nanoTime = nanoTime;
     this.self = self;
     this.folder = options.folder();
@@ -140,7 +143,7 @@ final class FlightRecorderAdapter {
   }
 
   private void write(Path into, FlightSnapshot record) {
-    context
+    diskThreads
         .executeBlocking(() -> FlightDumpDirectory.write(into, record), false)
         .onSuccess(file -> {
           files++;

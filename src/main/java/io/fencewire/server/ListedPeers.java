@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.common.TextFileDecoder;
 import io.fencewire.peer.PeerId;
@@ -31,6 +32,7 @@ public final class ListedPeers {
   private static final Pattern IDENTITY = Pattern.compile("[0-9a-fA-F]{64}");
 
   private final Vertx vertx;
+  private final DiskExecutor diskThreads;
   private final Path file;
   private final Consumer<Set<PeerId>> taker;
   private String seen = "";
@@ -40,6 +42,7 @@ public final class ListedPeers {
   /** Gives each new list to {@code taker}, on the context that calls. */
   ListedPeers(Vertx vertx, Path file, Consumer<Set<PeerId>> taker) {
     this.vertx = vertx;
+    this.diskThreads = new DiskExecutor(vertx);
     this.file = file;
     this.taker = taker;
   }
@@ -53,7 +56,10 @@ public final class ListedPeers {
    * there is no good one.
    */
   Future<?> begin() {
-    return vertx.executeBlocking(() -> look("")).compose(this::take).onSuccess(read -> watch());
+    return diskThreads
+        .executeBlocking(() -> look(""))
+        .compose(this::take)
+        .onSuccess(read -> watch());
   }
 
   /** Watches no more. */
@@ -106,7 +112,7 @@ public final class ListedPeers {
     if (!stopped) {
       timer = vertx.setTimer(
           CHECK_MILLIS,
-          fired -> vertx
+          fired -> diskThreads
               .executeBlocking(() -> look(seen))
               .compose(this::take)
               .onFailure(problem -> LOG.warn("{}; keeping the previous list", problem.getMessage()))

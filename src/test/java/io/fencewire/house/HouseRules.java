@@ -207,7 +207,8 @@ final class HouseRules {
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),
       room(
           "bus",
-          "BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
+          "DiskExecutor ShortWriteExecutor"
+              + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),

@@ -132,11 +132,11 @@ final class DeadLetterFile {
     out.u32(bytes.length).bytes(bytes);
   }
 
-  /** Whether the next save should write the whole queue. */
-  boolean needsRewrite(DeadLetterQueue queue) {
+  /** Whether most of the file is outdated. It does not block. */
+  boolean needsCompaction(DeadLetterQueue queue) {
     long needed = queue.bytes() + (long) OVERHEAD * queue.size();
     boolean hasChangedMuch = size > 2 * rewrittenSize || queue.size() <= rewrittenLetters / 2;
-    return isMissing() || (size > 2 * needed + SLACK_BYTES && hasChangedMuch);
+    return size > 2 * needed + SLACK_BYTES && hasChangedMuch;
   }
 
   boolean isMissing() {

@@ -1,6 +1,7 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -84,6 +85,9 @@ public final class HistoryVerticle extends VerticleBase {
   private NodeBus bus;
 
   @SuppressWarnings("NullAway.Init")
+  private DiskExecutor diskThreads;
+
+  @SuppressWarnings("NullAway.Init")
   private LocalStoreClient store;
 
   @SuppressWarnings("NullAway.Init")
@@ -130,6 +134,7 @@ public final class HistoryVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    diskThreads = new DiskExecutor(vertx);
     PeerNetwork peers = PeerNetwork.of(vertx, node);
     RandomGenerator random = RuntimeEnvironment.of(vertx).random();
     long origin = nanos();
@@ -150,7 +155,7 @@ public final class HistoryVerticle extends VerticleBase {
         failures,
         options,
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
-    return vertx
+    return diskThreads
         .executeBlocking(() -> new ReaderRegistry(
             vertx,
             bus,
@@ -192,7 +197,7 @@ public final class HistoryVerticle extends VerticleBase {
   public Future<?> stop() {
     ReaderOffsets.all(vertx).remove(node);
     TableService.all(vertx).remove(node);
-    return vertx.executeBlocking(() -> {
+    return diskThreads.executeBlocking(() -> {
       if (readers != null) {
         readers.close();
       }
@@ -226,18 +231,18 @@ public final class HistoryVerticle extends VerticleBase {
     } else if (record instanceof Asked forwarded) {
       reply(message, server.handleForwarded(forwarded));
     } else if (record instanceof ReadTable read) {
-      reply(message, vertx.executeBlocking(() -> tables.read(read.request()), false));
+      reply(message, diskThreads.executeBlocking(() -> tables.read(read.request()), false));
     } else if (record instanceof FindReplicas find && signs) {
       discovery.find(find.topics(), result -> NodeBus.answer(message, result));
     } else if (record instanceof FindReplicas) {
       NodeBus.answer(message, new SearchResult(List.of(), false, false));
     } else if (record instanceof AskStoredTopics) {
-      vertx
+      diskThreads
           .executeBlocking(this::storedTopics, false)
           .onSuccess(topics -> NodeBus.answer(message, topics))
           .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
     } else if (record instanceof ListTables) {
-      vertx
+      diskThreads
           .executeBlocking(tables::list, false)
           .onSuccess(list -> NodeBus.answer(message, list))
           .onFailure(problem -> NodeBus.fail(message, 0, "can't read the tables: " + problem));
@@ -330,14 +335,14 @@ public final class HistoryVerticle extends VerticleBase {
   }
 
   private Future<List<Batch>> snapshot(String topic) {
-    return vertx.executeBlocking(
+    return diskThreads.executeBlocking(
         () -> Objects.requireNonNullElse(tables.snapshot(topic), List.of()), false);
   }
 
   /** Purges memory, then segments, then tables: each of them could refill the next. */
   private Future<?> forget(Forget command) {
     return askGossip(command, Taken.class)
-        .compose(purged -> vertx.executeBlocking(() -> {
+        .compose(purged -> diskThreads.executeBlocking(() -> {
           if (journal != null) {
             journal.delete(command.topic());
           }

@@ -93,7 +93,11 @@ final class ReaderCommands {
               "the state of reader '" + call.name() + "' could not be fetched from another JVM")
           .compose(fetched -> operate(require(call), operation));
     }
-    return Future.succeededFuture(executeRunning(require(call), command));
+    ReaderStore store = require(call);
+    ReaderMessage reply = executeRunning(store, command);
+    return command instanceof Commit commit && !commit.offsets().isEmpty()
+        ? readers.writeOffsets(store).map(reply)
+        : Future.succeededFuture(reply);
   }
 
   private ReaderStore require(ReaderCall call) {

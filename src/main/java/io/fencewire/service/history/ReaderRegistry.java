@@ -1,8 +1,10 @@
 package io.fencewire.service.history;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.ShortWriteExecutor;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
@@ -61,6 +63,8 @@ final class ReaderRegistry implements ReaderOffsets {
   private static final int REMOTE_LEASE_SECONDS = 5;
 
   private final Vertx vertx;
+  private final DiskExecutor diskThreads;
+  private final ShortWriteExecutor offsetThread;
   private final Context context;
   private final NodeBus bus;
   private final @Nullable StorageDirectory folder;
@@ -98,6 +102,8 @@ final class ReaderRegistry implements ReaderOffsets {
       Function<String, Future<List<Position>>> deliverableEnds)
       throws IOException {
     this.vertx = vertx;
+    this.diskThreads = new DiskExecutor(vertx);
+    this.offsetThread = new ShortWriteExecutor(vertx);
     this.context = vertx.getOrCreateContext();
     this.bus = bus;
     this.folder = folder;
@@ -202,7 +208,7 @@ final class ReaderRegistry implements ReaderOffsets {
     ReaderStore known = find(progress.topic(), progress.name());
     Future<ReaderStore> found = known != null
         ? Future.succeededFuture(known)
-        : vertx.executeBlocking(() -> create(progress));
+        : diskThreads.executeBlocking(() -> create(progress));
     return found.map(store -> {
       store.merge(progress, wallMillis.getAsLong());
       changed(store);
@@ -242,7 +248,8 @@ final class ReaderRegistry implements ReaderOffsets {
     private final long generation;
     private volatile Runnable listener = () -> {};
     private ReaderRegistry readers;
-    private ReaderStore store;
+    private volatile ReaderStore store;
+    private Future<?> written = Future.succeededFuture();
 
     private Lease(ReaderRegistry readers, Key key, ReaderStore store, Lock lock) {
       this.readers = readers;
@@ -253,12 +260,18 @@ final class ReaderRegistry implements ReaderOffsets {
       readers.running.put(key, this);
     }
 
-    private synchronized void moveTo(ReaderRegistry restarted) throws IOException {
+    /** Blocks, but not under the lock that the reader needs. */
+    private void moveTo(ReaderRegistry restarted) throws IOException {
       long now = restarted.wallMillis.getAsLong();
-      ReaderProgress progress = store.progress(now);
-      store = restarted.create(progress);
-      store.merge(progress, now);
-      readers = restarted;
+      ReaderStore old = store;
+      ReaderStore next = restarted.create(old.progress(now));
+      synchronized (this) {
+        next.merge(old.progress(now), now);
+        store = next;
+        readers = restarted;
+      }
+      old.writeOffsets(); // so that none of them lands on a newer one
+      next.writeOffsets();
     }
 
     @Override
@@ -272,8 +285,10 @@ final class ReaderRegistry implements ReaderOffsets {
     }
 
     @Override
-    public synchronized void put(Position offset) {
+    public synchronized Future<?> put(Position offset) {
       store.put(generation, offset);
+      written = readers.writeOffsets(store);
+      return written;
     }
 
     @Override
@@ -306,7 +321,7 @@ final class ReaderRegistry implements ReaderOffsets {
     public synchronized Future<Void> close() {
       readers.running.remove(key, this);
       lock.release();
-      return Future.succeededFuture();
+      return written.mapEmpty();
     }
   }
 
@@ -374,7 +389,7 @@ final class ReaderRegistry implements ReaderOffsets {
           "reader '" + key.name + "' of topic '" + key.topic + "' is running; cancel that first"));
     }
     ReaderStore store = all.remove(key);
-    return vertx.executeBlocking(() -> {
+    return diskThreads.executeBlocking(() -> {
       if (store != null) {
         store.close(false);
       }
@@ -416,9 +431,14 @@ final class ReaderRegistry implements ReaderOffsets {
     all.values().forEach(this::save);
   }
 
+  /** Completes, on any thread, when a reader's queued offsets would survive a crash of the process. */
+  Future<?> writeOffsets(ReaderStore store) {
+    return folder == null ? Future.succeededFuture() : offsetThread.execute(store::writeOffsets);
+  }
+
   /** Completes when all changes of a reader are durable. */
   Future<Void> flush(ReaderStore store) {
-    return vertx.executeBlocking(
+    return diskThreads.executeBlocking(
         () -> {
           store.save();
           if (isClosed) {
@@ -434,7 +454,7 @@ final class ReaderRegistry implements ReaderOffsets {
     if (store.isDirty() && saving.add(store)) {
       bus.run(
           context,
-          () -> vertx
+          () -> diskThreads
               .executeBlocking(
                   () -> {
                     store.save();

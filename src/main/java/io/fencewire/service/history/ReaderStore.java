@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One named reader's state and dead letters, and their files if the node has a directory. The files
  * become durable in this order: dead letters, state, offsets. So an offset behind a gap or a dead
- * letter stays in memory until that is durable. Thread-safe.
+ * letter stays in memory until that is durable. Thread-safe; its monitor is never held during I/O.
  */
 final class ReaderStore {
   static final String SAVE = "save a reader's offset";
@@ -197,15 +197,26 @@ final class ReaderStore {
       if (heldLogs.containsKey(offset.log())) {
         deferred.put(offset.log(), offset);
       } else {
-        write(offset);
+        queue(offset);
       }
     }
   }
 
-  private void write(Position offset) {
+  private void queue(Position offset) {
+    if (file != null && file.generation() == state.generation()) {
+      file.queue(offset);
+    }
+  }
+
+  /** Writes the offsets that wait for nothing else. The next save retries a failure. Blocks. */
+  void writeOffsets() {
+    OffsetFile current;
+    synchronized (this) {
+      current = file;
+    }
     try {
-      if (file != null && file.generation() == state.generation()) {
-        file.put(offset);
+      if (current != null) {
+        current.writeQueued();
       }
     } catch (IOException problem) {
       failures.report(SAVE, problem);
@@ -356,7 +367,7 @@ final class ReaderStore {
     return file != null && !isClosed && (hasUnsavedState() || file.isDirty());
   }
 
-  private boolean hasUnsavedState() {
+  private synchronized boolean hasUnsavedState() {
     return isStateUnsaved
         || letters.hasUnsaved()
         || !heldLogs.isEmpty()
@@ -386,16 +397,19 @@ final class ReaderStore {
     Letter.Changes changes;
     Letter.Changes all;
     List<Position> offsets;
+    if (!hasUnsavedState()) {
+      return;
+    }
+    boolean isMissing = letterFile != null && letterFile.isMissing();
     synchronized (this) {
-      if (!hasUnsavedState()) {
-        return;
-      }
       savedVersion = version;
       saved = state;
       content = isStateUnsaved ? state.encode() : null;
       isStateUnsaved = false;
       changes = letters.takeUnsaved();
-      all = !changes.isEmpty() && letterFile != null && letterFile.needsRewrite(letters)
+      all = !changes.isEmpty()
+              && letterFile != null
+              && (isMissing || letterFile.needsCompaction(letters))
           ? letters.all()
           : null;
       offsets = hasOffsetFile(saved) ? List.copyOf(deferred.values()) : state.offsets();
@@ -463,13 +477,13 @@ final class ReaderStore {
     }
   }
 
-  /** Writes the offsets that have waited for this version. */
+  /** Queues the offsets that have waited for this version. */
   private synchronized void release(long savedVersion, ReaderState saved, List<Position> offsets) {
     heldLogs.values().removeIf(heldVersion -> heldVersion <= savedVersion);
     if (saved.generation() == state.generation()) {
-      offsets.stream().filter(one -> heldLogs.containsKey(one.log())).forEach(this::write);
+      offsets.stream().filter(one -> heldLogs.containsKey(one.log())).forEach(this::queue);
     }
-    deferred.values().stream().filter(one -> !heldLogs.containsKey(one.log())).forEach(this::write);
+    deferred.values().stream().filter(one -> !heldLogs.containsKey(one.log())).forEach(this::queue);
     deferred.keySet().retainAll(heldLogs.keySet());
   }
 

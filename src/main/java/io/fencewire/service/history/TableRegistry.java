@@ -1,5 +1,6 @@
 package io.fencewire.service.history;
 
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.StoreMessage.TableList;
@@ -35,6 +36,7 @@ final class TableRegistry implements TableService {
   private static final long SAVE_BYTES_PER_SECOND = 64 * 1024;
 
   private final Vertx vertx;
+  private final DiskExecutor diskThreads;
   private final BiConsumer<String, Boolean> onTopic;
   private final @Nullable TableStore store;
   private final FailureLog failures;
@@ -67,6 +69,7 @@ final class TableRegistry implements TableService {
       JournalOptions options,
       BiConsumer<String, Boolean> onTopic) {
     this.vertx = vertx;
+    this.diskThreads = new DiskExecutor(vertx);
     this.onTopic = onTopic;
     this.store = store;
     this.failures = failures;
@@ -92,14 +95,16 @@ final class TableRegistry implements TableService {
         return Future.succeededFuture(null);
       }
     }
-    return vertx.<@Nullable Saved>executeBlocking(() -> load(key, owner), false).andThen(loaded -> {
-      synchronized (this) {
-        if (loaded.failed()) {
-          remove(key, holder);
-          failures.report("read a table", loaded.cause());
-        }
-      }
-    });
+    return diskThreads
+        .<@Nullable Saved>executeBlocking(() -> load(key, owner), false)
+        .andThen(loaded -> {
+          synchronized (this) {
+            if (loaded.failed()) {
+              remove(key, holder);
+              failures.report("read a table", loaded.cause());
+            }
+          }
+        });
   }
 
   /**
@@ -196,7 +201,7 @@ final class TableRegistry implements TableService {
         return Future.succeededFuture();
       }
     }
-    return vertx
+    return diskThreads
         .<Void>executeBlocking(
             () -> {
               files.save(topic, name, holder::save);
@@ -220,7 +225,7 @@ final class TableRegistry implements TableService {
     if (files != null && !isSaving && !holders.isEmpty()) {
       List<Key> all = List.copyOf(holders.keySet());
       isSaving = true;
-      vertx
+      diskThreads
           .executeBlocking(
               () -> {
                 pausedUntil

@@ -2,6 +2,7 @@ package io.fencewire.service.members;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyFollower;
 import io.fencewire.bus.PolicyRegistry;
@@ -67,6 +68,9 @@ public final class MembershipVerticle extends VerticleBase {
   private NodeBus bus;
 
   @SuppressWarnings("NullAway.Init")
+  private DiskExecutor diskThreads;
+
+  @SuppressWarnings("NullAway.Init")
   private MemberClient client;
 
   @SuppressWarnings("NullAway.Init")
@@ -81,6 +85,7 @@ public final class MembershipVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    diskThreads = new DiskExecutor(vertx);
     LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
     bus = new NodeBus(vertx, node);
     client = new MemberClient(PeerNetwork.of(vertx, node));
@@ -165,7 +170,7 @@ public final class MembershipVerticle extends VerticleBase {
     if (store.isPolicySaved() && store.areNodesSaved()) {
       return Future.succeededFuture();
     }
-    return vertx
+    return diskThreads
         .executeBlocking(
             () -> {
               if (!store.isPolicySaved()) {

@@ -171,7 +171,7 @@ final class FileSystemDirectory implements StorageDirectory {
     }
   }
 
-  /** Application threads write it. An interrupt of one of them would close a channel. */
+  /** A file that is written in place. Unlike a channel, it survives an interrupt. */
   private record Updated(RandomAccessFile file) implements Output {
     @Override
     public int block() {

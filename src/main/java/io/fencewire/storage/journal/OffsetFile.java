@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,9 +41,11 @@ public final class OffsetFile implements Closeable {
   private final String fileName;
   private final StorageDirectory.Output file;
 
-  // Held during an fsync, which must not block put.
+  // Held during an fsync, which must not block writeQueued.
   private final Object forcing = new Object();
   private final Map<LogId, Position> offsets = new LinkedHashMap<>();
+  // It has its own lock, which is never held during I/O.
+  private final Map<LogId, Position> queued = new LinkedHashMap<>();
   private final Map<LogId, Integer> slots = new HashMap<>();
   private final ByteBuffer slotBuffer =
       ByteBuffer.allocate(SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
@@ -52,9 +55,9 @@ public final class OffsetFile implements Closeable {
   private final long generation;
   private byte[] content;
   private int logs;
-  private boolean isFsynced = true;
+  private volatile boolean isFsynced = true;
   private boolean hasFailed;
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
   /** Creates the file of a new reader atomically, with the offsets at which it begins. */
   public OffsetFile(
@@ -165,11 +168,30 @@ public final class OffsetFile implements Closeable {
     return (int) checksum.getValue();
   }
 
-  /** Saves an offset. If that fails, {@link #fsync} retries it. */
-  public synchronized void put(Position next) throws IOException {
-    int at = encode(next);
+  /** Keeps an offset for the next {@link #writeQueued} or {@link #fsync}. It does not block. */
+  public void queue(Position next) {
+    synchronized (queued) {
+      queued.put(next.log(), next);
+    }
+  }
+
+  /** Saves the queued offsets. If that fails, {@link #fsync} retries it. */
+  public synchronized void writeQueued() throws IOException {
+    List<Integer> changed = new ArrayList<>(1);
+    synchronized (queued) {
+      for (Position offset : queued.values()) {
+        changed.add(encode(offset));
+        isFsynced = false;
+      }
+      queued.clear();
+    }
+    for (int at : changed) {
+      writeSlot(at);
+    }
+  }
+
+  private void writeSlot(int at) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(content, at, SLOT_SIZE);
-    isFsynced = false;
     try {
       if (isClosed) { // a handler may finish after its node has closed
         try (StorageDirectory.Output late = disk.update(fileName)) {
@@ -203,9 +225,11 @@ public final class OffsetFile implements Closeable {
     return position(slot);
   }
 
-  /** Whether {@link #fsync} has something to do. */
-  public synchronized boolean isDirty() {
-    return !isFsynced && !isClosed;
+  /** Whether {@link #fsync} has something to do. It does not block. */
+  public boolean isDirty() {
+    synchronized (queued) {
+      return !isClosed && (!isFsynced || !queued.isEmpty());
+    }
   }
 
   /**
@@ -218,6 +242,7 @@ public final class OffsetFile implements Closeable {
           if (!isDirty()) {
             return;
           }
+          writeQueued();
           if (hasFailed) {
             file.write(ByteBuffer.wrap(content), 0);
           }

@@ -104,6 +104,7 @@ class ReaderStoreTest {
         Bytes.wrap(new byte[1_000]),
         new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false)));
     store.put(0, new Position(LOG, number, number + 1));
+    store.writeOffsets();
   }
 
   private static void discard(ReaderStore store, long number) {
@@ -123,8 +124,10 @@ class ReaderStoreTest {
   void anOffsetIsNotSavedBeforeTheGapThatItPasses() throws Exception {
     ReaderStore store = create(disk);
     store.put(0, new Position(LOG, 3, 4));
+    store.writeOffsets();
     store.skip(0, List.of(lost(4, 8)), List.of(new LogRange(LOG, 4, 8)));
     store.put(0, new Position(LOG, 9, 10));
+    store.writeOffsets();
     assertThat(afterCrash().offsets()).containsExactly(new Position(LOG, 3, 4));
     store.save();
     assertThat(afterCrash()).isEqualTo(store.progress(NOW));
@@ -151,8 +154,10 @@ class ReaderStoreTest {
   void aCrashBetweenTheTwoFilesOfASeekDoesNotBringTheOldOffsetsBack() throws Exception {
     ReaderStore store = create(disk);
     store.put(0, new Position(LOG, 9, 10));
+    store.writeOffsets();
     store.seek(null, List.of(), NOW);
     store.put(0, new Position(LOG, 10, 11)); // the old reader's last message
+    store.writeOffsets();
     full = ".reader";
     assertThatThrownBy(store::save).hasMessageContaining("No space");
     store.close(false);
@@ -161,6 +166,7 @@ class ReaderStoreTest {
     store = load();
     assertThat(store.progress(NOW).offsets()).isEmpty();
     store.put(NOW, new Position(LOG, 1, 2));
+    store.writeOffsets();
     store.close(true);
     assertThat(afterCrash().offsets()).containsExactly(new Position(LOG, 1, 2));
   }
@@ -237,6 +243,7 @@ class ReaderStoreTest {
     giveUp(store, 4);
     changes(store);
     store.put(0, new Position(LOG, 5, 6));
+    store.writeOffsets();
     assertThat(other.merge(changes(store), NOW)).isFalse();
     assertThat(other.progress(NOW).offsets()).containsExactly(new Position(LOG, 3, 4));
   }
@@ -256,6 +263,7 @@ class ReaderStoreTest {
     ReaderStore store = create(null);
     store.skip(0, List.of(lost(4, 8)), List.of());
     store.put(0, new Position(LOG, 3, 9));
+    store.writeOffsets();
     ReaderProgress sent =
         Objects.requireNonNull(store.takeChanges("a", false, NOW + 500)).changes();
     ReaderProgress there = ReaderStore.create(null, sent, 9, 1_000, failures).progress(1_000);

@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.FailureLog;
@@ -34,7 +35,7 @@ class TableRegistryTest {
         List.of(), new TableService.Coverage(none, none, none, none, none, Map.of(), 0, 0, keys));
     List<Integer> saves = new ArrayList<>();
     Vertx inline = fake(
-        Vertx.class,
+        SimulatedVertx.class,
         (self, method, args) -> Future.succeededFuture(((Callable<?>) args[0]).call()));
     TableRegistry desk = new TableRegistry(
         inline,
@@ -60,6 +61,8 @@ class TableRegistryTest {
 
     assertThat(saves).containsExactly(0, pause, 2 * pause);
   }
+
+  interface SimulatedVertx extends Vertx, RuntimeEnvironment.Provider {}
 
   private static <T> T fake(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));

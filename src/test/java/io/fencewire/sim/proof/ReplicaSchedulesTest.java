@@ -18,7 +18,7 @@ class ReplicaSchedulesTest {
   @Test
   @Tag("slow")
   void aPeerFollowsANodeWhoseConnectionMovesToAnotherJvm() {
-    assertRepeatable(Schedules.named("replica"), 285, "n1b: freezes", "SUPERSEDED", "converged");
+    assertRepeatable(Schedules.named("replica"), 4, "n1b: freezes", "SUPERSEDED", "converged");
   }
 
   @Test

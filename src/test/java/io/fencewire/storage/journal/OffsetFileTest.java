@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class OffsetFileTest {
         OffsetFile file = new OffsetFile(disk, "one.reader", "orders", "billing", 0, List.of())) {
       for (int message = 1; message <= 3; message++) {
         for (int number = 0; number < LOGS; number++) {
-          file.put(new Position(log(number), message, message));
+          put(file, new Position(log(number), message, message));
         }
       }
     }
@@ -49,7 +50,7 @@ class OffsetFileTest {
       assertThat(file.offsets())
           .hasSize(LOGS)
           .allSatisfy(offset -> assertThat(offset).isEqualTo(new Position(offset.log(), 3, 3)));
-      file.put(new Position(log(LOGS), 7, 7));
+      put(file, new Position(log(LOGS), 7, 7));
     }
     try (StorageDirectory disk = StorageDirectory.folder(folder);
         OffsetFile file = new OffsetFile(disk, "one.reader")) {
@@ -73,5 +74,10 @@ class OffsetFileTest {
         OffsetFile file = new OffsetFile(disk, "one.reader")) {
       assertThat(file.offsets()).containsExactlyInAnyOrderElementsOf(expected);
     }
+  }
+
+  private static void put(OffsetFile file, Position offset) throws IOException {
+    file.queue(offset);
+    file.writeQueued();
   }
 }

@@ -1,0 +1,70 @@
+package io.fencewire.bus;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the file I/O of one component on its own threads. A stalled disk would fill Vert.x's worker pool,
+ * which handlers and the cluster manager need. Idle threads end, so there is nothing to close.
+ */
+public final class DiskExecutor {
+  private static final int UNORDERED_THREADS = 4;
+  private static final long IDLE_SECONDS = 2;
+
+  private final Vertx vertx;
+  private final Executor ordered = newPool(1, new LinkedBlockingQueue<>());
+  private final Executor unordered = newPool(UNORDERED_THREADS, new LinkedBlockingQueue<>());
+
+  /** It has no thread before its first task. */
+  public DiskExecutor(Vertx vertx) {
+    this.vertx = vertx;
+  }
+
+  /** Runs a task after the earlier ordered ones. */
+  public <T extends @Nullable Object> Future<T> executeBlocking(Callable<T> task) {
+    return executeBlocking(task, true);
+  }
+
+  /** As in Vert.x, the task and its future have the caller's context. */
+  public <T extends @Nullable Object> Future<T> executeBlocking(
+      Callable<T> task, boolean isOrdered) {
+    if (vertx instanceof RuntimeEnvironment.Provider) { // the simulator has no threads
+      return vertx.executeBlocking(task, isOrdered);
+    }
+    Context context = vertx.getOrCreateContext();
+    Promise<T> result = VertxInternals.promise(context);
+    (isOrdered ? ordered : unordered).execute(() -> {
+      Future<T> end = VertxInternals.callAs(context, () -> attempt(task));
+      NodeBus.deliver(() -> result.handle(end));
+    });
+    return result.future();
+  }
+
+  static <T extends @Nullable Object> Future<T> attempt(Callable<T> task) {
+    try {
+      return Future.succeededFuture(task.call());
+    } catch (Throwable problem) {
+      return Future.failedFuture(problem);
+    }
+  }
+
+  static Executor newPool(int threads, BlockingQueue<Runnable> queue) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, task -> {
+          Thread thread = new Thread(task, "fencewire-disk");
+          thread.setDaemon(true);
+          return thread;
+        });
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+}

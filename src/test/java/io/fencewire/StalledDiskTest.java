@@ -1,0 +1,197 @@
+package io.fencewire;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.Codec;
+import io.fencewire.api.Key;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.Reading;
+import io.fencewire.storage.journal.StorageDirectory;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MonitorInfo;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Neither an event loop nor the application's workers wait for the disk. */
+@Tag("slow")
+class StalledDiskTest {
+  private static final Buffer BODY = Buffer.buffer("milk");
+
+  /** No event loop takes these monitors. A plain object is a lock that exists for I/O. */
+  private static final Set<String> DISK_LOCKS =
+      Set.of("Object", "OffsetFile", "ReaderRegistry", "TableStore");
+
+  private final Vertx vertx = Vertx.vertx(new VertxOptions().setWorkerPoolSize(1));
+  private final Path folder;
+  private volatile CompletableFuture<Boolean> stall = CompletableFuture.completedFuture(true);
+
+  StalledDiskTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  @AfterEach
+  void stop() {
+    stall.complete(true);
+    await(vertx.close());
+  }
+
+  /** Starts a node that calls back before each operation on its folder. */
+  private Node startShop(Consumer<String> before) {
+    NodeVerticle verticle = new NodeVerticle(new FencewireOptions()
+        .setName("shop")
+        .setKeyFile(folder.resolve("node.key").toString())
+        .set("peers.book", folder.resolve("book.json").toString())
+        .set("gossip.folder", folder.resolve("messages").toString())
+        .set("server.handshake", "15s"));
+    verticle.wrapDisk(disk -> watch(StorageDirectory.class, disk, before));
+    String id = await(vertx.deployVerticle(verticle));
+    return new Node(vertx, verticle.name(), verticle, id);
+  }
+
+  private static <T> T watch(Class<T> type, Object target, Consumer<String> before) {
+    return type.cast(Proxy.newProxyInstance(
+        type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+          if (method.getDeclaringClass() != Object.class) {
+            before.accept(method.getName());
+          }
+          try {
+            Object result = method.invoke(target, args);
+            return result instanceof AutoCloseable
+                ? watch(method.getReturnType(), result, before)
+                : result;
+          } catch (InvocationTargetException problem) {
+            throw problem.getCause();
+          }
+        }));
+  }
+
+  private PeerNetwork startTill(Node shop) {
+    PeerNetwork till = await(
+            Fencewire.start(vertx, new FencewireOptions().set("server.handshake", "15s")))
+        .network();
+    await(till.connect(shop.address()));
+    return till;
+  }
+
+  @Test
+  void requestsAreAnsweredAndAReaderWaitsForItsOffset() {
+    Node shop = startShop(operation -> stall.join());
+    PeerNetwork network = shop.network();
+    PeerNetwork till = startTill(shop);
+    await(network.handle("ping", request -> vertx.executeBlocking(request::body, false)));
+    for (int i = 0; i < 3; i++) {
+      await(network.publish("orders", BODY));
+      await(till.publish("orders", BODY, new PublishOptions().setReplicas(shop.identity())));
+    }
+    List<Buffer> handled = new CopyOnWriteArrayList<>();
+    await(network.read("orders", "billing", order -> {
+      if (handled.isEmpty()) {
+        stall = new CompletableFuture<>();
+      }
+      handled.add(order.body());
+      return Future.succeededFuture();
+    }));
+    Patience.until(() -> !handled.isEmpty(), () -> "no order has arrived");
+
+    for (int i = 0; i < 30; i++) {
+      var unused = network
+          .topic("prices" + i, Codec.<String>of(Buffer::buffer, Buffer::toString))
+          .latest(Key::of);
+      assertThat(await(till.request(shop.identity(), "ping", BODY))).isEqualTo(BODY);
+      assertThat(await(network.readers())).hasSize(1);
+    }
+
+    assertThat(handled).as("what a crash would repeat").hasSize(1);
+    stall.complete(true);
+    Patience.until(() -> handled.size() == 6, () -> handled + " are handled");
+  }
+
+  @Test
+  void noEventLoopUsesAFileOrALockThatIsHeldMeanwhile() throws IOException {
+    Set<String> faults = ConcurrentHashMap.newKeySet();
+    Path events = folder.resolve("files.jfr");
+    try (Recording recording = new Recording()) { // it also sees the files outside the folder
+      List.of("jdk.FileRead", "jdk.FileWrite", "jdk.FileForce")
+          .forEach(event -> recording.enable(event).withoutThreshold());
+      recording.start();
+      for (String reader : List.of("billing", "audit")) { // the first outlives a restart
+        useEachFile(startShop(operation -> check(operation, faults)), reader);
+      }
+      recording.dump(events);
+    }
+
+    assertThat(faults).isEmpty();
+    assertThat(RecordingFile.readAllEvents(events).stream()
+            .filter(event -> event.hasField("path")
+                && String.valueOf(event.getString("path")).startsWith(folder.toString()))
+            .map(event -> event.getThread().getJavaName() + " uses " + event.getString("path"))
+            .distinct())
+        .isNotEmpty()
+        .noneMatch(use -> use.startsWith("vert.x-"));
+  }
+
+  private static void check(String operation, Set<String> faults) {
+    if (Context.isOnVertxThread()) {
+      faults.add(operation + " on " + Thread.currentThread().getName());
+    }
+    @SuppressWarnings("deprecation") // its replacement needs Java 19
+    long[] self = {Thread.currentThread().getId()};
+    for (MonitorInfo lock : ManagementFactory.getThreadMXBean()
+        .getThreadInfo(self, true, false)[0]
+        .getLockedMonitors()) {
+      if (!DISK_LOCKS.contains(lock.getClassName().replaceAll(".*\\.", ""))) {
+        faults.add(operation + " under the lock of " + lock.getLockedStackFrame());
+      }
+    }
+  }
+
+  private void useEachFile(Node shop, String reader) {
+    PeerNetwork network = shop.network();
+    PeerNetwork till = startTill(shop);
+    await(network.read(
+        "orders",
+        reader,
+        new Reading().setMaxAttempts(1),
+        order -> order.number() == 2 ? Future.failedFuture("sold out") : Future.succeededFuture()));
+    for (int i = 0; i < 3; i++) {
+      await(till.publish("orders", BODY, new PublishOptions().setReplicas(shop.identity())));
+    }
+    Patience.until(
+        () -> !await(network.reader("orders", reader).deadLetters()).isEmpty(),
+        () -> "no dead letter");
+    await(network.reader("orders", reader).seekToStart());
+    await(network.publish("prices", BODY));
+    var table = network
+        .topic("prices", Codec.<String>of(Buffer::buffer, Buffer::toString))
+        .latest(Key::of);
+    await(table.complete());
+    await(table.close());
+    await(await(network.read("prices", "brief", price -> Future.succeededFuture()))
+        .cancel());
+    await(network.deleteReader("prices", "brief"));
+    await(network.forget("prices"));
+    await(shop.close());
+  }
+}
