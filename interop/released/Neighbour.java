@@ -49,6 +49,10 @@ public class Neighbour {
 
   static void run(String[] args, BiFunction<Vertx, PeerNetwork, Neighbour> application)
       throws Exception {
+    Thread.currentThread().setUncaughtExceptionHandler((main, problem) -> {
+      problem.printStackTrace();
+      System.exit(1); // else the threads of Vert.x keep the process, and the run hangs
+    });
     Vertx vertx = Vertx.vertx();
     FencewireOptions options = new FencewireOptions()
         .setName(NAME)

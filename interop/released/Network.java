@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Nodes of both releases and of this build, each a process of its own. Exit code 0 if nothing is
+ * Nodes of all releases and of this build, each a process of its own. Exit code 0 if nothing is
  * lost, 1 with the reason otherwise.
  */
 public final class Network {
@@ -32,7 +32,8 @@ public final class Network {
 
   /** Who dials whom, so that nodes of either age dial those of the other. */
   private static final int[][] DIALS = {
-    {0, 1}, {0, 2}, {2, 1}, {3, 0}, {1, 3}, {2, 3}, {4, 0}, {1, 4}, {4, 2}, {3, 4}
+    {0, 1}, {0, 2}, {2, 1}, {3, 0}, {1, 3}, {2, 3}, {4, 0}, {1, 4}, {4, 2}, {3, 4}, {5, 0}, {1, 5},
+    {5, 2}, {3, 5}, {5, 4}
   };
 
   /** A jar, and the application that runs on it. */
@@ -45,33 +46,19 @@ public final class Network {
     this.folder = folder;
   }
 
-  /** Takes the two released jars, the new one, the compiled applications and a folder. */
+  /** Takes the three released jars, the new one, the compiled applications, a folder and the part. */
   public static void main(String[] args) throws Exception {
-    Network network = new Network(Path.of(args[4]));
-    Version first = new Version("first", args[0] + ":" + args[3], "released.Neighbour");
-    Version second = new Version("second", args[1] + ":" + args[3], "released.SecondNeighbour");
-    Version built = new Version("new", args[2] + ":" + args[3], "released.SecondNeighbour");
+    Network network = new Network(Path.of(args[5]));
+    Version first = new Version("first", args[0] + ":" + args[4], "released.Neighbour");
+    Version second = new Version("second", args[1] + ":" + args[4], "released.SecondNeighbour");
+    Version third = new Version("third", args[2] + ":" + args[4], "released.ThirdNeighbour");
+    Version built = new Version("new", args[3] + ":" + args[4], "released.ThirdNeighbour");
     int status = 0;
     try {
-      network.run(first, second, built);
-      network.upgrade(second, built, "hub", "till1", "billing", "till2");
-      network.upgrade(second, built, "billing", "till1", "till2", "hub");
-      network.flood(first, second, built);
-      network.history(first, built);
-      network.storage(built, second, built);
-      network.storage(second, built, built);
-      network.farReplica(second, built, built);
-      network.farReplica(second, second, built);
-      network.farReplica(built, second, built);
-      network.farReplica(built, built, second);
-      network.relay(second, built, second);
-      network.relay(second, built, built);
-      network.relay(built, second, second);
-      network.relay(built, second, built);
-      network.edge(second, built, false);
-      network.edge(first, built, false);
-      network.edge(second, built, true);
-      network.edge(first, built, true);
+      network.besideThird(third, built);
+      if (!args[6].equals("third")) {
+        network.besideAll(first, second, third, built);
+      }
     } catch (IllegalStateException loss) {
       System.err.println("FAILED: " + loss.getMessage());
       status = 1;
@@ -83,12 +70,44 @@ public final class Network {
     System.exit(status);
   }
 
-  private void run(Version released, Version second, Version built) throws Exception {
+  private void besideThird(Version third, Version built) throws Exception {
+    new PrivateShop(this, folder, third, built).run(built);
+    new PrivateShop(this, folder, built, third).run(built);
+    relay(built, third, third);
+    relay(third, built, built);
+  }
+
+  private void besideAll(Version first, Version second, Version third, Version built)
+      throws Exception {
+    run(first, second, third, built);
+    upgrade(second, built, "hub", "till1", "billing", "till2");
+    upgrade(second, built, "billing", "till1", "till2", "hub");
+    flood(first, second, built);
+    history(first, built);
+    storage(built, second, built);
+    storage(second, built, built);
+    farReplica(second, built, built);
+    farReplica(second, second, built);
+    farReplica(built, second, built);
+    farReplica(built, built, second);
+    relay(second, built, second);
+    relay(second, built, built);
+    relay(built, second, second);
+    relay(built, second, built);
+    edge(second, built, false);
+    edge(first, built, false);
+    edge(second, built, true);
+    edge(first, built, true);
+  }
+
+  private void run(Version released, Version second, Version third, Version built)
+      throws Exception {
     List<Member> members = new ArrayList<>();
     for (String name : List.of("first-1", "first-2", "new-1", "new-2")) {
       members.add(start(name, name.startsWith("new") ? built : released));
     }
     members.add(start("second", second));
+    members.add(start("third", third));
     for (int[] dial : DIALS) {
       Member to = members.get(dial[1]);
       Member from = members.get(dial[0]);
@@ -138,7 +157,8 @@ public final class Network {
     for (Member member : List.of(far, near, released.get(0), released.get(1))) {
       member.stop();
     }
-    System.out.println("both releases have heard two floods of " + FLOOD + " small messages");
+    System.out.println(
+        "the first two releases have heard two floods of " + FLOOD + " small messages");
   }
 
   /**
@@ -258,7 +278,7 @@ public final class Network {
         + (hasHub ? " through a hub" : "") + ", and has stored no other");
   }
 
-  private boolean storesUnwanted(Member member) throws IOException {
+  boolean storesUnwanted(Member member) throws IOException {
     try (Stream<Path> files = Files.walk(folder.resolve(member.name))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(Neighbour.UNWANTED)) {

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** A {@link Neighbour} that also uses what the second release added, and is compiled against it. */
-public final class SecondNeighbour extends Neighbour {
-  private SecondNeighbour(Vertx vertx, PeerNetwork network) {
+public class SecondNeighbour extends Neighbour {
+  SecondNeighbour(Vertx vertx, PeerNetwork network) {
     super(vertx, network);
   }
 
