@@ -174,7 +174,9 @@ class BlockingHandlerTest {
       case VALIDATOR -> orders.validate(order -> block(Future.succeededFuture(Judgement.ACCEPT)));
       case TABLE_LISTENER -> orders.latest(Key::of).onChange(this::block);
       case TABLE_RULE ->
-        orders.publish("milk").map(id -> orders.latest("last", Key::of, (one, other) -> block(0)));
+        orders
+            .publish("milk")
+            .map(id -> orders.latest("last", Key::of, (unusedOne, unusedOther) -> block(0)));
       case EVENT_LISTENER -> network.onEvent(this::block);
       case STATUS_LISTENER -> network.onSyncStatus(this::block);
       case PUBLISHED -> orders.publish("tea").onComplete(this::block);
