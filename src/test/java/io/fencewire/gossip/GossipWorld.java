@@ -456,7 +456,7 @@ final class GossipWorld {
             disk,
             JournalOptions.NONE.keeping(keepBytes),
             new JournalContext(
-                NetworkBatchFilter.any(), id, 64 << 20, this::wallMillis, () -> now, random),
+                NetworkBatchFilter.any(), id, journalBytes, this::wallMillis, () -> now, random),
             () -> {});
         journal = opened;
         replication().open(opened, opened.inventory());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.storage.journal.ForgetfulDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -131,6 +132,19 @@ class SlowPeerPublishTest {
     pair.world.run(5_000);
 
     assertThat(pair.published()).isBetween(190, 4 * MIB / SIZE);
+  }
+
+  @Test
+  void aFailingDiskHasNoRoom() {
+    Pair pair = new Pair(1, 64 * MIB, 0);
+    ((ForgetfulDisk) pair.author.disk().disk()).leave(0);
+    pair.stall();
+
+    pair.publish(TOPIC, 200, SIZE);
+    pair.world.run(5_100);
+    pair.resume();
+
+    assertThat(pair.replay(TOPIC).texts.size()).isPositive().isEqualTo(pair.published());
   }
 
   @Test

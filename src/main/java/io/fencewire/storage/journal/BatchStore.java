@@ -106,7 +106,7 @@ public interface BatchStore {
 
   /**
    * The own batches that no other directory lists, and that so many more bytes would evict. Null if
-   * the closed segments can't make that much room.
+   * the closed segments can't make that much room, and while the disk fails.
    */
   @Nullable
   Map<LogId, RangeSet> unreplicatedVictims(RetentionClass retentionClass, long bytes);

@@ -191,6 +191,9 @@ public final class DiskJournal implements BatchStore, Closeable {
   @Override
   public @Nullable Map<LogId, RangeSet> unreplicatedVictims(
       RetentionClass retentionClass, long bytes) {
+    if (!writer.trouble().isEmpty()) {
+      return null; // the write queue would drop its oldest batches
+    }
     synchronized (index) {
       EvictionPolicy.Plan plan = store.eviction.plan(retentionClass, bytes);
       return plan.fits() ? index.unreplicated(plan.victims()) : null;

@@ -38,7 +38,7 @@ public final class ForgetfulDisk implements StorageDirectory {
   }
 
   /** From now on it takes no more than so many bytes. */
-  synchronized void leave(long bytes) {
+  public synchronized void leave(long bytes) {
     room = bytes;
   }
 
