@@ -3,8 +3,10 @@ package io.fencewire.bench.links;
 import static io.fencewire.bench.links.LinkDirection.DOWN;
 import static io.fencewire.bench.links.LinkDirection.UP;
 import static io.fencewire.bench.links.LinkSettings.OUTAGE;
+import static io.fencewire.bench.links.LinkSettings.STEP;
 import static io.fencewire.bench.links.LinkSettings.TIMEOUT;
 import static io.fencewire.bench.links.MeasureClock.sleep;
+import static io.fencewire.bench.links.MeasureClock.spawn;
 import static io.fencewire.bench.links.MeasureClock.until;
 
 /** The hosts of one run, and their emulated links. Each home host has a link of its own. */
@@ -21,7 +23,7 @@ final class AccessLinks {
   static final int SECOND_PLAIN = 4;
 
   private final LinkEmulator emulator;
-  private final LinkProfile profile;
+  private volatile LinkProfile profile;
   private final int run;
 
   AccessLinks(LinkEmulator emulator, LinkProfile profile, int run) {
@@ -60,6 +62,15 @@ final class AccessLinks {
     setLoss(100);
     sleep(OUTAGE);
     setLoss(profile.lossPercent());
+  }
+
+  /** Applies the profile's step of the RTT in STEP seconds. */
+  void scheduleStep() {
+    spawn(() -> {
+      sleep(STEP);
+      profile = profile.afterStep();
+      setLoss(profile.lossPercent());
+    });
   }
 
   /** Waits until the home's downlink is quiet, because duplicates may still be in flight. */

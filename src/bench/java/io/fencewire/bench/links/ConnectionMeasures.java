@@ -117,6 +117,7 @@ final class ConnectionMeasures {
   }
 
   private static void goodput(MeasureRun run, AtomicLong stream, AtomicLong socket) {
+    run.links.scheduleStep();
     sleep(TIME / 2);
     long streamHalf = stream.get();
     long socketHalf = socket.get();

@@ -51,6 +51,7 @@ final class HistoryMeasures {
     int count = kilobytes / AUTHORS * AUTHORS;
     publishHistory(run, peers, count / AUTHORS);
     sleep(2);
+    run.links.scheduleStep();
     Thread baseline = run.sockets.transfer(PUBLIC, PLAIN, count * 1000L);
     long before = run.links.bytes(HOME, DOWN);
     Node home = run.nodes.startHome(HOME);

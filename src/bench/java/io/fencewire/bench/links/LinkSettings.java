@@ -8,6 +8,7 @@ final class LinkSettings {
   static final double TIME = env("TIME", 30);
   static final double TIMEOUT = env("TIMEOUT", 90);
   static final double OUTAGE = env("OUTAGE", 20);
+  static final double STEP = env("STEP", 2);
   static final double SHARE = env("SHARE", .4);
   static final double EACH = env("EACH", 5);
   static final int JOBS = (int) env("JOBS", 1);

@@ -88,6 +88,7 @@ final class MessageMeasures {
     int count = run.profile.kilobytesIn(UP, 10);
     LatencyRecorder received = run.traffic.listen(peers.get(PEERS - 1), TOPIC);
     LatencyRecorder requests = run.traffic.requests(home, peers.get(0));
+    run.links.scheduleStep();
     Thread baseline = run.sockets.transfer(PLAIN, PUBLIC, count * 1000L);
     long before = run.links.bytes(HOME, UP);
     double start = now();
