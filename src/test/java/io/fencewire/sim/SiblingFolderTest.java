@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class SiblingFolderTest {
   private static final String TOPIC = "busy";
 
-  private final World world = new World(new SeededChoices(1), Trace.told());
+  private final Trace trace = Trace.told();
+  private final World world = new World(new SeededChoices(1), trace);
   private final ReplicaNetwork network = new ReplicaNetwork(world, 4, Set.of());
 
   @Test
@@ -78,6 +79,25 @@ class SiblingFolderTest {
     author.start();
     run(120);
 
+    assertComplete(reader);
+  }
+
+  @Test
+  void aPeerFollowsANodeWhoseConnectionMovesToAnotherJvm() {
+    ReplicaHost reader = start(node(0, false), network.journalOptions(true));
+    Node cluster = node(1, true);
+    ReplicaHost gateway = start(cluster, JournalOptions.NONE, reader);
+    ReplicaHost author = start(cluster, network.journalOptions(true), reader);
+    onApp(reader, () -> app(reader).replay(TOPIC));
+    run(30);
+    assertThat(author.isConnectedTo(reader.node)).isFalse();
+
+    gateway.freeze(55 * SECOND);
+    publish(author, TOPIC, 50, 1);
+    assertThat(author.isConnectedTo(reader.node)).isTrue();
+    run(180);
+
+    assertThat(trace.text()).contains("SUPERSEDED");
     assertComplete(reader);
   }
 

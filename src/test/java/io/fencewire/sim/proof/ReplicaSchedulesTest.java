@@ -14,13 +14,6 @@ class ReplicaSchedulesTest {
     assertNoViolation(Schedules.named("replica"));
   }
 
-  /** A JVM freezes, and the other one takes its connection over. */
-  @Test
-  @Tag("slow")
-  void aPeerFollowsANodeWhoseConnectionMovesToAnotherJvm() {
-    assertRepeatable(Schedules.named("replica"), 4, "n1b: freezes", "SUPERSEDED", "converged");
-  }
-
   @Test
   @Tag("slow")
   void aSeedGivesTheSameTraceEachTime() {
