@@ -112,7 +112,7 @@ public final class PeerNetwork {
    * or if this disk is lost, before a peer has it. {@link #publish(String, Buffer, PublishOptions)}
    * and {@link #flush()} wait for replicas.
    *
-   * <p>Backpressure: while peers can't keep up, the future waits for up to 5 s. It fails only
+   * <p>Backpressure: while peers can't keep up, the future waits for 5 s. Then it fails only
    * if there is no room without evicting an own message that no peer has.
    *
    * @param topic 1 to 255 bytes of UTF-8

@@ -55,8 +55,8 @@ final class PublishClient {
 
   private static final long TIMEOUT_NANOS = ServerDirectory.ANSWER_MILLIS * 1_000_000;
 
-  /** Covers the reply to a write that gossip made just before the deadline. */
-  private static final long GRACE_MILLIS = 500;
+  /** Gossip answers each publish. Silence for this long after the deadline means that it hangs. */
+  private static final long GRACE_MILLIS = Publish.LATE_NANOS_MAX / 1_000_000 + 10_000;
 
   private final Context context;
   private final NodeBus bus;
@@ -82,7 +82,7 @@ final class PublishClient {
   private record PendingMessage(
       Bytes body, @Nullable AwaitCopies wanted, Promise<MessageId> result) {}
 
-  /** Publishes a message, and completes with its id. After its deadline it is not published. */
+  /** Publishes a message, and completes with its id. */
   Future<MessageId> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
@@ -166,13 +166,13 @@ final class PublishClient {
     writing.add(written);
     written.onComplete(end -> writing.remove(written));
     EventLoopBudget.within(context, written)
-        .onSuccess(published -> complete(messages, published))
+        .onSuccess(published -> complete(topic, messages, published))
         .onFailure(problem -> messages.forEach(message -> message.result.fail(problem)));
     return written; // the next batch need not wait for the fsync
   }
 
   /** Waits for the local fsync and the copies concurrently. */
-  private void complete(List<PendingMessage> messages, Published published) {
+  private void complete(String topic, List<PendingMessage> messages, Published published) {
     Map<AwaitCopies, LogRange> spans = new LinkedHashMap<>();
     for (int i = 0; i < messages.size(); i++) {
       AwaitCopies wanted = messages.get(i).wanted;
@@ -191,7 +191,10 @@ final class PublishClient {
         MessageId id = new MessageId(published.log(), published.numbers().get(i));
         Promise<MessageId> result = messages.get(i).result;
         AwaitCopies wanted = messages.get(i).wanted;
-        if (id.number() == 0) {
+        if (i >= messages.size() - published.timedOut()) {
+          result.fail(new IllegalStateException(
+              "publish on '" + topic + "' timed out after 5 s: " + timeoutCause()));
+        } else if (id.number() == 0) {
           result.fail(
               published.isDenied()
                   ? new PermissionDeniedException(published.problem())
@@ -240,7 +243,9 @@ final class PublishClient {
             problem.getCause() instanceof ReplyException reply
                     && reply.failureType() == ReplyFailure.TIMEOUT
                 ? new IllegalStateException(
-                    "publish on '" + topic + "' timed out after 5 s: " + timeoutCause(), problem)
+                    "publish on '" + topic + "' got no answer within 30 s: a JVM of the node or the"
+                        + " topic's validator hangs. The message may have been published",
+                    problem)
                 : problem));
   }
 

@@ -349,6 +349,10 @@ final class BatchCache {
     return size;
   }
 
+  long bytesMax() {
+    return bytesMax;
+  }
+
   long bytes() {
     return bytes[0] + bytes[1];
   }

@@ -9,6 +9,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signs messages and appends them to this node's logs, one for each topic. Publishes queue here in
- * order until they are validated and the cache has capacity.
+ * order until they are validated and the cache has capacity. A large one is written in parts.
  */
 final class BatchWriter {
   /** The capacity of the publish queue, in bytes. */
@@ -76,7 +77,7 @@ final class BatchWriter {
     }
   }
 
-  /** The batches of one publish, and what tells its caller. */
+  /** The batches of a part of a publish. The last part has the answer to its caller. */
   record Unsigned(List<Batch> batches, Runnable answer) {}
 
   /** A queued publish. */
@@ -88,14 +89,17 @@ final class BatchWriter {
     private final long size;
     private int open;
 
+    // Of the messages that are written; 0 for an invalid one.
+    private final List<Long> numbers = new ArrayList<>();
+    private String problem = "";
+
     private Draft(Publish command, long time, Consumer<Published> answer) {
       this.command = command;
       this.time = time;
       this.answer = answer;
       this.results = new ValidationResult[command.messages().size()];
       this.open = results.length;
-      this.size =
-          command.messages().stream().mapToLong(body -> OVERHEAD + body.size()).sum();
+      this.size = size(command.messages());
     }
 
     /** Records the validation result of one message. */
@@ -107,6 +111,17 @@ final class BatchWriter {
     private boolean isGood(int index) {
       return results[index] == ValidationResult.ACCEPT
           || results[index] == ValidationResult.UNJUDGED;
+    }
+
+    private int left() {
+      return results.length - numbers.size();
+    }
+
+    /** The messages that are not written by now fail. */
+    private Runnable end(LogId log, boolean isDenied, int timedOut) {
+      numbers.addAll(Collections.nCopies(left(), 0L));
+      Published result = new Published(log, numbers, problem, null, null, isDenied, timedOut);
+      return () -> answer.accept(result);
     }
 
     long deadline() {
@@ -154,7 +169,13 @@ final class BatchWriter {
 
   private void raiseStart(long number) {
     start = number;
-    for (LogTail tail : tails.values()) {
+    tails.values().forEach(this::followStart);
+  }
+
+  /** A publish ends in the log in which it began. */
+  private void followStart(LogTail tail) {
+    if (LogRunNumber.of(start, tail.log.run()) != tail.log.run()
+        && (tail.drafts.isEmpty() || tail.drafts.element().numbers.isEmpty())) {
       tail.log =
           new LogId(self, LogRunNumber.of(start, tail.log.run())); // keeps the bits of the topic
       tail.batches = 0;
@@ -195,71 +216,87 @@ final class BatchWriter {
     return waiting;
   }
 
-  /** Drops the expired drafts of this topic, and returns the next one if it is validated. */
+  /** The next draft of this topic, if it is validated. */
   @Nullable
-  Draft peek(String topic, long now) {
-    LogTail tail = tail(topic);
-    while (!tail.drafts.isEmpty() && tail.drafts.peek().open == 0) {
-      if (now - tail.drafts.element().deadline() <= 0) {
-        return tail.drafts.element();
-      }
-      take(tail); // its caller gets a timeout
-    }
-    return null;
+  Draft peek(String topic) {
+    Draft next = tail(topic).drafts.peek();
+    return next != null && next.open == 0 ? next : null;
   }
 
-  private Draft take(LogTail tail) {
-    Draft draft = tail.drafts.remove();
-    waitingBytes -= draft.size;
-    waiting--;
-    return draft;
+  /** All queued drafts. */
+  List<Draft> drafts() {
+    return tails.values().stream().flatMap(tail -> tail.drafts.stream()).toList();
   }
 
-  /** The most space that a draft's batches take. */
-  long storedBytesMax(Draft draft) {
-    int count = draft.results.length;
-    long batches = signs ? 1 + count / Batch.MESSAGES_MAX + 2 * draft.size / Batch.SIZE_MAX : count;
-    return draft.size + batches * BATCH_OVERHEAD_MAX;
-  }
-
-  /**
-   * Numbers the next draft of this topic; null if there is none, or it is not validated yet.
-   *
-   * @param denial if not null, the drafts fail with it
-   */
-  @Nullable
-  Unsigned next(String topic, @Nullable String denial, long now) {
-    LogTail tail = tail(topic);
-    while (peek(topic, now) != null) {
-      Draft draft = take(tail);
-      if (denial != null) {
-        draft.answer.accept(Published.denied(tail.log, draft.results.length, denial));
-      } else {
-        return write(topic, tail, draft);
+  /** How many of a draft's next messages take about so many bytes; at least one, if any is left. */
+  int countWithin(Draft draft, long bytes) {
+    int count = 0;
+    for (long sum = 0; count < draft.left(); count++) {
+      sum += draft.command.messages().get(draft.numbers.size() + count).size()
+          + (signs ? OVERHEAD : BATCH_OVERHEAD_MAX);
+      if (sum > bytes && count > 0) {
+        break;
       }
     }
-    return null;
+    return count;
   }
 
-  private Unsigned write(String topic, LogTail tail, Draft draft) {
+  /** The most space that a draft's next messages take. */
+  long storedBytesMax(Draft draft, int count) {
+    int from = draft.numbers.size();
+    long size = size(draft.command.messages().subList(from, from + count));
+    long batches =
+        signs && count > 1 ? 1 + count / Batch.MESSAGES_MAX + 2 * size / Batch.SIZE_MAX : count;
+    return size + batches * BATCH_OVERHEAD_MAX;
+  }
+
+  private static long size(List<Bytes> messages) {
+    return messages.stream().mapToLong(body -> OVERHEAD + body.size()).sum();
+  }
+
+  /** Numbers the next messages of the draft that {@link #peek} has returned. */
+  Unsigned next(Draft draft, int count) {
+    String topic = draft.command.topic();
+    LogTail tail = tail(topic);
     if (signs && hasSibling && draft.time < tail.time && start < LogRunNumber.START_MAX) {
       raiseStart(start + 1);
     }
     tail.time = draft.time;
     List<Bytes> good = new ArrayList<>();
-    List<Long> numbers = new ArrayList<>();
-    String problem = "";
-    for (int i = 0; i < draft.results.length; i++) {
+    int from = draft.numbers.size();
+    for (int i = from; i < from + count; i++) {
       if (draft.isGood(i)) {
         good.add(draft.command.messages().get(i));
-        numbers.add(tail.messages + good.size());
+        draft.numbers.add(tail.messages + good.size());
       } else {
-        numbers.add(0L);
-        problem = "publish on topic '" + topic + "' failed validation: " + draft.results[i];
+        draft.numbers.add(0L);
+        draft.problem = "publish on topic '" + topic + "' failed validation: " + draft.results[i];
       }
     }
-    Published result = new Published(tail.log, numbers, problem, null);
-    return new Unsigned(number(topic, good, draft.time), () -> draft.answer.accept(result));
+    List<Batch> batches = number(topic, good, draft.time);
+    return new Unsigned(batches, draft.left() > 0 ? () -> {} : draft.end(remove(draft), false, 0));
+  }
+
+  /** Fails the rest of a draft with a timeout. */
+  Unsigned timeOut(Draft draft) {
+    return new Unsigned(List.of(), draft.end(remove(draft), false, draft.left()));
+  }
+
+  /** Fails the rest of a draft with this problem. */
+  Unsigned refuse(Draft draft, String problem, boolean isDenied) {
+    draft.problem = problem;
+    return new Unsigned(List.of(), draft.end(remove(draft), isDenied, 0));
+  }
+
+  /** Returns the draft's log. */
+  private LogId remove(Draft draft) {
+    LogTail tail = tail(draft.command.topic());
+    LogId log = tail.log;
+    tail.drafts.remove(draft);
+    waitingBytes -= draft.size;
+    waiting--;
+    followStart(tail);
+    return log;
   }
 
   /** Signs batches. It may be called on any thread. */

@@ -66,6 +66,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Every event is handled in one {@link #turn}.
  */
 final class GossipEngine {
+  private static final String CLOSING = "can't publish: the node is closing";
+
   /** Peers without extensions are sent all batches younger than this: they can't request any. */
   static final long RECENT_NANOS = 10_000_000_000L;
 
@@ -611,13 +613,18 @@ final class GossipEngine {
    * @param time the wall clock, in milliseconds since 1970
    */
   void publish(Publish command, long time, Consumer<Published> answer) {
-    String obstacle = parting && instances.isEmpty() ? "can't publish: the node is closing" : "";
+    String obstacle = parting && instances.isEmpty() ? CLOSING : "";
     publishing.publish(command, obstacle, time, answer);
   }
 
   /** Signs in this turn what waits for a worker thread. */
   void flushSigning() {
     publishing.flush(turnAt);
+  }
+
+  /** Signs what has a number, and fails the publishes that still wait. */
+  void closePublishing() {
+    publishing.close(CLOSING, turnAt);
   }
 
   /** Refuses further publishes: all connections are about to close. */

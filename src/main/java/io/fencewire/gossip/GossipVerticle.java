@@ -343,7 +343,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   @Override
   public Future<?> stop() {
     return linger.await().compose(delivered -> {
-      turn(gossip::flushSigning, nanoTime.getAsLong());
+      turn(gossip::closePublishing, nanoTime.getAsLong());
       linger.logUndelivered(journal != null);
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       ended = true;

@@ -16,20 +16,21 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes this node's publishes from the call to the cache. They are validated first, and then wait
  * for capacity: the cache must not evict what no peer has got yet, and peers limit the rate of each
- * author. Shortly before its timeout, a publish needs only the consent of {@link UnsentBatchGuard}.
+ * author. From its deadline on, {@link UnsentBatchGuard} decides whether a publish is written or fails.
  */
 final class PublishPipeline {
   /** When no peer has asked for a message this long after it was announced, none wants it. */
   static final long UNWANTED_NANOS = 2_000_000_000L;
 
-  /** The wait for peers ends this long before the deadline: timers are late, and signing takes time. */
-  private static final long DEADLINE_MARGIN_NANOS = 1_000_000_000L;
+  /** Capacity is checked again after an eighth of the cache, or this much. So a burst can't evict itself. */
+  private static final long PART_BYTES_MIN = 2L * Batch.SIZE_MAX;
 
   private final ItemFormat format;
   private final BatchWriter writer;
@@ -123,7 +124,11 @@ final class PublishPipeline {
           null));
       return;
     }
-    validate(command, 0, all, time, result -> {
+    validate(command, 0, all, time, (result, now) -> {
+      if (result == ValidationResult.EXPIRED && isDue(draft, now)) {
+        signing.add(writer.timeOut(draft), now);
+        return;
+      }
       boolean clear =
           result == ValidationResult.ACCEPT || result == ValidationResult.UNJUDGED || all == 1;
       for (int i = 0; i < all; i++) {
@@ -131,19 +136,19 @@ final class PublishPipeline {
         if (clear) {
           draft.validated(index, result);
         } else { // not all of them need be bad
-          validate(command, index, index + 1, time, single -> draft.validated(index, single));
+          validate(command, index, index + 1, time, (single, at) -> draft.validated(index, single));
         }
       }
     });
   }
 
   private void validate(
-      Publish command, int from, int to, long time, Consumer<ValidationResult> then) {
+      Publish command, int from, int to, long time, ObjLongConsumer<ValidationResult> then) {
     List<Bytes> messages = command.messages().subList(from, to);
     LogId log = writer.log(command.topic());
     Judge question = new Judge(command.topic(), messages, log, 0, time, null);
     port.validate(question, (result, now) -> {
-      then.accept(result);
+      then.accept(result, now);
       writing.add(command.topic());
     });
   }
@@ -159,9 +164,7 @@ final class PublishPipeline {
 
   /** Writes queued publishes into our logs, as capacity and the rate limit allow. */
   void turn(int instances, long now) {
-    for (int left = writing.size();
-        left > 0 && !policy.isJoining() && !own.isOver(now) && !signing.isFull();
-        left--) {
+    for (int left = writing.size(); left > 0 && !own.isOver(now) && !signing.isFull(); left--) {
       String topic = writing.iterator().next();
       writing.remove(topic);
       if (!writeAll(topic, instances, now)) {
@@ -176,44 +179,57 @@ final class PublishPipeline {
       writeAt = givenAt + UNWANTED_NANOS;
     }
     for (String topic : writing) {
-      Draft next = writer.peek(topic, now);
-      if (next != null) {
-        long due = next.deadline() + (isDue(next, now) ? 1 : -DEADLINE_MARGIN_NANOS);
-        if (writeAt == null || due - writeAt < 0) {
-          writeAt = due;
-        }
+      Draft next = writer.peek(topic);
+      if (next != null && !isDue(next, now) && (writeAt == null || next.deadline() - writeAt < 0)) {
+        writeAt = next.deadline();
       }
     }
   }
 
   private static boolean isDue(Draft draft, long now) {
-    return draft.deadline() - now <= DEADLINE_MARGIN_NANOS;
-  }
-
-  /** Whether the next publish of this topic need not wait for peers. */
-  private boolean mayWrite(String topic, long now) {
-    Draft next = writer.peek(topic, now);
-    if (hasCapacity(topic, now) || next == null) {
-      return true;
-    }
-    usage.use(topic, now); // that sets its retention class
-    return isDue(next, now)
-        && guard.admit(
-            usage.retention(topic, now), signing.storedBytesMax() + writer.storedBytesMax(next));
+    return now - draft.deadline() >= 0;
   }
 
   /** Returns false if a publish of this topic has to wait. */
   private boolean writeAll(String topic, int instances, long now) {
-    while (mayWrite(topic, now) && !own.isOver(now) && !signing.isFull()) {
-      BatchWriter.Unsigned next = writer.next(topic, policy.denial(topic), now);
+    for (Draft draft = writer.peek(topic); draft != null; draft = writer.peek(topic)) {
+      BatchWriter.Unsigned next =
+          own.isOver(now) || signing.isFull() ? null : decide(topic, draft, now);
       if (next == null) {
-        return true;
+        return false;
       }
       // The other instances write in the same name.
       next.batches().forEach(batch -> own.take(cost(batch) * (1 + instances), now));
       signing.add(next, now);
     }
-    return false;
+    return true;
+  }
+
+  /** The next part of a draft, or its failure; null if it has to wait. */
+  private BatchWriter.@Nullable Unsigned decide(String topic, Draft draft, long now) {
+    if (policy.isJoining() || now - draft.deadline() > Publish.LATE_NANOS_MAX) {
+      return isDue(draft, now) ? writer.timeOut(draft) : null;
+    }
+    String denial = policy.denial(topic);
+    if (denial != null) {
+      return writer.refuse(draft, denial, true);
+    }
+    long partBytes = Math.max(PART_BYTES_MIN, cache.bytesMax() / 8);
+    if (hasCapacity(topic, now)) {
+      return writer.next(draft, writer.countWithin(draft, partBytes));
+    }
+    if (!isDue(draft, now)) {
+      return null;
+    }
+    usage.use(topic, now); // that sets its retention class
+    for (int count = writer.countWithin(draft, partBytes); count > 0; count /= 2) {
+      long bytes = signing.storedBytesMax() + writer.storedBytesMax(draft, count);
+      if (guard.admit(usage.retention(topic, now), bytes)) {
+        return writer.next(draft, count);
+      }
+    }
+    // Signed batches take less space than was reserved for them.
+    return signing.storedBytesMax() > 0 ? null : writer.timeOut(draft);
   }
 
   private void accept(Batch batch, long now) {
@@ -229,6 +245,12 @@ final class PublishPipeline {
   /** Signs and caches all that has a number already. */
   void flush(long now) {
     signing.flush(now);
+  }
+
+  /** Gossip stops, so it answers all publishes now. */
+  void close(String problem, long now) {
+    writer.drafts().forEach(draft -> signing.add(writer.refuse(draft, problem, false), now));
+    flush(now);
   }
 
   /** While a released node is a peer, we publish no faster than it may be sent our messages. */

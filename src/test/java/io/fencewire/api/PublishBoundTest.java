@@ -101,6 +101,16 @@ class PublishBoundTest {
     assertThat(commands).isLessThan(10);
   }
 
+  @Test
+  void gossipSaysWhichMessagesHaveTimedOut() throws Exception {
+    Future<MessageId> published = network.publish("prices", LONG);
+
+    NodeBus.answer(next(), new Published(Batches.LOG, List.of(0L), "", null, null, false, 1));
+
+    assertThatThrownBy(() -> await(published)).hasMessageContaining("timed out after 5 s");
+    assertThat(published.cause()).isInstanceOf(IllegalStateException.class);
+  }
+
   private void publishInTurns(int left) {
     vertx.getOrCreateContext().runOnContext(turn -> {
       network.publish("prices", Buffer.buffer("1"));

@@ -3,11 +3,14 @@ package io.fencewire.gossip;
 import static io.fencewire.gossip.GossipWorld.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -57,8 +60,23 @@ class SlowPeerPublishTest {
       }
     }
 
+    /** One command, which gossip gets so many seconds after the call. */
+    void burst(int count, int size, long lateSeconds) {
+      List<Published> answer = new ArrayList<>();
+      answers.add(answer);
+      Publish command = new Publish(
+          TOPIC,
+          Collections.nCopies(count, Bytes.wrap(new byte[size])),
+          world.now() + (5 - lateSeconds) * 1_000_000_000);
+      author.turn(() -> author.gossip.publish(command, author.wallMillis(), answer::add));
+    }
+
     int published() {
-      return answers.stream().mapToInt(List::size).sum();
+      return (int) answers.stream()
+          .flatMap(List::stream)
+          .flatMap(answer -> answer.numbers().stream())
+          .filter(number -> number != 0)
+          .count();
     }
 
     Reader replay(String topic) {
@@ -82,7 +100,7 @@ class SlowPeerPublishTest {
 
     pair.world.run(2_900);
     assertThat(pair.published()).isLessThan(MIB / SIZE);
-    pair.world.run(2_100);
+    pair.world.run(2_200);
     assertThat(pair.published()).isEqualTo(200);
     assertThat(pair.author.gauge("journal_bytes")).isLessThanOrEqualTo(MIB);
     pair.resume();
@@ -101,9 +119,63 @@ class SlowPeerPublishTest {
     int room = Math.max(MIB, keep) / SIZE;
     assertThat(pair.published()).isBetween(room * 9 / 10, room);
     assertThat(pair.author.gauge("waiting")).as("expired publishes").isZero();
+    assertThat(pair.answers).allMatch(answer -> answer.size() == 1);
     Reader own = pair.author.subscribe(TOPIC, true);
     pair.world.run(10_000);
     assertThat(own.texts).hasSize(pair.published());
+  }
+
+  @Test
+  void slowSigningFailsNoPublish() {
+    Pair pair = new Pair(1, 64 * MIB, 0);
+    pair.author.signsInTurn = () -> false;
+    pair.author.judgingNanos = 300_000_000;
+    pair.stall();
+
+    pair.publish(TOPIC, 150, SIZE);
+    pair.world.run(15_000);
+
+    assertThat(pair.published()).isEqualTo(150);
+  }
+
+  @Test
+  void aLateCommandIsWrittenUnlessItsCallerMayHaveGivenUp() {
+    Pair pair = new Pair(1, 0, 0);
+
+    pair.burst(2, SIZE, 29);
+    pair.burst(1, SIZE, 8);
+    pair.world.run(100);
+
+    assertThat(pair.published()).isEqualTo(1);
+    assertThat(pair.answers).allMatch(answer -> answer.size() == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, SIZE, 128 * 1024})
+  void aBurstThatIsLargerThanTheCacheArrives(int size) {
+    Pair pair = new Pair(1, 0, 0);
+    Reader live = pair.peer.subscribe(TOPIC);
+
+    pair.burst(3 * MIB / size, size, 0);
+    pair.world.run(5_000);
+
+    assertThat(live.texts.size()).isEqualTo(pair.published()).isEqualTo(3 * MIB / size);
+    assertThat(live.isInOrder()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyThePartOfABurstThatHasNoRoomFails(boolean signsInTurn) {
+    Pair pair = new Pair(1, 0, 0);
+    pair.author.signsInTurn = () -> signsInTurn;
+    Reader live = pair.peer.subscribe(TOPIC);
+    pair.stall();
+
+    pair.burst(150, SIZE, 0);
+    pair.world.run(5_100);
+    pair.resume();
+
+    assertThat(live.texts.size()).isEqualTo(pair.published()).isGreaterThan(MIB / SIZE - 3);
   }
 
   @Test

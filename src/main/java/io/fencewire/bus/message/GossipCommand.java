@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** Commands and messages between applications and the instances of gossip. */
 public sealed interface GossipCommand extends BusRecord {
   /**
-   * Publish these, in their order; answered with {@link RoleAnswer.Published}, or after the
-   * deadline not carried out and not answered.
+   * Publish these, in their order. Gossip alone decides, and answers with {@link RoleAnswer.Published}.
    *
-   * @param deadline in the monotonic clock of the JVM that gossip is in
+   * @param deadline when the wait for peers ends, in the monotonic clock of the JVM that gossip is in
    */
-  record Publish(String topic, List<Bytes> messages, long deadline) implements GossipCommand {}
+  record Publish(String topic, List<Bytes> messages, long deadline) implements GossipCommand {
+    /** This long after the deadline nothing more is written: the caller soon takes gossip for hung. */
+    public static final long LATE_NANOS_MAX = 15_000_000_000L;
+  }
 
   /**
    * Subscribes to a topic; {@link Delivery}s go to the subscriber's address. Answered with {@link
