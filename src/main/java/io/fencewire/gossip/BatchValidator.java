@@ -46,6 +46,9 @@ final class BatchValidator {
   void validate(
       Batch batch, @Nullable PeerId from, GossipPort.Answer<ValidationResult> answer, long now) {
     ValidationResult known = fetched.isEmpty() ? null : fetched.get(batch.signature());
+    if (known == null) {
+      known = port.resultWithoutValidator(batch.topic());
+    }
     if (known != null) {
       answer.take(known, now);
       return;

@@ -7,6 +7,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The I/O of {@link GossipEngine}. No method calls back in the same turn. */
 interface GossipPort {
@@ -37,6 +38,10 @@ interface GossipPort {
 
   /** Asks the validator of this topic. */
   void validate(Judge question, Answer<ValidationResult> answer);
+
+  /** The result for each batch of a topic that has no validator; null if it may have one. */
+  @Nullable
+  ValidationResult resultWithoutValidator(String topic);
 
   /** Delivers to a subscriber in the given JVM. */
   void deliver(String jvm, Delivery delivery);

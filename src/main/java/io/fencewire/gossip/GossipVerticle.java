@@ -601,9 +601,15 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   }
 
   @Override
+  public @Nullable ValidationResult resultWithoutValidator(String topic) {
+    return bus.mayHaveValidator(topic) ? null : withoutValidator(topic);
+  }
+
+  @Override
   public void validate(Judge question, Answer<ValidationResult> answer) {
-    if (!bus.mayHaveValidator(question.topic())) {
-      later(answer, withoutValidator(question.topic()));
+    ValidationResult known = resultWithoutValidator(question.topic());
+    if (known != null) {
+      later(answer, known);
       return;
     }
     long asked = nanoTime.getAsLong();
@@ -708,8 +714,9 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
 
   private void arm() {
     OptionalLong next = gossip.deadline();
-    if (next.equals(armedFor)) {
-      return;
+    if (next.isPresent() && armedFor.isPresent() && next.getAsLong() - armedFor.getAsLong() >= 0) {
+      return; // most batches postpone the deadline, and one early wake-up is cheaper than new
+      // timers
     }
     armedFor = next;
     if (next.isPresent()) {

@@ -68,6 +68,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The gossips of many nodes, the real classes, in one thread and in simulated time. */
 final class GossipWorld {
+  private static final Function<Judge, ValidationResult> NO_VALIDATOR =
+      question -> ValidationResult.ACCEPT;
+
   static final String TOPIC = "news";
   static final Bytes NETWORK = Bytes.wrap(new byte[] {1, 2, 3});
   static final int CURRENT = HandshakeSettings.EXTENSION_VERSION;
@@ -340,7 +343,7 @@ final class GossipWorld {
     boolean keepsSent;
     long wall = WALL;
     long judgingNanos = 100_000;
-    Function<Judge, ValidationResult> validator = question -> ValidationResult.ACCEPT;
+    Function<Judge, ValidationResult> validator = NO_VALIDATOR;
     int batches;
     long bytes;
 
@@ -669,6 +672,11 @@ final class GossipWorld {
     @Override
     public void sign(Supplier<List<List<Batch>>> task, Answer<List<List<Batch>>> answer) {
       after(judgingNanos, () -> turn(() -> answer.take(task.get(), now)));
+    }
+
+    @Override
+    public @Nullable ValidationResult resultWithoutValidator(String topic) {
+      return validator.equals(NO_VALIDATOR) ? ValidationResult.ACCEPT : null;
     }
 
     @Override
