@@ -247,6 +247,14 @@ public final class VertxInternals {
     return BufferInternal.buffer(bytes);
   }
 
+  /** The bytes of a buffer that nobody will change. Its own array, if that holds nothing else. */
+  public static byte[] takeBytes(Buffer buffer) {
+    ByteBuf bytes = ((BufferInternal) buffer).getByteBuf();
+    return bytes.hasArray() && bytes.array().length == buffer.length()
+        ? bytes.array()
+        : buffer.getBytes();
+  }
+
   /** A logger of the type that the Vert.x launcher takes. */
   public static Logger logger(Class<?> owner) {
     return LoggerFactory.getLogger(owner);

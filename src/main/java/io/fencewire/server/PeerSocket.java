@@ -222,7 +222,7 @@ final class PeerSocket implements SocketPort {
   private void received(Buffer bytes) {
     if (connection != null) {
       try {
-        events.received(connection, bytes.getBytes());
+        events.received(connection, VertxInternals.takeBytes(bytes));
       } catch (Throwable problem) {
         abort(problem);
         throw problem;

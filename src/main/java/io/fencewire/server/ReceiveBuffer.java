@@ -68,7 +68,7 @@ final class ReceiveBuffer {
   }
 
   private @Nullable Arrived assemble(FrameFragment fragment) throws WireException {
-    fragments.feed(fragment.body().toArray());
+    fragments.feed(fragment.body().unwrap());
     Arrived whole = decode(fragments);
     if (whole == null && fragment.body().size() < FrameFragment.BODY_MIN) {
       throw new WireException("a fragment of " + fragment.body().size()
