@@ -2,6 +2,8 @@ package io.fencewire.bus;
 
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.util.ArrayList;
@@ -142,6 +144,20 @@ public final class EventLoopRegistry implements Shareable {
   /** Runs a call now, with {@link #callerContext} as the current context. */
   public <T> T asCaller(Supplier<T> call) {
     return pool.isEmpty() ? call.get() : VertxInternals.callAs(callerContext(), call);
+  }
+
+  /**
+   * Makes a bus request outside the calling verticle, on the same loop. Within it, Vert.x adds two
+   * costly close hooks for each. So only its reply or its timeout ends it, not an undeployment.
+   */
+  <T> Future<T> withoutCloseHooks(Supplier<Future<T>> request) {
+    Context caller = vertx.getOrCreateContext();
+    if (pool.isEmpty() || !caller.isEventLoopContext() || caller.deploymentID() == null) {
+      return request.get();
+    }
+    Promise<T> reply = VertxInternals.promise(caller);
+    VertxInternals.callAs(VertxInternals.detached(caller), request).onComplete(reply);
+    return reply.future();
   }
 
   /** The loops of the pool, and the private ones that were started. */

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.GossipCommand.Judged;
+import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerEvent;
@@ -442,10 +443,13 @@ public final class NodeBus {
 
   private <T extends BusRecord> Future<T> ask(
       String address, BusRecord record, DeliveryOptions options, Class<T> answer) {
-    return vertx
+    Supplier<Future<T>> request = () -> vertx
         .eventBus()
         .request(address, record, options)
         .map(reply -> filter.open(reply, address, answer));
+    boolean isPeerRequest =
+        record instanceof ServerCommand.Ask || record instanceof DirectMessage.Asked;
+    return isPeerRequest ? loops.withoutCloseHooks(request) : request.get();
   }
 
   /**
