@@ -1,10 +1,12 @@
 package io.fencewire.bench;
 
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
-import io.fencewire.NodeVerticle;
+import io.fencewire.Node;
 import io.fencewire.api.PeerNetwork;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -22,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Whole nodes with their defaults, used as an application uses them. They know the first one alone.
+ * Whole nodes with their defaults, which know only the first one. A verticle starts each node and
+ * subscribes. So its handler shares the loop of its sockets, as in {@link RawSockets}.
  */
 final class FencewireNodes implements Network {
   private static final int FORMING_SECONDS = 60;
@@ -75,15 +78,17 @@ final class FencewireNodes implements Network {
     for (int i = 0; i < count; i++) {
       String name = "node-" + i;
       int number = i;
-      NodeVerticle node = new NodeVerticle();
-      await(vertx.deployVerticle(
-          node, new DeploymentOptions().setConfig(config(name, keys.resolve(name), first))));
-      first = first == null ? node.listening().toString() : first;
-      PeerNetwork network = PeerNetwork.of(vertx, name);
-      nodes.add(network);
-      network
-          .subscribe("bench")
-          .handler(message -> receiver.received(number, message.body().getBytes()));
+      FencewireOptions options = new FencewireOptions(config(name, keys.resolve(name), first));
+      Promise<Node> started = Promise.promise();
+      await(vertx.deployVerticle(context -> Fencewire.start(vertx, options).map(node -> {
+        started.complete(node);
+        return node.network()
+            .subscribe("bench")
+            .handler(message -> receiver.received(number, message.body().getBytes()));
+      })));
+      Node node = await(started.future());
+      first = first == null ? node.address() : first;
+      nodes.add(node.network());
     }
     awaitPeers(Math.min(PEERS_MIN, count - 1));
   }
