@@ -144,6 +144,10 @@ public final class Benchmark implements Callable<Integer> {
 
   private void note(boolean counts, String network, String phase, Map<String, Double> measured) {
     if (counts) {
+      System.err.print("  " + phase + ":");
+      measured.forEach(
+          (figure, value) -> System.err.printf(Locale.ROOT, " %s %.2f", figure, value));
+      System.err.println();
       measured.forEach((figure, value) -> figures
           .computeIfAbsent(phase + " " + figure, none -> new LinkedHashMap<>())
           .computeIfAbsent(network, none -> new ArrayList<>())

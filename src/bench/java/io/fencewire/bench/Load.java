@@ -183,6 +183,7 @@ final class Load implements Network.Receiver {
     figures.put("deliveries_per_second", deliveries / spent.wallNanos() * 1e9);
     figures.put("lost", (double) sent * (nodes - 1) - delivered.sum());
     figures.put("cpu_micros_per_delivery", spent.cpuNanos() / 1e3 / deliveries);
+    figures.put("jit_micros_per_delivery", spent.jitNanos() / 1e3 / deliveries);
     figures.put("bytes_per_payload_byte", spent.bytes() / deliveries / size);
     figures.put("foreign_percent", spent.foreignPercent());
     synchronized (latencies) {

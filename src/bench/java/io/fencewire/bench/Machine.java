@@ -1,27 +1,30 @@
 package io.fencewire.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What the machine has done so far. Linux alone tells all of it.
  *
  * @param wallNanos the monotonic clock
  * @param cpuNanos processor time of this process
+ * @param jitNanos the part of it that the JIT compilers took
  * @param busyNanos processor time of everybody
  * @param bytes what the loopback device has carried, of everybody in this network namespace
  */
-record Machine(long wallNanos, long cpuNanos, long busyNanos, long bytes) {
+record Machine(long wallNanos, long cpuNanos, long jitNanos, long busyNanos, long bytes) {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   static final long TICK_NANOS = 10_000_000L;
 
   static Machine now() {
-    return new Machine(System.nanoTime(), SYSTEM.getProcessCpuTime(), busy(), loopback());
+    return new Machine(System.nanoTime(), SYSTEM.getProcessCpuTime(), jit(), busy(), loopback());
   }
 
   /** What it has done since. */
@@ -29,6 +32,7 @@ record Machine(long wallNanos, long cpuNanos, long busyNanos, long bytes) {
     return new Machine(
         wallNanos - before.wallNanos,
         cpuNanos - before.cpuNanos,
+        Math.max(0, jitNanos - before.jitNanos), // with many cores, idle compilers end
         busyNanos - before.busyNanos,
         bytes - before.bytes);
   }
@@ -36,6 +40,21 @@ record Machine(long wallNanos, long cpuNanos, long busyNanos, long bytes) {
   /** How much of one processor others have used, in percent: the noise. */
   double foreignPercent() {
     return 100.0 * Math.max(0, busyNanos - cpuNanos) / wallNanos;
+  }
+
+  private static long jit() {
+    long nanos = 0;
+    for (File thread : Objects.requireNonNull(new File("/proc/self/task").listFiles())) {
+      try {
+        if (Files.readString(thread.toPath().resolve("comm")).contains("CompilerThre")) {
+          nanos += Long.parseLong(
+              Files.readString(thread.toPath().resolve("schedstat")).split(" ", -1)[0]);
+        }
+      } catch (IOException ended) {
+        // The thread has ended meanwhile.
+      }
+    }
+    return nanos;
   }
 
   private static long busy() {
