@@ -797,7 +797,8 @@ final class GossipWorld {
                   log, place == null ? 1 : place.batch(), part.gap().to() + 1));
         }
         Position before = batch == null ? null : positions.get(batch.log());
-        if (before == null || batch.number() >= before.batch()) {
+        boolean isTable = cursor != null && cursor.table() != null;
+        if (before == null || isTable || batch.number() >= before.batch()) {
           unread.add(part);
         }
         if (batch != null && (before == null || batch.number() >= before.batch())) {

@@ -897,6 +897,36 @@ class ReplicationTest {
     assertThat(status(table).missingBatches()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTableGetsStoredBatchesWhileItWaitsForAnEarlierOne(boolean isListed) {
+    author.sync.answers = (request, reply) -> request instanceof PullRequest
+        ? null
+        : request instanceof CatalogRequest && !isListed
+            ? new CatalogPage(1, 1, 1, 0, StoreKind.FOLDER, List.of())
+            : reply;
+    connect(author, shop);
+    world.run(10_000);
+    publish(author, TOPIC, 1, "");
+    world.run(1_000);
+    world.misers.add(author);
+    publish(author, TOPIC, 1, "");
+    world.misers.clear();
+    publish(author, TOPIC, 2, "");
+    world.misers.add(author);
+    world.run(200);
+
+    Reader table = table(shop);
+    world.run(1_000);
+
+    assertThat(table.texts).containsExactly("1", "3", "4");
+    assertThat(table.caughtUpAt).isNegative();
+    world.misers.clear();
+    world.run(70_000);
+    assertThat(table.texts).containsExactly("1", "3", "4", "2");
+    assertThat(table.caughtUpAt).isEqualTo(4);
+  }
+
   @Test
   void aNewTableDoesNotWaitForOlderMessagesOfOtherAuthors() {
     store(author, 5, "");

@@ -47,6 +47,9 @@ final class TableCursor extends StoreCursor {
     /** Applied, or stood in for by a snapshot. */
     private final RangeSet covered = new RangeSet();
 
+    /** Holes before available batches, until they are filled or gossip gives them up. */
+    private final RangeSet holes = new RangeSet();
+
     /** Counted as applied, but not listed. */
     private final RangeSet ignored = new RangeSet();
 
@@ -171,7 +174,7 @@ final class TableCursor extends StoreCursor {
     LogIndex log = track.log;
     LogCoverage has = of(log.id);
     long number = nextNeeded(log);
-    long frontier = has.covered.last() + 1;
+    noteHoleBefore(log, number);
     boolean wantsSnapshot = false;
     boolean awaitsSnapshot = false;
     for (LogIndex.Listing listing : log.listings) {
@@ -189,12 +192,12 @@ final class TableCursor extends StoreCursor {
     if (awaitsSnapshot) {
       markMissing(track);
       await(track);
+    } else if (number > firstPending(log)) {
+      await(track);
     } else if (number == RangeSet.NONE) {
       noteUnreachable(log);
       rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot || lacksUnserved);
       return null;
-    } else if (number > frontier && node.gossip().isPending(log.id, frontier)) {
-      await(track);
     } else {
       StoredBatch stored = obtain(track, number, RangeSet.NONE);
       if (track.demand == null) {
@@ -202,8 +205,45 @@ final class TableCursor extends StoreCursor {
         return stored;
       }
     }
-    // Live updates don't wait for a range that comes late.
-    return log.stored.has(frontier) ? buffer.get(log.id, frontier) : null;
+    return nextStored(log, number);
+  }
+
+  /** Stored batches don't wait for a range that comes late: they could be evicted meanwhile. */
+  private @Nullable StoredBatch nextStored(LogIndex log, long from) {
+    RangeSet applied = of(log.id).applied;
+    long number = log.stored.next(from);
+    while (number != RangeSet.NONE && applied.has(number)) {
+      number = log.stored.next(applied.nextAbsent(number));
+    }
+    if (number == RangeSet.NONE) {
+      return null;
+    }
+    noteHoleBefore(log, number);
+    StoredBatch stored = buffer.get(log.id, number);
+    if (stored == null && log.onDisk.has(number)) {
+      buffer.load(new LogRange(log.id, number, log.onDisk.nextAbsent(number) - 1));
+    }
+    return stored;
+  }
+
+  private void noteHoleBefore(LogIndex log, long number) {
+    LogCoverage has = of(log.id);
+    long frontier = has.covered.last() + 1;
+    if (number != RangeSet.NONE && number > frontier) {
+      has.holes.add(frontier, number - 1);
+    }
+  }
+
+  /** The start of the first hole that gossip still expects to fill. */
+  private long firstPending(LogIndex log) {
+    RangeSet holes = of(log.id).holes;
+    long first = holes.next(1);
+    while (first != RangeSet.NONE && !node.gossip().isPending(log.id, first)) {
+      // A batch that has just come is not pending, but those after it may be.
+      holes.remove(first, log.nextLocal(first) == first ? first : holes.nextAbsent(first) - 1);
+      first = holes.next(first);
+    }
+    return first;
   }
 
   /** The first available batch that is not applied. Refused ones are passed on the way. */
@@ -295,6 +335,7 @@ final class TableCursor extends StoreCursor {
       has.revision = node.clock().tick(); // replicas may remember this hole
     }
     has.covered.add(from, to);
+    has.holes.remove(from, to);
     catalog.accept(log);
   }
 
