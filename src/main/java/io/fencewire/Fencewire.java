@@ -40,7 +40,7 @@ public final class Fencewire {
         return deployed.future().map(id -> new Node(vertx, verticle.name(), verticle, id));
       });
     } catch (IllegalArgumentException wrong) {
-      return Future.failedFuture(wrong); // null, or two keys that don't go together
+      return Future.failedFuture(wrong); // an argument is null
     }
   }
 }

@@ -2,14 +2,18 @@ package io.fencewire;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.monitor.HealthProbe;
 import io.fencewire.monitor.PartHealth;
 import io.fencewire.peer.PeerId;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * NodeMeterBinder} exports its metrics.
  */
 public final class Node {
+  /** How long a closing node waits for an event loop that a handler may block. */
+  private static final long BLOCKED_SECONDS = 2;
+
+  /** A publish just before the close leaves the caller's context within so many tasks. */
+  private static final int PUBLISH_TURNS = 8;
+
   private final Vertx vertx;
   private final String name;
   private final NodeVerticle verticle;
@@ -101,12 +111,40 @@ public final class Node {
 
   /** Disconnects from the peers gracefully, and releases the port, name and key. Idempotent. */
   public synchronized Future<Void> close() {
-    if (closed == null) {
-      // It may have been undeployed with the verticle that started it.
-      closed = vertx.deploymentIDs().contains(deployment)
-          ? vertx.undeploy(deployment)
-          : Future.succeededFuture();
+    if (VertxInternals.isClosed(vertx)) {
+      return Future.succeededFuture();
     }
-    return bus.toCaller(closed);
+    Context caller = Vertx.currentContext();
+    Future<Void> result = closed != null
+        ? closed
+        : afterTurns(caller, PUBLISH_TURNS)
+            .timeout(BLOCKED_SECONDS, TimeUnit.SECONDS)
+            .transform(sent -> verticle.close())
+            .eventually(this::undeploy);
+    closed = result;
+    if (caller != null && caller.deploymentID() != null) {
+      return bus.call(() -> result);
+    }
+    // A plain thread has the loop of its handlers. If one blocks it, another thread completes this.
+    Promise<Void> told = Promise.promise();
+    bus.toCaller(result).onComplete(end -> told.tryComplete());
+    result.onComplete(end -> told.future()
+        .timeout(BLOCKED_SECONDS, TimeUnit.SECONDS)
+        .onFailure(blocked -> told.tryComplete()));
+    return told.future().compose(end -> result);
+  }
+
+  private static Future<?> afterTurns(@Nullable Context context, int turns) {
+    return context == null || turns == 0
+        ? Future.succeededFuture()
+        : NodeLayer.run(context, () -> afterTurns(context, turns - 1));
+  }
+
+  /** Removes the stopped verticles. Vert.x does that on its pool, and fails if it does so twice. */
+  private Future<Void> undeploy() {
+    return verticle.isUndeploying()
+        ? Future.succeededFuture()
+        : Future.<Void>future(removed -> vertx.undeploy(deployment).onComplete(removed))
+            .timeout(BLOCKED_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -1,5 +1,6 @@
 package io.fencewire;
 
+import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -20,6 +21,9 @@ final class NodeLayer implements Deployable {
   private final ArrayDeque<Deployable> above;
   private final BiFunction<Deployable, Context, Context> loops;
   private @Nullable Context context;
+  private @Nullable NodeLayer next;
+  private @Nullable Future<?> stopped;
+  private volatile boolean isUndeploying;
 
   /**
    * Takes the first of these parts.
@@ -36,18 +40,41 @@ final class NodeLayer implements Deployable {
   public Future<?> deploy(Context given) {
     Context own = loops.apply(part, given);
     context = own;
+    next = above.isEmpty() ? null : new NodeLayer(above, loops);
     return run(
         own,
         () -> part.deploy(own)
-            .compose(done -> above.isEmpty()
-                ? Future.succeededFuture()
-                : own.owner().deployVerticle(new NodeLayer(above, loops))));
+            .compose(done ->
+                next == null ? Future.succeededFuture() : own.owner().deployVerticle(next)));
   }
 
   @Override
   public Future<?> undeploy(Context given) {
-    Context own = Objects.requireNonNull(context);
-    return run(own, () -> part.undeploy(own));
+    isUndeploying = true;
+    return stop();
+  }
+
+  /** Whether Vert.x has begun to undeploy this layer or one above. */
+  boolean isUndeploying() {
+    return isUndeploying || (next != null && next.isUndeploying());
+  }
+
+  /** The part's context, once it is deployed. */
+  Context context() {
+    return Objects.requireNonNull(context);
+  }
+
+  /** Stops the layers above and then this one, once. It needs only the node's own event loops. */
+  synchronized Future<?> stop() {
+    if (stopped == null) {
+      Context own = context();
+      Future<?> dependants = next == null ? Future.succeededFuture() : next.stop();
+      stopped = dependants.transform(ended -> Future.join(
+          dependants,
+          run(own, () -> part.undeploy(own))
+              .eventually(() -> run(own, () -> VertxInternals.runCloseHooks(own)))));
+    }
+    return stopped;
   }
 
   /** Runs a step of a deployment on a context. */

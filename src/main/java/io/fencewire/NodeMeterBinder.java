@@ -4,7 +4,6 @@ import static io.fencewire.FencewireOptions.given;
 
 import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.VertxInternals;
 import io.fencewire.monitor.CoalescingQuery;
 import io.fencewire.monitor.MeterSet;
 import io.fencewire.monitor.MetricsCollector;
@@ -69,7 +68,7 @@ public final class NodeMeterBinder implements MeterBinder, AutoCloseable {
     }
     this.vertx = node.vertx();
     this.bus = new NodeBus(vertx, node.name());
-    this.context = VertxInternals.createEventLoopContext(vertx);
+    this.context = bus.loops().newInternalContext();
     this.writer = Executors.newSingleThreadExecutor(task -> {
       Thread thread = new Thread(task, "fencewire-meters-" + node.name());
       thread.setDaemon(true);

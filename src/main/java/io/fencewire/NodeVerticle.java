@@ -58,7 +58,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -78,7 +80,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
 
-  private final @Nullable NodeOptions options;
+  private final Callable<NodeOptions> options; // it may read files
   private final @Nullable Discovery discovery;
   private final boolean mayRename;
   private @Nullable SigningIdentity identity;
@@ -93,7 +95,13 @@ public final class NodeVerticle extends VerticleBase {
   private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
   private final Set<Supplier<Future<?>>> stopListeners = ConcurrentHashMap.newKeySet();
-  private volatile boolean isStopped;
+  private @Nullable NodeLayer layers;
+  private final AtomicBoolean isStopped = new AtomicBoolean();
+  private final Promise<Void> stopped = Promise.promise();
+
+  // Vert.x calls no stop() if it closes during the start. It holds a hook weakly.
+  private final io.vertx.core.Closeable closeHook =
+      done -> stop().onComplete(end -> done.succeed());
 
   @SuppressWarnings("NullAway.Init")
   private DiskExecutor diskThreads;
@@ -110,7 +118,7 @@ public final class NodeVerticle extends VerticleBase {
    * @param identity null for the one in the key file
    */
   public NodeVerticle(@Nullable NodeOptions options, @Nullable SigningIdentity identity) {
-    this.options = options;
+    this.options = options == null ? this::configured : () -> options;
     this.identity = identity;
     this.startNumber = StartCounter.byClock(System.currentTimeMillis());
     this.discovery = null;
@@ -129,8 +137,12 @@ public final class NodeVerticle extends VerticleBase {
       LOG.warn(
           "admin.enabled has no effect here: only fencewire.jar, the program, has an admin port");
     }
-    this.options = config.forNode();
-    this.identity = config.keepsKey() ? null : options.keys().create(new SecureRandom());
+    FencewireOptions copy = new FencewireOptions(config);
+    this.options = () -> {
+      NodeOptions parsed = copy.forNode();
+      identity = copy.keepsKey() ? null : parsed.keys().create(new SecureRandom());
+      return parsed;
+    };
     this.startNumber = 0; // nobody knows this identity yet
     this.discovery = config.discovery();
     this.mayRename = config.isNameDrawn();
@@ -164,10 +176,20 @@ public final class NodeVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     diskThreads = new DiskExecutor(vertx);
-    // A configuration may name files.
-    return options != null
-        ? start(options)
-        : diskThreads.executeBlocking(this::configured).compose(this::start);
+    VertxInternals.addCloseHook(context, closeHook);
+    return startStep(options)
+        .compose(this::start)
+        .recover(problem -> stop().transform(released -> Future.failedFuture(problem)));
+  }
+
+  /** Disk tasks run in order. So what a step opens is either closed by the stop, or never opened. */
+  private <T> Future<T> startStep(Callable<T> step) {
+    return diskThreads.executeBlocking(() -> {
+      if (isStopped() || VertxInternals.isUndeployed(context)) {
+        throw new IllegalStateException("the node was stopped during its start");
+      }
+      return step.call();
+    });
   }
 
   private Future<?> start(NodeOptions requested) {
@@ -175,13 +197,9 @@ public final class NodeVerticle extends VerticleBase {
     warnOfName(requested.server().profile().network());
     NodeReservations made = new NodeReservations(vertx, requested.node());
     reservations = made;
-    return Future.succeededFuture()
-        .compose(begun -> {
-          made.name(mayRename);
-          made.port(requested.server().listen());
-          return begin(requested.named(made.node()), made);
-        })
-        .recover(problem -> release().transform(released -> Future.failedFuture(problem)));
+    made.name(mayRename);
+    made.port(requested.server().listen());
+    return begin(requested.named(made.node()), made);
   }
 
   /** Nodes with another network name can't connect, and a copied name may look the same. */
@@ -203,8 +221,7 @@ public final class NodeVerticle extends VerticleBase {
       return join(given, known, hasKeyFile)
           .compose(chosen -> agreed(chosen, known)
               .compose(agreed -> openJournal(chosen, known))
-              .compose(opened -> deployAll(chosen, known)))
-          .recover(problem -> closeJournal().transform(closed -> Future.failedFuture(problem)));
+              .compose(opened -> deployAll(chosen, known)));
     });
   }
 
@@ -215,7 +232,7 @@ public final class NodeVerticle extends VerticleBase {
     if (invitation == null && !isOnDisk) {
       return Future.succeededFuture(given);
     }
-    return diskThreads.executeBlocking(() -> {
+    return startStep(() -> {
       if (invitation != null) {
         given.in(invitation.network(), List.of()); // nothing is stored for a start that fails
       } else if (given.member().folder() == null && Files.notExists(given.memberFolder())) {
@@ -252,21 +269,40 @@ public final class NodeVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    isStopped = true;
-    // Before another node can take the name.
-    Future<?> told = Future.succeededFuture()
-        .compose(begun -> Future.join(stopListeners.stream().map(Supplier::get).toList()));
-    return Future.join(told, release());
+    if (isStopped.compareAndSet(false, true)) {
+      // Before another node can take the name.
+      Future<?> told = Future.succeededFuture()
+          .compose(
+              begun -> Future.join(stopListeners.stream().map(Supplier::get).toList()));
+      Future.join(told, release()).<Void>mapEmpty().onComplete(stopped);
+    }
+    return stopped.future();
+  }
+
+  /** Stops a started node without Vert.x's undeployment, which passes through the application's loops. */
+  Future<Void> close() {
+    NodeLayer parts = Objects.requireNonNull(layers, "the node has not started");
+    Future<?> ended = parts
+        .stop()
+        .eventually(() -> isStopped()
+            ? Future.succeededFuture()
+            : NodeLayer.run(parts.context(), this::stop).mapEmpty());
+    return Future.join(ended, stopped.future()).mapEmpty();
+  }
+
+  /** Whether Vert.x has begun to undeploy the node. */
+  boolean isUndeploying() {
+    return layers != null && layers.isUndeploying();
   }
 
   boolean isStopped() {
-    return isStopped;
+    return isStopped.get();
   }
 
   /** Returns false if the node has stopped. Then the listener may never run. */
   boolean addStopListener(Supplier<Future<?>> listener) {
     stopListeners.add(listener);
-    return !isStopped;
+    return !isStopped();
   }
 
   void removeStopListener(Supplier<Future<?>> listener) {
@@ -285,16 +321,23 @@ public final class NodeVerticle extends VerticleBase {
       }
       reservations.release();
     }
-    Closeable lock = keyLock;
-    return lock == null
-        ? Future.succeededFuture()
-        : diskThreads
-            .executeBlocking(() -> {
-              lock.close();
-              return lock;
-            })
-            .onFailure(problem -> LOG.warn("Failed to release the lock of the key file", problem))
-            .otherwiseEmpty();
+    return diskThreads
+        .<@Nullable Void>executeBlocking(this::closeFiles)
+        .onFailure(problem -> LOG.warn("Failed to release the key file or gossip.folder", problem))
+        .otherwiseEmpty();
+  }
+
+  private @Nullable Void closeFiles() throws IOException {
+    try {
+      if (journal != null) {
+        journal.close();
+      }
+    } finally {
+      if (keyLock != null) {
+        keyLock.close();
+      }
+    }
+    return null;
   }
 
   private NodeOptions configured() {
@@ -311,7 +354,7 @@ public final class NodeVerticle extends VerticleBase {
     if (identity != null) {
       return Future.succeededFuture(identity);
     }
-    return diskThreads.executeBlocking(() -> {
+    return startStep(() -> {
       chosen.mustSuit(vertx.isClustered());
       boolean isNew = Files.notExists(chosen.key());
       SigningIdentity kept = KeyFile.loadOrCreate(chosen.key(), chosen.keys(), new SecureRandom());
@@ -331,7 +374,7 @@ public final class NodeVerticle extends VerticleBase {
     JournalOptions config = chosen.journal();
     return config.folder() == null || !chosen.roles().contains(Role.GOSSIP)
         ? Future.succeededFuture()
-        : diskThreads.executeBlocking(() -> {
+        : startStep(() -> {
           try {
             journal = DiskJournal.open(
                 diskWrapper.apply(StorageDirectory.folder(Objects.requireNonNull(config.folder()))),
@@ -365,17 +408,6 @@ public final class NodeVerticle extends VerticleBase {
         batch -> gossip.signs()
             ? known.verify(batch.log().author(), batch.digest(gossip.network()), batch.signature())
             : batch.signature().equals(Bytes.wrap(new byte[batch.signature().size()])));
-  }
-
-  /** For a failed start. Otherwise the verticles that use the journal close it. */
-  private Future<?> closeJournal() {
-    DiskJournal opened = journal;
-    return opened == null
-        ? Future.succeededFuture()
-        : diskThreads.executeBlocking(() -> {
-          opened.close();
-          return opened;
-        });
   }
 
   private Future<Void> agreed(NodeOptions chosen, SigningIdentity known) {
@@ -439,10 +471,15 @@ public final class NodeVerticle extends VerticleBase {
     jobs.setLimit(chosen.drain());
     EventLoopRegistry loops = EventLoopRegistry.of(vertx);
     loops.add(node, Objects.requireNonNullElse(caller, context), caller != null);
-    return vertx.deployVerticle(new NodeLayer(
+    layers = new NodeLayer(
         parts,
         (part, given) -> loops.onLoop(
-            given, node, part instanceof PeerServerVerticle server ? servers.indexOf(server) : 0)));
+            given, node, part instanceof PeerServerVerticle server ? servers.indexOf(server) : 0));
+    return vertx.deployVerticle(layers).andThen(deployed -> {
+      if (deployed.succeeded()) {
+        journal = null; // its users close it
+      }
+    });
   }
 
   private Future<List<DialTarget>> discover() {

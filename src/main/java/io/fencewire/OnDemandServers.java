@@ -37,7 +37,6 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   private boolean isStopped;
 
   OnDemandServers(NodeOptions options, SigningIdentity identity) {
-
     this.options = options;
     this.identity = identity;
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Code outside a verticle blocks, in a Vert.x with one event loop. The node must go on. */
+/** Code outside a verticle blocks, in a Vert.x with one event loop. The node must go on, and close. */
 @Tag("slow")
 class BlockingHandlerTest {
   private static final Buffer BODY = Buffer.buffer("milk");
@@ -57,8 +57,11 @@ class BlockingHandlerTest {
   }
 
   BlockingHandlerTest(@TempDir Path folder) {
-    options =
-        patient().setName("shop").set("gossip.folder", folder.toString()).set("server.loops", 2);
+    options = patient()
+        .setName("shop")
+        .set("gossip.folder", folder.toString())
+        .set("server.loops", 2)
+        .set("work.drain", "100ms");
   }
 
   private static FencewireOptions patient() {
@@ -139,9 +142,22 @@ class BlockingHandlerTest {
     assertThat(reply.cause()).hasMessageContaining("has no handler");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"SUBSCRIBER", "READER", "REQUEST_HANDLER", "VALIDATOR", "TABLE_LISTENER"})
+  void aNodeCloses(Callback kind) {
+    Node shop = await(Fencewire.start(vertx, options));
+    blockAndCheck(shop, kind);
+
+    await(shop.close());
+
+    await(Fencewire.start(elsewhere, options)); // its folder is free
+  }
+
   private void blockAndCheck(Node shop, Callback kind) {
     Node till = await(Fencewire.start(elsewhere, patient()));
-    CompletableFuture.runAsync(() -> register(shop.network(), kind)).join();
+    var registered = CompletableFuture.runAsync(() -> register(shop.network(), kind));
+    // The listener of a future that is complete already blocks the registering thread.
+    await(Future.any(Future.fromCompletionStage(registered), blocked.future()));
     await(till.network().connect(shop.address()));
     elsewhere.setPeriodic(1, 100, timer -> {
       if (!blocked.future().isComplete()) { // none of them need succeed

@@ -20,6 +20,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MonitorInfo;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -139,6 +140,12 @@ class StalledDiskTest {
       for (String reader : List.of("billing", "audit")) { // the first outlives a restart
         useEachFile(startShop(operation -> check(operation, faults)), reader);
       }
+      FencewireOptions devnet = new FencewireOptions()
+          .set("network.profile", "aleo-devnet")
+          .set(
+              "network.genesis",
+              Files.writeString(folder.resolve("genesis"), "00").toString());
+      await(vertx.deployVerticle(context -> Fencewire.start(vertx, devnet).otherwiseEmpty()));
       recording.dump(events);
     }
 

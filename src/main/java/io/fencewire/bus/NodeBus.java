@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +59,7 @@ public final class NodeBus {
   private static final long HANDLE_MILLIS_MAX = 3_600_000;
 
   private static final long KNOCK_MILLIS = 1_000;
+  private static final long BLOCKED_MILLIS = 1_000;
 
   /** A JVM that hangs has left the cluster by then. */
   private static final long KNOWN_MILLIS = 10_000;
@@ -578,17 +580,28 @@ public final class NodeBus {
     }
   }
 
-  /** The same result, whose listeners run on the caller's context unless Vert.x is closed. */
+  /**
+   * The same result, completed on the caller's context while that runs. The future has no context
+   * itself, so it takes listeners after Vert.x has closed.
+   */
   public <T> Future<T> toCaller(Future<T> result) {
+    Promise<T> passed = Promise.promise();
+    if (result.isComplete()) {
+      passed.handle(result);
+      return passed.future();
+    }
     if (VertxInternals.isClosed(vertx)) {
       return result;
     }
-    Promise<T> passed = VertxInternals.promise(loops.callerContext());
-    if (result.isComplete()) {
-      passed.handle(result);
-    } else {
-      result.onComplete(end -> deliver(() -> passed.handle(end)));
-    }
+    Promise<T> onCaller = VertxInternals.promise(loops.callerContext());
+    onCaller.future().onComplete(passed);
+    result.onComplete(end -> {
+      try {
+        onCaller.handle(end);
+      } catch (RejectedExecutionException callerGone) {
+        passed.handle(end);
+      }
+    });
     return passed.future();
   }
 
@@ -610,15 +623,15 @@ public final class NodeBus {
   /**
    * Completes when the messages sent so far in this JVM, and those that they cause, are delivered.
    * A consumer waits for that before it unregisters: Vert.x warns of each message without a
-   * consumer.
+   * consumer. It does not wait for a loop that is blocked.
    */
   public Future<Void> whenAllIsHeard() {
     Context context = vertx.getOrCreateContext();
     List<Future<Void>> turns = new ArrayList<>();
     for (EventExecutor loop : loops.all()) {
       Promise<Void> turn = VertxInternals.promise(context);
-      loop.execute(() -> loop.execute(turn::complete));
-      turns.add(turn.future());
+      loop.execute(() -> loop.execute(() -> deliver(turn::complete)));
+      turns.add(turn.future().timeout(BLOCKED_MILLIS, TimeUnit.MILLISECONDS).otherwiseEmpty());
     }
     return Future.join(turns).mapEmpty();
   }

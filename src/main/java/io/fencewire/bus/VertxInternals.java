@@ -6,6 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -102,6 +103,11 @@ public final class VertxInternals {
   /** Runs a hook when Vert.x is closed. Vert.x holds the hook weakly. */
   static void addCloseHook(Vertx vertx, Closeable hook) {
     ((VertxInternal) vertx).addCloseHook(hook);
+  }
+
+  /** Runs the hooks of the context's verticle, once. They end its timers and consumers. */
+  public static Future<Void> runCloseHooks(Context context) {
+    return ((ContextInternal) context).closeFuture().close();
   }
 
   /** Removes a hook from a context. */
