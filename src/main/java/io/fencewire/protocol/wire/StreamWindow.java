@@ -37,6 +37,9 @@ public final class StreamWindow {
   private boolean measures;
   private long measuredFrom;
   private long measuredAt;
+  private long lastSampleNanos = Long.MAX_VALUE;
+
+  /** The lower of the last two samples: a pause makes one long, and a longer path makes all. */
   private long roundTripNanos = Long.MAX_VALUE;
 
   /** What both directions take beyond their first room. */
@@ -64,7 +67,8 @@ public final class StreamWindow {
     arrived += bytes;
     if (measures && arrived > measuredFrom) {
       measures = false;
-      roundTripNanos = Math.min(roundTripNanos, now - measuredAt);
+      roundTripNanos = Math.min(lastSampleNanos, now - measuredAt);
+      lastSampleNanos = now - measuredAt;
     }
   }
 

@@ -13,6 +13,8 @@ class StreamWindowTest {
 
   private final StreamWindow window = new StreamWindow();
   private long now;
+  private long streamed;
+  private long limit = StreamWindow.SIZE;
 
   private StreamCredit taken(long taken) {
     return window.taken(7, taken, false, now, more -> true);
@@ -43,6 +45,13 @@ class StreamWindowTest {
   void forOneThatIsNearItStaysAsItIsSoThatNobodyStandsInLine() {
     stream(MILLI, more -> true);
     assertThat(window.grown()).isZero();
+  }
+
+  @Test
+  void itGrowsWhenTheRttRises() {
+    stream(MILLI, more -> true);
+    stream(50 * MILLI, more -> true);
+    assertThat(window.grown()).isEqualTo(StreamWindow.SIZE_MAX - StreamWindow.SIZE);
   }
 
   @Test
@@ -82,14 +91,12 @@ class StreamWindowTest {
 
   /** The peer sends all that it may, and our credit takes its time to arrive. */
   private void stream(long roundTrip, LongPredicate mayGrow) {
-    long limit = StreamWindow.SIZE;
-    long taken = 0;
     for (int trip = 0; trip < 20; trip++) {
       long next = limit;
-      while (taken < limit) {
+      while (streamed < limit) {
         window.arrived(PIECE, now);
-        taken += PIECE;
-        StreamCredit credit = window.taken(7, taken, false, now, mayGrow);
+        streamed += PIECE;
+        StreamCredit credit = window.taken(7, streamed, false, now, mayGrow);
         next = credit == null ? next : credit.taken() + credit.room();
       }
       limit = next;
