@@ -233,12 +233,13 @@ final class SendQueue {
       List<byte[]> into, int chunk, boolean mayFragment, IntFunction<byte @Nullable []> streams) {
     int taken = 0;
     while (taken < chunk) {
+      int rest = Math.max(FrameFragment.BODY_MIN, chunk - taken);
       boolean hasFrames = hasBulk();
-      byte[] piece = hasFrames && framesLead <= 0 ? null : streams.apply(chunk);
+      byte[] piece = hasFrames && framesLead <= 0 ? null : streams.apply(rest);
       if (piece != null) {
         framesLead = hasFrames ? framesLead - piece.length : 0;
       } else if (hasFrames) {
-        piece = nextBulk(mayFragment ? chunk : Integer.MAX_VALUE);
+        piece = nextBulk(mayFragment ? rest : Integer.MAX_VALUE);
         framesLead = Math.min(framesLead, 0) + piece.length;
       } else {
         break;

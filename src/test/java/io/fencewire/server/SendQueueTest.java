@@ -43,6 +43,14 @@ class SendQueueTest {
   }
 
   @Test
+  void aWriteOfSeveralFramesKeepsToItsChunk() {
+    offer(Lane.EXCHANGE, reply(1, 7_000));
+    offer(Lane.EXCHANGE, reply(2, 100_000));
+
+    assertThat(queue.takeBulk(new ArrayList<>(), 8_000, true, max -> null)).isBetween(8_000, 8_100);
+  }
+
+  @Test
   void eachLaneArrivesWholeAndInOrderWhateverTheChunks() throws WireException {
     for (int seed = 0; seed < 100; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
