@@ -50,6 +50,9 @@ final class SingleCopyScheduler {
   /** The carrier's own link may be the bottleneck. So others are tried, at doubling intervals. */
   private static final long TRIAL_NANOS = 4_000_000_000L;
 
+  /** A new carrier begins with a slow start. So a trial also waits for this many round trips. */
+  private static final int TRIAL_ROUND_TRIPS = 64;
+
   private final Collection<GossipLink> links;
   private final BatchCache cache;
   private final Map<GossipLink, PeerState> peers = new LinkedHashMap<>();
@@ -306,7 +309,8 @@ final class SingleCopyScheduler {
           candidates,
           Comparator.comparing((GossipLink link) -> link.hasRoom(now)).thenComparing(byRate));
     }
-    boolean isTrial = now - trialAt >= 0;
+    boolean isTrial =
+        now - trialAt >= Math.min(DIRECT_NANOS, TRIAL_ROUND_TRIPS * current.rttNanos());
     return candidates.stream()
         .filter(link -> link.hasRoom(now))
         .filter(link -> link.bytesPerSecond() > 2 * current.bytesPerSecond()
