@@ -2,6 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.peer.Budget;
 import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.server.RttProbeScheduler.Round;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,11 @@ import org.jspecify.annotations.Nullable;
  * in the buffers of kernels and routers, so the backlog has to stay in this process.
  *
  * <p>A marker ping follows each quarter of the window. Its pong shows how far the peer has read, and
- * gives a sample of the delivery rate. The window is what that rate delivers in the target RTT: 1.5
- * times the unloaded RTT, plus 100 ms.
+ * gives {@link PathEstimator} a sample. The window is what the estimated rate delivers in the target
+ * RTT.
+ *
+ * <p>A late pong does not show whose data delayed it. So at times the window is cut, as in BBR's
+ * ProbeRTT. The delay that remains is not ours, and raises the target.
  */
 final class CongestionWindow {
   static final long INITIAL = 16 * 1024;
@@ -22,13 +26,15 @@ final class CongestionWindow {
   private static final long UNPROVEN_MAX = 256 * 1024;
 
   private static final long CHUNK_MIN = 1024;
-  private static final long QUEUE_NANOS = 100_000_000L;
 
   /** A shorter pause does not end a burst. */
   private static final long PAUSE_NANOS = 10_000_000L;
 
-  /** If the smallest window is late for this long, other traffic causes the delay. */
-  private static final long FOREIGN_NANOS = 3_000_000_000L;
+  /** The share of the bytes in flight that a probe leaves. */
+  private static final double PROBE_GAIN = 0.35;
+
+  /** Below the target, the window grows at least by this factor in each round trip. */
+  private static final double GROWTH_MIN = 1.1;
 
   /** A peer may drop a pong, so a marker is repeated. The interval doubles. */
   private static final long REPEAT_NANOS = 2_000_000_000L;
@@ -37,6 +43,9 @@ final class CongestionWindow {
 
   private final ArrayDeque<Marker> markers = new ArrayDeque<>();
   private final Budget markerRate = new Budget(100, 1);
+  private final PathEstimator path = new PathEstimator();
+  private final RttProbeScheduler scheduler;
+  private @Nullable Probe probe;
   private long window = INITIAL;
   private long sent;
   private long marked;
@@ -44,19 +53,25 @@ final class CongestionWindow {
   private long acknowledgedBatches;
   private long nonce;
   private long sentAt;
+  private long answeredAt;
   private long repeatAt;
   private int repeats;
 
   // The next rate sample counts the bytes after this position, which was written at this time.
   private long sampleFrom;
   private long sampleSince;
-  private double lastBytesPerNano;
 
-  // The lowest RTT ever, and the lowest since other traffic was found to fill the link.
-  private long baseNanos = Long.MAX_VALUE;
-  private long floorNanos = Long.MAX_VALUE;
-  private @Nullable Long lateSince;
-  private long lateNanosMin;
+  /** The largest window since the last probe. */
+  private long peakWindow = INITIAL;
+
+  /** The first marker of the current burst. */
+  private long firstNonce;
+
+  /**
+   * A cut of the window. It ends with the first marker that is behind {@code position}, and was
+   * written after the round has drained. The RTT is from before the cut.
+   */
+  private record Probe(long position, Round round, long rttNanos) {}
 
   /**
    * A marker in flight.
@@ -73,24 +88,23 @@ final class CongestionWindow {
       long bytes,
       long writingNanos) {}
 
+  CongestionWindow(RttProbeScheduler.Group group) {
+    scheduler = new RttProbeScheduler(path, group);
+  }
+
   /** Takes a round trip, or an upper bound of one. */
   void measured(long rttNanos) {
-    baseNanos = Math.min(baseNanos, Math.max(1, rttNanos));
-    floorNanos = Math.min(floorNanos, Math.max(1, rttNanos));
+    path.measured(rttNanos);
   }
 
   /** The RTT without our own bulk data; 0 before the first sample. */
   long rttNanos() {
-    return floorNanos == Long.MAX_VALUE ? 0 : floorNanos;
-  }
-
-  private long targetNanos() {
-    return floorNanos == Long.MAX_VALUE ? QUEUE_NANOS : floorNanos + baseNanos / 2 + QUEUE_NANOS;
+    return path.rttNanos();
   }
 
   /** The estimated delivery rate. An unused link gets that of the initial window. */
   long bytesPerSecond() {
-    return (long) (1e9 * Math.max(lastBytesPerNano, (double) window / targetNanos()));
+    return (long) (1e9 * Math.max(path.bytesPerNano(), (double) window / path.targetNanos()));
   }
 
   /** Whether more bulk data may be written. */
@@ -111,7 +125,9 @@ final class CongestionWindow {
    */
   @Nullable
   NoncePing sent(long bytes, long batches, long now) {
-    if (sent == 0 || (markers.isEmpty() && now - sentAt > Math.max(PAUSE_NANOS, rttNanos()))) {
+    long pause = Math.max(PAUSE_NANOS, rttNanos());
+    if (sent == 0 || (markers.isEmpty() && now - sentAt > pause)) {
+      firstNonce = sent == 0 || now - answeredAt > pause ? nonce + 1 : firstNonce;
       sampleFrom = sent;
       sampleSince = now;
     }
@@ -144,12 +160,12 @@ final class CongestionWindow {
         new Marker(++nonce, sent, batches, now, window, sent - sampleFrom, now - sampleSince));
     markerRate.take(1, now);
     marked = sent;
-    repeatAt = now + ((REPEAT_NANOS + 2 * targetNanos()) << repeats);
+    repeatAt = now + ((REPEAT_NANOS + 2 * path.targetNanos()) << repeats);
     return new NoncePing(nonce);
   }
 
   /** Handles a pong, and returns whether it answers a marker. */
-  boolean answered(long pongNonce, long now) {
+  boolean answered(long pongNonce, long now, long wallMillis) {
     Marker marker = null;
     while (!markers.isEmpty() && pongNonce <= nonce && markers.peek().nonce <= pongNonce) {
       marker = markers.remove();
@@ -157,47 +173,82 @@ final class CongestionWindow {
     if (marker == null) {
       return false;
     }
+    sample(marker, now, wallMillis);
     repeats = 0;
+    answeredAt = now;
     acknowledged = marker.position;
     acknowledgedBatches = marker.batches;
     sampleFrom = marker.position;
     sampleSince = marker.at;
-    resize(marker, Math.max(1, now - marker.at), now);
     return true;
   }
 
-  private void resize(Marker marker, long rttNanos, long now) {
-    measured(rttNanos);
+  private void sample(Marker marker, long now, long wallMillis) {
+    long rttNanos = Math.max(1, now - marker.at);
     double rate = (double) marker.bytes / Math.max(rttNanos, marker.writingNanos);
-    boolean hasNoQueue =
-        rttNanos <= floorNanos + floorNanos / 4; // then it doubles, as in slow start
-    long wanted = (long) (rate * (targetNanos() + (hasNoQueue ? baseNanos / 2 : 0)));
-    if (rttNanos <= targetNanos()) {
-      long proven = Math.max(4 * marker.bytes, Math.min(2 * window, UNPROVEN_MAX));
-      window = Math.max(window, Math.min(MAX, Math.min(wanted, proven)));
-      lastBytesPerNano = Math.max(lastBytesPerNano, rate);
-      lateSince = null;
-    } else { // at most half in one round trip: a single pause says little
-      window = Math.max(MIN, Math.min(window, Math.max(wanted, marker.window / 2)));
-      lastBytesPerNano = rate;
-      detectForeignDelay(marker, rttNanos, now);
+    path.sampled(rttNanos, rate, now);
+    if (probe != null) {
+      if (marker.position > probe.position && probe.round.isDrained(marker.at)) {
+        endProbe(probe, marker, rttNanos, rate);
+      }
+      return;
+    }
+    if (marker.nonce == firstNonce) {
+      path.resumed(rttNanos, marker.bytes);
+      scheduler.resumed(now);
+    }
+    boolean isLate = rttNanos > path.targetNanos();
+    if (isLate) {
+      // With jitter a single sample is too low. And a single pause takes at most half.
+      double estimate = path.isDelayed() ? path.bytesPerNano() : rate;
+      shrink(Math.max(estimate * path.targetNanos(), marker.window / 2.0));
+    } else {
+      grow(marker, rttNanos, rate);
+    }
+    boolean isCollapsing = isLate && window <= Math.max(MIN, peakWindow / 3);
+    Round round = scheduler.answered(rttNanos, now - answeredAt, isCollapsing, now, wallMillis);
+    if (round != null) {
+      beginProbe(round, marker, rttNanos);
     }
   }
 
-  /** Without this, the window would stay at its minimum beside any other upload. */
-  private void detectForeignDelay(Marker marker, long rttNanos, long now) {
-    if (marker.window > MIN) {
-      lateSince = null;
-    } else if (lateSince == null) {
-      lateSince = now;
-      lateNanosMin = rttNanos;
-    } else {
-      lateNanosMin = Math.min(lateNanosMin, rttNanos);
-      if (now - lateSince >= FOREIGN_NANOS) {
-        floorNanos = lateNanosMin;
-        lateSince = null;
-      }
+  private void beginProbe(Round round, Marker marker, long rttNanos) {
+    probe = new Probe(sent, round, rttNanos);
+    double excess = path.isDelayed() ? Math.max(1, (double) rttNanos / path.targetNanos()) : 1;
+    shrink(PROBE_GAIN * marker.bytes / excess);
+  }
+
+  private void endProbe(Probe ended, Marker marker, long rttNanos, double rate) {
+    long before = path.targetNanos();
+    if (path.probed(rttNanos, marker.position - acknowledged, ended.rttNanos)) {
+      beginProbe(ended.round, marker, rttNanos);
+      return;
     }
+    probe = null;
+    scheduler.probed(marker.at + rttNanos);
+    if (path.targetNanos() > before * 3 / 2) { // the window has shrunk in vain
+      window = Math.max(window, peakWindow);
+    }
+    peakWindow = window;
+    grow(marker, rttNanos, rate);
+  }
+
+  private void grow(Marker marker, long rttNanos, double rate) {
+    long target = path.targetNanos();
+    boolean hasNoQueue = rttNanos <= path.rttNanos() * 5 / 4; // then it doubles, as in slow start
+    double nanos =
+        hasNoQueue ? Math.max(target + rttNanos / 2, 2 * rttNanos) : GROWTH_MIN * rttNanos;
+    long wanted = (long) Math.max(path.bytesPerNano() * target, rate * nanos);
+    long proven = Math.max(4 * marker.bytes, Math.min(2 * window, UNPROVEN_MAX));
+    if (path.isDelayed()) { // a jump to the whole estimate would overflow the router's queue
+      proven = Math.min(proven, window + 2 * (marker.position - acknowledged));
+    }
+    window = Math.max(window, Math.min(MAX, Math.min(wanted, proven)));
+    peakWindow = Math.max(peakWindow, window);
+  }
+
+  private void shrink(double limit) {
+    window = Math.max(MIN, Math.min(window, (long) limit));
   }
 
   /** How many of the written bytes of batches have arrived. A tail without a marker counts. */

@@ -60,6 +60,7 @@ final class PeerServer {
   private final PeerTakeover takeover;
   private final DialRules dials;
   private final MessageSender sender;
+  private final RttProbeScheduler.Group probes = new RttProbeScheduler.Group();
   private final MemberGate members;
   private final ExchangeRouter exchanges;
   private final ConnectionCloser closer;
@@ -273,8 +274,8 @@ final class PeerServer {
   }
 
   private ServerConnection open(SocketPort socket, Direction direction, ListenAddress remote) {
-    ServerConnection connection =
-        new ServerConnection(socket, port, direction, remote, options, budget, published, pauses);
+    ServerConnection connection = new ServerConnection(
+        socket, port, direction, remote, options, budget, published, pauses, probes);
     socket.ownedBy(connection);
     table.add(connection);
     return connection;

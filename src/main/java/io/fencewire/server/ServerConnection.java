@@ -40,7 +40,7 @@ final class ServerConnection {
   private final SendQueue queue;
   private final ReceiveCredit credit;
   private final ReceiveRateLimiter rate;
-  private final CongestionWindow window = new CongestionWindow();
+  private final CongestionWindow window;
   private final PeerActivity activity;
   private final ReplyMonitor replies;
   private final ReceiveBuffer received;
@@ -83,7 +83,8 @@ final class ServerConnection {
       ServerOptions options,
       ByteBudget budget,
       Budget published,
-      LocalPauseDetector pauses) {
+      LocalPauseDetector pauses,
+      RttProbeScheduler.Group probes) {
     this.socket = socket;
     this.observer = observer;
     this.direction = direction;
@@ -96,6 +97,7 @@ final class ServerConnection {
     this.queue = new SendQueue(options.queues(), budget);
     this.credit = new ReceiveCredit(options.queues());
     this.rate = new ReceiveRateLimiter(published);
+    this.window = new CongestionWindow(probes);
     this.activity = new PeerActivity(pauses);
     this.replies = new ReplyMonitor(this, observer);
     this.received = new ReceiveBuffer(options.profile().protocol().limits(), options.queues());

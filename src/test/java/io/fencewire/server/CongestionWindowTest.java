@@ -1,57 +1,25 @@
 package io.fencewire.server;
 
+import static io.fencewire.server.BottleneckModel.MILLI;
+import static io.fencewire.server.BottleneckModel.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.protocol.wire.NoncePing;
-import java.util.ArrayDeque;
+import io.fencewire.server.BottleneckModel.Usage;
+import java.util.DoubleSummaryStatistics;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A sender that always has data, on a link with a fixed rate and an unlimited queue. */
 class CongestionWindowTest {
-  private static final long MILLI = 1_000_000;
-  private static final long SECOND = 1_000 * MILLI;
-
-  private static final class Link {
-    private final CongestionWindow window = new CongestionWindow();
-    private final ArrayDeque<Pong> pongs = new ArrayDeque<>();
-    private long bytesPerSecond;
-    private long rtt;
-    private long now;
-    private long freeAt;
-
-    // Of the last run.
-    private long bytes;
-    private long queueNanosMax;
-
-    private record Pong(long nonce, long at) {}
-
-    Link(long bytesPerSecond, long rtt) {
-      this.bytesPerSecond = bytesPerSecond;
-      this.rtt = rtt;
-      window.measured(rtt);
-    }
-
-    void run(int seconds) {
-      bytes = 0;
-      queueNanosMax = 0;
-      for (long end = now + seconds * SECOND; now < end; now += MILLI) {
-        while (!pongs.isEmpty() && pongs.element().at <= now) {
-          window.answered(pongs.remove().nonce, now);
-        }
-        while (window.hasRoom()) {
-          int chunk = window.chunk();
-          freeAt = Math.max(freeAt, now) + chunk * SECOND / bytesPerSecond;
-          bytes += chunk;
-          queueNanosMax = Math.max(queueNanosMax, freeAt - now);
-          NoncePing marker = window.sent(chunk, 0, now);
-          if (marker != null) {
-            pongs.add(new Pong(marker.nonce(), freeAt + rtt));
-          }
-        }
-      }
-    }
+  private enum Delay {
+    JITTER_OF_PACKETS,
+    JITTER_OF_PERIODS,
+    TENFOLD_STEP,
+    RECEIVER_PAUSES
   }
 
   @Test
@@ -59,52 +27,130 @@ class CongestionWindowTest {
     for (int seed = 0; seed < 200; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       long rate = (long) (12_000 * Math.pow(1_000, random.nextDouble()));
-      Link link = new Link(rate, random.nextLong(5, 1_000) * MILLI);
+      long rtt = random.nextLong(5, 1_000) * MILLI;
+      BottleneckModel link = new BottleneckModel(rate, rtt);
 
-      link.run(30);
-      link.run(20);
+      link.run(30 * SECOND);
+      Usage usage = link.run(20 * SECOND);
 
-      assertThat(link.bytes).as("seed %d", seed).isGreaterThan(rate * 20 * 8 / 10);
-      assertThat(link.queueNanosMax).as("seed %d", seed).isLessThan(2 * link.rtt + 400 * MILLI);
+      assertThat(usage.share()).as("seed %d", seed).isGreaterThan(0.8);
+      assertThat(usage.maxQueueNanos()).as("seed %d", seed).isLessThan(2 * rtt + 400 * MILLI);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aVaryingDelayDoesNotCollapseTheWindow(Delay kind) {
+    DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+    for (int seed = 0; seed < 40; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      long rtt = (long) (10 * MILLI * Math.pow(20, random.nextDouble()));
+      long salt = random.nextLong();
+      BottleneckModel link =
+          new BottleneckModel((long) (16_000 * Math.pow(150, random.nextDouble())), rtt);
+      link.run(5 * SECOND);
+
+      switch (kind) {
+        case JITTER_OF_PACKETS ->
+          link.delay = time -> Math.max(0, rtt / 2 + random.nextLong(-3 * rtt, 3 * rtt));
+        case JITTER_OF_PERIODS ->
+          link.delay =
+              time -> rtt / 2 + new SplittableRandom(salt + time / (200 * MILLI)).nextLong(3 * rtt);
+        case TENFOLD_STEP -> link.delay = time -> 5 * rtt;
+        case RECEIVER_PAUSES -> link.isPaused = time -> time % (3 * SECOND) > 2_500 * MILLI;
+      }
+      link.run(20 * SECOND);
+      Usage usage = link.run(60 * SECOND);
+
+      shares.accept(usage.share());
+      assertThat(usage.share()).as("seed %d", seed).isGreaterThan(0.7);
+      assertThat(usage.meanQueueNanos()).as("seed %d", seed).isLessThan(10 * rtt + 400 * MILLI);
+    }
+    assertThat(shares.getAverage()).isGreaterThan(0.85);
   }
 
   @Test
   void theWindowFollowsALinkThatSlowsDown() {
-    Link link = new Link(2_000_000, 50 * MILLI);
-    link.run(10);
+    BottleneckModel link = new BottleneckModel(2_000_000, 50 * MILLI);
+    link.run(10 * SECOND);
 
     link.bytesPerSecond = 50_000;
-    link.run(30);
-    link.run(10);
+    link.run(30 * SECOND);
 
-    assertThat(link.queueNanosMax).isLessThan(400 * MILLI);
+    assertThat(link.run(10 * SECOND).maxQueueNanos()).isLessThan(400 * MILLI);
   }
 
   @Test
-  void aDelayThatOtherTrafficCausesDoesNotStarveTheLink() {
-    Link link = new Link(100_000, 30 * MILLI);
-    link.run(10);
+  void aDelayOfOtherTrafficNeitherStarvesTheLinkNorLeavesAQueue() {
+    BottleneckModel link = new BottleneckModel(100_000, 30 * MILLI);
+    link.run(10 * SECOND);
 
-    link.rtt = SECOND;
-    link.run(90);
-    link.run(10);
+    link.delay = time -> 500 * MILLI;
+    link.run(20 * SECOND);
+    assertThat(link.run(20 * SECOND).share()).isGreaterThan(0.8);
 
-    assertThat(link.bytes).isGreaterThan(500_000);
+    link.delay = time -> 15 * MILLI;
+    link.run(60 * SECOND);
+    assertThat(link.run(10 * SECOND).maxQueueNanos()).isLessThan(400 * MILLI);
+  }
+
+  @Test
+  void theConnectionsOfOneNodeKeepTheirCommonQueueShort() {
+    assertThat(meanQueueOfFourSenders(true)).isLessThan(200 * MILLI);
+  }
+
+  @Test
+  void theCommonQueueOfSeveralNodesIsBounded() {
+    assertThat(meanQueueOfFourSenders(false)).isLessThan(2 * SECOND);
+  }
+
+  private static long meanQueueOfFourSenders(boolean areOfOneNode) {
+    BottleneckModel link = new BottleneckModel(500_000, 30 * MILLI);
+    for (int i = 0; i < 3; i++) {
+      link.run(SECOND);
+      link.addSender(30 * MILLI, areOfOneNode);
+    }
+    return link.run(600 * SECOND).meanQueueNanos();
+  }
+
+  @Test
+  void aNewDelayNearTheTargetLeavesRoomToGrow() {
+    for (long millis = 100; millis <= 240; millis += 5) {
+      BottleneckModel link = new BottleneckModel(600_000, 40 * MILLI);
+      long oneWay = millis * MILLI / 2;
+      link.delay = time -> oneWay;
+      link.run(10 * SECOND);
+
+      assertThat(link.run(30 * SECOND).share()).as("%d ms", millis).isGreaterThan(0.8);
+    }
+  }
+
+  @Test
+  void anOutageLeavesNoQueueWheneverItBegins() {
+    for (long millis = 0; millis < 16_000; millis += 100) {
+      BottleneckModel link = new BottleneckModel(200_000, 20 * MILLI);
+      long from = millis * MILLI;
+      link.isPaused = time -> time >= from && time < from + 20 * SECOND;
+      link.run(from + 25 * SECOND);
+
+      assertThat(link.run(10 * SECOND).meanQueueNanos())
+          .as("at %d ms", millis)
+          .isLessThan(500 * MILLI);
+    }
   }
 
   @Test
   void aMarkerWhosePongIsLostIsRepeated() {
-    CongestionWindow window = new CongestionWindow();
+    CongestionWindow window = new CongestionWindow(new RttProbeScheduler.Group());
     assertThat(window.sent(CongestionWindow.INITIAL, 0, 0)).isNotNull();
     assertThat(window.repeat(0, window.repeatAt() - 1)).isNull();
 
     long now = window.repeatAt();
     NoncePing again = Objects.requireNonNull(window.repeat(0, now));
 
-    assertThat(window.answered(again.nonce() + 1, now)).isFalse();
+    assertThat(window.answered(again.nonce() + 1, now, 0)).isFalse();
     assertThat(window.hasRoom()).isFalse();
-    assertThat(window.answered(again.nonce(), now + MILLI)).isTrue();
+    assertThat(window.answered(again.nonce(), now + MILLI, 1)).isTrue();
     assertThat(window.hasRoom()).isTrue();
   }
 }

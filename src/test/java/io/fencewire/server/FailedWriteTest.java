@@ -153,7 +153,8 @@ class FailedWriteTest implements SocketEvents {
               ServerOptions.at(HERE),
               new ByteBudget(1),
               ReceiveRateLimiter.ofAll(),
-              new LocalPauseDetector(0)));
+              new LocalPauseDetector(0),
+              new RttProbeScheduler.Group()));
         })
         .compose(server -> client.connect(server.actualPort(), HERE.ip()))
         .compose(open -> {

@@ -119,7 +119,8 @@ class PeerSocketTest {
         ServerOptions.at(HERE),
         new ByteBudget(1),
         ReceiveRateLimiter.ofAll(),
-        new LocalPauseDetector(0));
+        new LocalPauseDetector(0),
+        new RttProbeScheduler.Group());
   }
 
   @Test

@@ -72,7 +72,8 @@ class TcpSocketProviderTest {
                 OPTIONS,
                 new ByteBudget(1),
                 ReceiveRateLimiter.ofAll(),
-                new LocalPauseDetector(0)));
+                new LocalPauseDetector(0),
+                new RttProbeScheduler.Group()));
             accepted.complete();
           } else if (method.getName().equals("closed")) {
             ended.complete(List.of(args));

@@ -121,6 +121,48 @@ final class LinkNetwork {
     }
   }
 
+  /** Delay that the home node does not cause. */
+  enum Disturbance {
+    /** Each direction gets up to three RTTs more, drawn five times a second. */
+    JITTER(1),
+    /** The RTT rises tenfold. */
+    STEP(1),
+    /** Another upload takes the uplink for half of each second. */
+    UPLOAD(0.5),
+    /** The first public node stands still for a tenth of the time. */
+    PAUSES(0.9);
+
+    /** The share of the link that is left. */
+    final double share;
+
+    Disturbance(double share) {
+      this.share = share;
+    }
+  }
+
+  /** Disturbs the link from now on. The RTT stays below 3 s. */
+  void disturb(Disturbance kind) {
+    long unit = Math.min(rttNanos, 200 * MILLI);
+    switch (kind) {
+      case JITTER -> every(200 * MILLI, () -> addDelay(world.choices().pick(31) * unit / 10));
+      case STEP -> addDelay(9 * unit / 2);
+      case UPLOAD -> every(SECOND, () -> up.transmit((int) up.bytesPerSecond() / 2, world.now()));
+      case PAUSES ->
+        every(
+            3 * SECOND,
+            () -> publicHosts.get(0).jvm.actors().forEach(actor -> actor.pause(300 * MILLI)));
+    }
+  }
+
+  private void addDelay(long nanos) {
+    net.shape(homeAddress, new SimNet.Uplink(Long.MAX_VALUE, rttNanos / 2 + nanos));
+  }
+
+  private void every(long nanos, Runnable action) {
+    action.run();
+    world.after(nanos, () -> every(nanos, action));
+  }
+
   /** Cuts the access link, or heals it. */
   void cut(boolean isCut) {
     for (int address = 0; address < homeAddress; address++) {

@@ -5,6 +5,7 @@ import static io.fencewire.sim.LinkNetwork.SECOND;
 
 import io.fencewire.api.PeerStream;
 import io.fencewire.peer.PeerId;
+import io.fencewire.sim.LinkNetwork.Disturbance;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A home node uses an access link of a random rate, delay and queue. docs/TESTING.md states the
- * rules, N1 to N6.
+ * rules, N1 to N7.
  */
 public final class LinkSchedule implements Schedule {
   private static final String TOPIC = "bulk";
@@ -28,8 +29,9 @@ public final class LinkSchedule implements Schedule {
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
     Run run = new Run(new LinkNetwork(world, LinkNetwork.Access.draw(choices)));
-    List.<Runnable>of(run::burst, run::stream, run::catchUp, run::edge)
-        .get(choices.pick(4))
+    List.<Runnable>of(
+            run::burst, run::stream, run::catchUp, run::edge, run::disturbed, run::disturbed)
+        .get(choices.pick(6))
         .run();
     world.note(731, () -> "done");
     return world.violation();
@@ -84,6 +86,30 @@ public final class LinkSchedule implements Schedule {
 
     /** N4: a stream fills the link, and goes on after an outage. */
     private void stream() {
+      AtomicLong received = startStream();
+      if (choices.oneIn(2)) {
+        mayTimeOut = true;
+        network.cut(true);
+        network.run((5 + choices.pick(30)) * SECOND);
+        network.cut(false);
+        network.run(10 * SECOND + 10 * network.rttNanos);
+        mayTimeOut = false;
+      }
+      checkShare("N4", received, 10, 0.8);
+    }
+
+    /** N7: delay that a stream does not cause leaves it most of the link. */
+    private void disturbed() {
+      AtomicLong received = startStream();
+      Disturbance kind = Disturbance.values()[choices.pick(Disturbance.values().length)];
+      world.note(733, kind::name);
+      network.disturb(kind);
+      network.run(25 * SECOND);
+      checkShare("N7", received, 40, 0.7 * kind.share);
+    }
+
+    /** Starts a stream with requests beside it. Returns the counter of its received bytes. */
+    private AtomicLong startStream() {
       DrainHost home = join(false);
       AtomicLong received = new AtomicLong();
       network.onStreams(
@@ -99,19 +125,15 @@ public final class LinkSchedule implements Schedule {
               .onSuccess(stream -> fill(home, stream)));
       request(home);
       network.run(5 * SECOND + 10 * network.rttNanos);
-      if (choices.oneIn(2)) {
-        mayTimeOut = true;
-        network.cut(true);
-        network.run((5 + choices.pick(30)) * SECOND);
-        network.cut(false);
-        network.run(10 * SECOND + 10 * network.rttNanos);
-        mayTimeOut = false;
-      }
+      return received;
+    }
+
+    private void checkShare(String rule, AtomicLong received, int seconds, double shareMin) {
       long before = received.get();
-      network.run(10 * SECOND);
-      double share = (received.get() - before) / 10.0 / network.up.bytesPerSecond();
-      if (share < 0.8) {
-        world.fail("N4", "the stream has %.2f of the link's rate".formatted(share));
+      network.run(seconds * SECOND);
+      double share = (double) (received.get() - before) / seconds / network.up.bytesPerSecond();
+      if (share < shareMin) {
+        world.fail(rule, "the stream has %.2f of the link's rate".formatted(share));
       }
     }
 

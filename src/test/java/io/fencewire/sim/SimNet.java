@@ -166,7 +166,7 @@ public final class SimNet {
       return bytes;
     }
 
-    private long transmit(int size, long at) {
+    long transmit(int size, long at) {
       int withHeaders = size + 74 * (1 + size / 1_448);
       bytes += withHeaders;
       freeAt = Math.max(freeAt, at) + withHeaders * 1_000L * MILLI / bytesPerSecond;

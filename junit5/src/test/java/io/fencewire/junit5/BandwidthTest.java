@@ -27,6 +27,29 @@ class BandwidthTest {
   }
 
   @FencewireTest
+  void aVaryingDelayDoesNotStarveATransfer(Net net) {
+    echo(net);
+    net.await(ask(net, randomBytes(10_000))); // the nodes have seen the link without delay
+    Random random = new Random(1);
+    AtomicLong received = new AtomicLong();
+    net.node(1).network().replay("file").handler(part -> received.incrementAndGet());
+    Buffer part = randomBytes(100_000);
+    net.delay(0, 1, Duration.ofMillis(150));
+
+    Future<?> published = Future.succeededFuture();
+    for (int i = 0; i < 200; i++) {
+      published = published.compose(done -> net.node(0).network().publish("file", part));
+    }
+    for (int step = 0; step < 125 && received.get() < 200; step++) {
+      net.await(net.vertx(0).timer(200));
+      net.delay(0, 1, Duration.ofMillis(random.nextInt(20, 151)));
+    }
+
+    assertEquals(200, received.get());
+    net.await(published);
+  }
+
+  @FencewireTest
   void aDelayAddsToTheLimitAlsoOnANewConnection(Net net) {
     echo(net);
     net.limit(0, 1, 50_000);

@@ -1,0 +1,109 @@
+package io.fencewire.server;
+
+/** Estimates the delivery rate and the RTT of the path to one peer, from its markers. */
+final class PathEstimator {
+  /** The delay that our own data may add, beyond half of the RTT. */
+  private static final long QUEUE_NANOS = 100_000_000L;
+
+  /** What a delayed path may get on top. Up to that, the target is twice the delay, as in BBR. */
+  private static final long JITTER_NANOS = 500_000_000L;
+
+  private long lowestNanos;
+
+  /** The RTT without a queue of ours. It rises at once and falls slowly, to cover most jitter. */
+  private long unloadedNanos;
+
+  // The last marker that had no queue before it. Its own bytes took time too.
+  private long probeNanos;
+  private long probeBytes;
+
+  // The highest rates of this period and of the one before, in bytes per nanosecond.
+  private double rate;
+  private double previousRate;
+  private long periodAt;
+
+  /** Takes a round trip, or an upper bound of one. */
+  void measured(long rttNanos) {
+    lowestNanos = Math.max(1, lowestNanos == 0 ? rttNanos : Math.min(lowestNanos, rttNanos));
+  }
+
+  /** Takes the sample of any marker. */
+  void sampled(long rttNanos, double bytesPerNano, long now) {
+    measured(rttNanos);
+    long period = Math.max(rttNanos, (isDelayed() ? 3 : 1) * targetNanos());
+    if (rate == 0 || now - periodAt >= period) {
+      previousRate = now - periodAt < 2 * period ? rate : 0;
+      rate = 0;
+      periodAt = now;
+    }
+    rate = Math.max(rate, bytesPerNano);
+    long plausible = 8 * rttNanos + QUEUE_NANOS / 2; // more was an outage, and no jitter
+    probeNanos = Math.min(probeNanos, plausible);
+    unloadedNanos = Math.min(plausible, Math.max(unloadedNanos, probeWithoutTransfer()));
+  }
+
+  /** Takes the RTT of a burst's first marker. A much longer one than expected may be an outage. */
+  void resumed(long rttNanos, long bytes) {
+    unloaded(Math.min(rttNanos, 8 * targetNanos()), bytes);
+  }
+
+  /**
+   * Takes the result of a probe. If the RTT fell with the window, the queue was ours.
+   *
+   * @param loadedNanos the RTT before the window was cut
+   * @return whether a smaller window may show a still shorter RTT
+   */
+  boolean probed(long rttNanos, long bytes, long loadedNanos) {
+    boolean wasOurs = rttNanos < loadedNanos * 3 / 5;
+    long before = unloadedNanos;
+    if (wasOurs) {
+      unloaded(Math.min(rttNanos, unloadedNanos), 0);
+      unloadedNanos = probeWithoutTransfer();
+    } else {
+      unloaded(Math.min(rttNanos, 2 * loadedNanos), 0);
+    }
+    return wasOurs && isDelayed() && unloadedNanos < before * 3 / 4;
+  }
+
+  private void unloaded(long rttNanos, long bytes) {
+    probeNanos = rttNanos;
+    probeBytes = bytes;
+    long nanos = probeWithoutTransfer();
+    unloadedNanos = Math.max(nanos, (3 * unloadedNanos + nanos) / 4);
+  }
+
+  /** This gets more exact while a slow start finds the link's rate. */
+  private long probeWithoutTransfer() {
+    return probeNanos - Math.min(probeNanos / 4, (long) (probeBytes / bytesPerNano()));
+  }
+
+  /** The highest delivery rate of the last few round trips. */
+  double bytesPerNano() {
+    return Math.max(rate, previousRate);
+  }
+
+  long lowestNanos() {
+    return lowestNanos;
+  }
+
+  /** The RTT without our own bulk data; 0 before the first sample. */
+  long rttNanos() {
+    return isDelayed() ? unloadedNanos : lowestNanos;
+  }
+
+  /** The RTT that a full window should have. */
+  long targetNanos() {
+    return isDelayed()
+        ? unloadedNanos + Math.min(unloadedNanos, allowanceNanos() + JITTER_NANOS)
+        : lowestNanos + allowanceNanos();
+  }
+
+  /** Whether delay that we did not cause takes most of the allowance. */
+  boolean isDelayed() {
+    return unloadedNanos > lowestNanos + allowanceNanos() * 3 / 5;
+  }
+
+  private long allowanceNanos() {
+    return lowestNanos / 2 + QUEUE_NANOS;
+  }
+}
