@@ -277,7 +277,13 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
         writer,
         this,
         view -> new ReplicationEngine(
-            identity.peerId(), instance | 1, givePerSecond, view, adapter, nanoTime.getAsLong()),
+            identity.peerId(),
+            instance | 1,
+            givePerSecond,
+            options.journalBytes(),
+            view,
+            adapter,
+            nanoTime.getAsLong()),
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
     if (journal != null && inventory != null) {

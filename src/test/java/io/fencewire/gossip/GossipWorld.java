@@ -386,7 +386,7 @@ final class GossipWorld {
           isEdge ? options.asEdge() : options,
           author,
           this,
-          view -> new ReplicationEngine(id, instances, 8 << 20, view, sync, now),
+          view -> new ReplicationEngine(id, instances, 8 << 20, 1 << 20, view, sync, now),
           wall + now / MILLI,
           now);
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ final class SimReplicationPort implements ReplicationPort {
 
   /** Changes what this node answers. Null stands for silence, which is a timeout at the asker. */
   BiFunction<SyncRequest, SyncReply, @Nullable SyncReply> answers = (request, reply) -> reply;
+
+  /** How long the reply to each request of this node takes. */
+  LongSupplier replyMillis = () -> 5;
 
   /** The edge authors that a search finds. */
   List<PeerId> authors = List.of();
@@ -73,7 +77,7 @@ final class SimReplicationPort implements ReplicationPort {
   @Override
   public void send(SendRequest request, Consumer<SyncReply> reply) {
     requests.add(request);
-    Consumer<Runnable> soon = turnAfter(5);
+    Consumer<Runnable> soon = turnAfter(replyMillis.getAsLong());
     Consumer<Runnable> late = turnAfter(60_000);
     SyncReply unreachable = new SyncFailure(FailureKind.UNREACHABLE, "no connection");
     world.after(5 * MILLI, () -> {

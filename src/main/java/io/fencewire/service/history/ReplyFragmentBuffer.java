@@ -56,6 +56,11 @@ final class ReplyFragmentBuffer {
     return take(peer, id, 0, now);
   }
 
+  /** How long the next reply should be at most. Replies shrink before they would evict others. */
+  int replyBytes() {
+    return (int) Math.max(FRAGMENT_BYTES, (BYTES_MAX - bytes(any -> true)) / 16);
+  }
+
   private void evictOldest(PeerId peer) {
     replies.remove(replies.keySet().stream()
         .filter(key -> key.peer.equals(peer))

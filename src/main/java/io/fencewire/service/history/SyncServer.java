@@ -5,7 +5,9 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -107,7 +109,7 @@ final class SyncServer {
           "the reply has expired");
     }
     open++;
-    return store.serve(peer, ((StoreCall) call).request()).compose(reply -> {
+    return store.serve(peer, withinBuffer(((StoreCall) call).request())).compose(reply -> {
       open--;
       if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.TEMPORARY) {
         refused++;
@@ -123,6 +125,16 @@ final class SyncServer {
               fragments.add(peer, random.nextLong(), bytes, millis.getAsLong()),
               "the fragment buffer has no capacity for a reply of " + bytes.size() + " bytes");
     });
+  }
+
+  private SyncRequest withinBuffer(SyncRequest request) {
+    return request instanceof PullRequest pull
+        ? new PullRequest(
+            pull.ranges(),
+            Math.min(pull.bytesMax(), fragments.replyBytes()),
+            pull.ageMax(),
+            pull.table())
+        : request;
   }
 
   private Future<Bytes> encode(@Nullable Fragment fragment, String causeIfNone) {

@@ -32,6 +32,9 @@ final class CursorLogState {
   @Nullable
   LogRange demand;
 
+  /** The end of its last demand. It reads ahead no further. */
+  long demandedTo;
+
   /** The first batch of the hole that it waits at, since when, and the round that decides it. */
   long hole;
 

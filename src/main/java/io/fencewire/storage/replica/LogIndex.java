@@ -64,6 +64,9 @@ final class LogIndex {
   /** When gossip last brought a batch. */
   long liveAt = TaskScheduler.NEVER;
 
+  /** The expected size of its next batches, from recent pulls; 0 before the first. */
+  int batchBytes;
+
   /** The last tick at which a hole may have appeared. */
   long holeTick;
 

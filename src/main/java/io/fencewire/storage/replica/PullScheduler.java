@@ -6,6 +6,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,10 +19,12 @@ import java.util.stream.LongStream;
 
 /**
  * Decides what to pull from whom. Cursors come first. With a directory, all else above the floors
- * follows in the background. Each replica has one pull in flight, and each log one source.
+ * follows in the background. Each log has one source at a time.
  */
 final class PullScheduler {
-  private static final int WINDOW_MIN = 32 * 1024;
+  /** Beyond these bytes in flight from all replicas, each gets one pull at a time. */
+  private static final int PIPELINED_BYTES = 4 * SyncMessage.PULL_BYTES;
+
   private static final int BACKGROUND_RANGES_PER_LOG = 64;
   private static final long DEFER_MILLIS = 500;
   private static final long BACKOFF_MAX = 30_000;
@@ -29,15 +32,26 @@ final class PullScheduler {
   /** A log is left to gossip for no longer without progress. */
   private static final long GOSSIP_MILLIS = 120_000;
 
+  private static final Comparator<SourceQueue> BEST_FIRST = Comparator.comparing(
+          (SourceQueue one) -> !one.replica.isTrusted())
+      .thenComparing(one -> !one.replica.isConnected())
+      .thenComparingInt(one -> -one.pipeline.window());
+
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
   private final GossipView gossip;
   private final ReplicationPort port;
+  private final long cacheBytes;
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task retry;
   private final Map<ReplicaState, SourceQueue> sources = new LinkedHashMap<>();
-  private final Set<LogIndex> inFlight = new HashSet<>();
+
+  // The logs that are being pulled, and their sources.
+  private final Map<LogIndex, SourceQueue> inFlight = new HashMap<>();
+
+  // Logs whose pulls are not continued: a better source is free, or a cursor needs other batches.
+  private final Set<LogIndex> contended = new HashSet<>();
 
   // Logs with something to pull later: gossip is bringing it, or it can't be taken now.
   private final Map<LogIndex, Deferral> deferred = new LinkedHashMap<>();
@@ -49,10 +63,13 @@ final class PullScheduler {
   private static final class SourceQueue {
     private final Set<LogIndex> demanded = new LinkedHashSet<>();
     private final Set<LogIndex> background = new LinkedHashSet<>();
-    private int window = 2 * WINDOW_MIN;
-    private int rangesMax = 64;
-    private boolean isBusy;
-    private List<LogIndex> reserved = List.of();
+    private final ReplicaState replica;
+    private final PullPipeline pipeline;
+
+    private SourceQueue(ReplicaState replica, long cacheBytes) {
+      this.replica = replica;
+      pipeline = new PullPipeline(replica, cacheBytes);
+    }
   }
 
   private static final class Deferral {
@@ -67,12 +84,14 @@ final class PullScheduler {
       LocalStore store,
       ReplicaSet replicas,
       GossipView gossip,
-      ReplicationPort port) {
+      ReplicationPort port,
+      long cacheBytes) {
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
     this.gossip = gossip;
     this.port = port;
+    this.cacheBytes = cacheBytes;
     this.task = replicas.onChange(this::run);
     this.retry = clock.task(this::retry);
   }
@@ -130,7 +149,8 @@ final class PullScheduler {
   }
 
   private SourceQueue queue(LogIndex.Listing listing) {
-    return sources.computeIfAbsent(listing.replica(), none -> new SourceQueue());
+    return sources.computeIfAbsent(
+        listing.replica(), replica -> new SourceQueue(replica, cacheBytes));
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
@@ -160,35 +180,48 @@ final class PullScheduler {
         .flatMap(one -> release(one.getValue()).stream())
         .toList()
         .forEach(this::requeue);
-    List<Map.Entry<ReplicaState, SourceQueue>> idle = sources.entrySet().stream()
-        .filter(one -> !one.getValue().isBusy && replicas.mayAsk(one.getKey()))
-        .filter(one -> !one.getKey().isUnresponsive())
-        .filter(one ->
-            !one.getValue().demanded.isEmpty() || !one.getValue().background.isEmpty())
-        .sorted(Comparator.comparing(
-                (Map.Entry<ReplicaState, SourceQueue> one) -> !one.getKey().isTrusted())
-            .thenComparing(one -> !one.getKey().isConnected())
-            .thenComparingInt(one -> -one.getValue().window))
+    List<SourceQueue> idle = sources.values().stream()
+        .filter(one -> !one.demanded.isEmpty() || !one.background.isEmpty())
+        .filter(one -> replicas.mayAsk(one.replica) && !one.replica.isUnresponsive())
+        .sorted(BEST_FIRST)
         .toList();
-    for (Map.Entry<ReplicaState, SourceQueue> source : idle) {
-      ReplicaState replica = source.getKey();
+    for (SourceQueue source : idle) {
+      ReplicaState replica = source.replica;
       if (replica.retryAt > clock.now()) {
         task.at(replica.retryAt);
-      } else if (!replica.isDown() && !pull(replica, source.getValue(), true)) {
-        pull(replica, source.getValue(), false);
+      } else if (!replica.isDown() && hasRoom(source.pipeline) && !pull(source, true)) {
+        pull(source, false);
       }
     }
   }
 
+  private boolean hasRoom(PullPipeline pipeline) {
+    return pipeline.isEmpty() || (pipeline.hasRoom() && bytesInFlight() < PIPELINED_BYTES);
+  }
+
+  private long bytesInFlight() {
+    return sources.entrySet().stream()
+        .filter(one -> !one.getKey().isUnresponsive())
+        .mapToLong(one -> one.getValue().pipeline.bytesInFlight())
+        .sum();
+  }
+
+  /** Lets other sources pull the logs of this one's pulls. Returns them. */
+  private List<LogIndex> release(SourceQueue source) {
+    return source.pipeline.logs().filter(log -> inFlight.remove(log, source)).toList();
+  }
+
   /** Sends one pull for the first logs of a queue. Returns false if they need none. */
-  private boolean pull(ReplicaState replica, SourceQueue source, boolean isDemand) {
+  private boolean pull(SourceQueue source, boolean isDemand) {
+    ReplicaState replica = source.replica;
     PullTransfer transfer = new PullTransfer(clock, store, gossip, port, replica);
     Iterator<LogIndex> queue = (isDemand ? source.demanded : source.background).iterator();
     // Logs that need another kind of request stay in the queue. The search for more is bounded.
     int skipped = 0;
-    while (queue.hasNext() && transfer.size() < source.rangesMax && skipped < source.rangesMax) {
+    while (queue.hasNext()
+        && Math.max(transfer.size(), skipped) < source.pipeline.rangesMax(transfer)) {
       LogIndex log = queue.next();
-      boolean isDone = inFlight.contains(log)
+      boolean isDone = isLeftToAnother(log, source)
           || isBackingOff(log, isDemand)
           || (isDemand ? addDemand(log, replica, transfer) : addBackground(log, replica, transfer));
       if (isDone) {
@@ -200,19 +233,18 @@ final class PullScheduler {
     if (transfer.size() == 0) {
       return false;
     }
-    source.isBusy = true;
-    source.reserved = transfer.logs();
-    inFlight.addAll(source.reserved);
-    transfer.send(source.window, () -> finished(source, transfer));
+    transfer.logs().forEach(log -> inFlight.put(log, source));
+    source.pipeline.send(transfer, () -> finished(source, transfer));
+    if (hasRoom(source.pipeline)) {
+      (isDemand ? source.demanded : source.background).addAll(transfer.logs());
+      task.soon();
+    }
     return true;
   }
 
-  /** Lets other sources pull the logs of this one's pull. Returns them. */
-  private List<LogIndex> release(SourceQueue source) {
-    List<LogIndex> logs = source.reserved;
-    source.reserved = List.of();
-    logs.forEach(inFlight::remove);
-    return logs;
+  private boolean isLeftToAnother(LogIndex log, SourceQueue source) {
+    SourceQueue current = inFlight.getOrDefault(log, source);
+    return current != source && BEST_FIRST.compare(current, source) <= 0;
   }
 
   private boolean isBackingOff(LogIndex log, boolean isDemand) {
@@ -230,7 +262,8 @@ final class PullScheduler {
         }
         if (!ranges.isEmpty()) {
           TableCursor table = listing.table() != null ? (TableCursor) cursor : null;
-          return transfer.add(log, listing, ranges, null, table);
+          ranges = afterPulls(log, listing, ranges, true);
+          return ranges.isEmpty() || transfer.add(log, listing, ranges, null, table);
         }
       }
     }
@@ -241,7 +274,11 @@ final class PullScheduler {
     for (LogIndex.Listing listing : log.listings) {
       List<LogRange> ranges = listing.replica() != replica
           ? List.of()
-          : beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG));
+          : afterPulls(
+              log,
+              listing,
+              beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG)),
+              false);
       if (!ranges.isEmpty()) {
         RetentionClass retentionClass = gossip.retentionClass(log.topic.name);
         long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(retentionClass);
@@ -253,6 +290,28 @@ final class PullScheduler {
       }
     }
     return true;
+  }
+
+  /** Leaves out what the pulls in flight are bringing. */
+  private List<LogRange> afterPulls(
+      LogIndex log, LogIndex.Listing listing, List<LogRange> ranges, boolean isDemand) {
+    SourceQueue source = queue(listing);
+    if (!ranges.isEmpty() && inFlight.getOrDefault(log, source) != source) {
+      contended.add(log);
+      return List.of();
+    }
+    if (ranges.isEmpty() || !source.pipeline.has(log)) {
+      return ranges;
+    }
+    LogRange first = ranges.get(0);
+    long from =
+        listing.table() == null ? source.pipeline.continuation(log, first.from()) : RangeSet.NONE;
+    if (from == RangeSet.NONE && isDemand) {
+      contended.add(log);
+    }
+    return from > first.to() || contended.contains(log)
+        ? List.of()
+        : List.of(new LogRange(log.id, from, first.to()));
   }
 
   /** Leaves out what gossip is bringing, so that each batch crosses the link once. */
@@ -286,7 +345,7 @@ final class PullScheduler {
   private void retry() {
     deferred
         .entrySet()
-        .removeIf(one -> !one.getValue().isRenewed && !inFlight.contains(one.getKey()));
+        .removeIf(one -> !one.getValue().isRenewed && !inFlight.containsKey(one.getKey()));
     deferred.forEach((log, deferral) -> {
       deferral.isRenewed = clock.now() < deferral.backgroundAt;
       requeue(log);
@@ -304,17 +363,11 @@ final class PullScheduler {
   }
 
   private void finished(SourceQueue source, PullTransfer transfer) {
-    source.isBusy = false;
-    release(source);
-    if (transfer.millis() > 8_000 || transfer.answers() == 0) {
-      source.window = Math.max(WINDOW_MIN, source.window / 2);
-    } else if (transfer.millis() < 4_000 && transfer.bytes() > source.window / 8) {
-      int factor = transfer.millis() < 2_000 ? 4 : 2;
-      source.window = Math.min(SyncMessage.PULL_BYTES, factor * source.window);
-    }
-    // Ranges that the reply has no space for only make the request longer.
-    source.rangesMax = Math.max(16, Math.min(SyncMessage.RANGES_MAX, 2 * transfer.answers()));
     for (LogIndex log : transfer.logs()) {
+      if (!source.pipeline.has(log)) {
+        inFlight.remove(log, source);
+        contended.remove(log);
+      }
       if (transfer.hasTimedOut(log) || transfer.lackedSpace(log)) {
         Deferral deferral = defer(log);
         deferral.backgroundAt =

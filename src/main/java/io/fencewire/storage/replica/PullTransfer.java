@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TableName;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class PullTransfer {
   /** What a listed batch that does not come costs its replica at least. */
   private static final long MISS_MILLIS = 100;
+
+  /** If batches are larger than predicted, the rest is asked for again, up to this many requests. */
+  private static final int REQUESTS_MAX = 3;
 
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -54,6 +59,18 @@ final class PullTransfer {
   private long millis;
   private long bytes;
   private int answers;
+  private int expectedBytes;
+  private int batchBytesMax;
+
+  // A reply is held until the earlier pulls are handled. That of a cancelled pull is then dropped.
+  private boolean isOldest;
+  private boolean isCancelled;
+  private @Nullable Runnable heldReply;
+
+  /** Whether it should bring its ranges whole. They then shrink to what is still missing. */
+  private boolean isBounded;
+
+  private int requests;
 
   private record AskedLog(LogIndex log, LogIndex.Listing listing, RangeSet numbers) {}
 
@@ -97,6 +114,7 @@ final class PullTransfer {
     wanted.forEach(range -> numbers.add(range.from(), range.to()));
     asked.put(log.id, new AskedLog(log, listing, numbers));
     ranges.addAll(wanted);
+    batchBytesMax = Math.max(batchBytesMax, log.batchBytes);
     return true;
   }
 
@@ -135,37 +153,154 @@ final class PullTransfer {
     return lackedSpace.contains(log.id);
   }
 
-  void send(int window, Runnable done) {
+  /** The largest expected batch size of its logs. */
+  int batchBytesMax() {
+    return batchBytesMax;
+  }
+
+  int expectedBytes() {
+    return expectedBytes;
+  }
+
+  boolean has(LogIndex log) {
+    return asked.containsKey(log.id);
+  }
+
+  /**
+   * The first batch from this one on that this pull does not bring. It is {@link RangeSet#NONE} if
+   * the reply may end anywhere, or if the batch is not in it: a log is fetched in order.
+   */
+  long continuation(LogIndex log, long from) {
+    AskedLog known = asked.get(log.id);
+    if (known == null || known.numbers.isEmpty()) {
+      return from;
+    }
+    return isBounded && known.numbers.has(from) ? known.numbers.last() + 1 : RangeSet.NONE;
+  }
+
+  /** Whether it has failed, or brought less than later pulls rely on. */
+  boolean hasEndedEarly() {
+    return answers == 0 || (isBounded && (!ranges.isEmpty() || !lackedSpace.isEmpty()));
+  }
+
+  void cancel() {
+    isCancelled = true;
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
+  /** All earlier pulls are handled. */
+  void becomeOldest() {
+    isOldest = true;
+    Runnable reply = heldReply;
+    heldReply = null;
+    if (reply != null) {
+      reply.run();
+    }
+  }
+
+  /** A bounded pull asks for half of the limit. The rest is for batches larger than predicted. */
+  void send(int bytesMax, boolean isPipelined, Runnable done) {
+    isBounded = isPipelined && table == null && bound(bytesMax / 2 / ranges.size());
+    expectedBytes = isBounded ? bytesMax / 2 : bytesMax;
+    request(bytesMax, done);
+  }
+
+  private void request(int bytesMax, Runnable done) {
     sentAt = clock.now();
+    requests++;
+    answers = 0;
+    bytes = 0;
     long ageMax = retentionClass == null
         ? Long.MAX_VALUE
         : ageLimits.getOrDefault(retentionClass, Long.MAX_VALUE);
     PullRequest request = new PullRequest(
-        ranges, window, ageMax, table == null ? null : new TableName(topic, table.name()));
+        List.copyOf(ranges),
+        bytesMax,
+        ageMax,
+        table == null ? null : new TableName(topic, table.name()));
     port.send(
         new SendRequest(replica.address, replica.store, request, List.of(topic), List.of()),
         answer -> {
           millis = clock.now() - sentAt;
-          if (answer instanceof PullReply reply && isAnswer(request, reply)) {
-            answers =
-                reply.batches().size() + reply.absent().size() + reply.omitted().size();
-            noteMasks(reply);
-            new FetchedBatchValidator(
-                    gossip, replica.address.peer(), reply.batches(), this::take, isWhole -> {
-                      if (isWhole) {
-                        takeRanges(reply);
-                      }
-                      done.run();
-                    })
-                .start();
-          } else {
-            failed(
-                answer instanceof SyncFailure failure
-                    ? failure
-                    : new SyncFailure(
-                        FailureKind.TEMPORARY, "its reply does not match the request"));
-            done.run();
+          heldReply = () -> handle(request, answer, done);
+          if (isOldest) {
+            becomeOldest();
           }
+        });
+  }
+
+  /** Cuts each log's range to about this size. Returns false if the sizes can't be predicted. */
+  private boolean bound(int share) {
+    if (ranges.size() > asked.size()
+        || logs().stream().anyMatch(log -> log.batchBytes == 0 || log.batchBytes > 2 * share)) {
+      return false;
+    }
+    ranges.replaceAll(range -> {
+      AskedLog known = asked(range.log());
+      long count = Math.min(
+          range.to() - range.from() + 1, Math.round((double) share / known.log.batchBytes));
+      known.numbers.remove(range.from() + count, range.to());
+      return new LogRange(range.log(), range.from(), range.from() + count - 1);
+    });
+    return true;
+  }
+
+  private void handle(PullRequest request, SyncReply answer, Runnable done) {
+    if (isCancelled) {
+      done.run();
+    } else if (answer instanceof PullReply reply && isAnswer(request, reply)) {
+      answers = reply.batches().size() + reply.absent().size() + reply.omitted().size();
+      noteSizes(reply);
+      noteMasks(reply);
+      new FetchedBatchValidator(
+              gossip, replica.address.peer(), reply.batches(), this::take, isWhole -> {
+                if (isWhole) {
+                  takeRanges(reply);
+                }
+                if (isWhole && isBounded && keepRest(reply) && requests < REQUESTS_MAX) {
+                  request(request.bytesMax(), done);
+                } else {
+                  done.run();
+                }
+              })
+          .start();
+    } else {
+      failed(
+          answer instanceof SyncFailure failure
+              ? failure
+              : new SyncFailure(FailureKind.TEMPORARY, "its reply does not match the request"));
+      done.run();
+    }
+  }
+
+  /** Removes the reply's batches from the ranges. Returns whether the rest is worth a request. */
+  private boolean keepRest(PullReply reply) {
+    for (AgedBatch one : reply.batches()) {
+      asked(one.batch().log()).numbers.remove(0, one.batch().number());
+    }
+    ranges.removeIf(range -> asked(range.log()).numbers.isEmpty());
+    ranges.replaceAll(
+        range -> new LogRange(range.log(), asked(range.log()).numbers.next(1), range.to()));
+    return !ranges.isEmpty()
+        && reply.absent().isEmpty()
+        && reply.omitted().isEmpty()
+        && lackedSpace.isEmpty();
+  }
+
+  /** A few batches say little about a log, so the reply's largest counts as one more of each. */
+  private void noteSizes(PullReply reply) {
+    List<Batch> batches = reply.batches().stream().map(AgedBatch::batch).toList();
+    int largest = batches.stream().mapToInt(Batch::size).max().orElse(0);
+    batches.stream()
+        .collect(Collectors.groupingBy(Batch::log, Collectors.summarizingInt(Batch::size)))
+        .forEach((id, sizes) -> {
+          LogIndex log = asked(id).log;
+          sizes.accept(largest);
+          int mean = (int) sizes.getAverage();
+          log.batchBytes = Math.max(mean, (log.batchBytes + mean) / 2);
         });
   }
 

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One subscriber's read-ahead: batches from disk or from a replica. It has one read in flight. */
 public final class ReadBuffer {
-  private static final int BYTES_MAX = 4 * 1024 * 1024;
+  /** Above this size the subscriber asks for no more. The rest is for the pulls in flight. */
+  private static final int BACKLOG_BYTES = 2 * 1024 * 1024;
+
+  private static final int BYTES_MAX = 8 * 1024 * 1024;
   private static final int READ_BYTES = 256 * 1024;
   private static final int READ_RANGES = 256;
   private static final int OVERHEAD = 128;
@@ -67,6 +70,16 @@ public final class ReadBuffer {
     return next == null ? RangeSet.NONE : next;
   }
 
+  /** The first batch from this one on that is not buffered. */
+  long nextAbsent(LogId log, long from) {
+    LogWindow window = windows.get(log);
+    long next = from;
+    while (window != null && window.batches.containsKey(next)) {
+      next++;
+    }
+    return next;
+  }
+
   /** Reads the start of a range from disk. Then the log is reported as loaded. */
   public void load(LogRange range) {
     wanted.put(range.log(), range);
@@ -98,8 +111,8 @@ public final class ReadBuffer {
     task.cancel();
   }
 
-  boolean isHalfFull() {
-    return bytes > BYTES_MAX / 2;
+  boolean isBacklogged() {
+    return bytes > BACKLOG_BYTES;
   }
 
   /** Adds a batch. A log keeps its lowest numbers, and the logs that were added first go first. */
@@ -138,7 +151,7 @@ public final class ReadBuffer {
     }
     List<LogRange> ranges = wanted.values().stream().limit(READ_RANGES).toList();
     // Many logs share the buffer. A larger read would push out what the others have read.
-    int share = BYTES_MAX / 4 / (windows.size() + wanted.size());
+    int share = BACKLOG_BYTES / 2 / (windows.size() + wanted.size());
     long readIn = generation;
     isReading = true;
     store

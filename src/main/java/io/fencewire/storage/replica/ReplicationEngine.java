@@ -88,11 +88,13 @@ public final class ReplicationEngine {
    *
    * @param epoch differs between all starts, and is not 0
    * @param givePerSecond how many bytes other nodes may pull in a second
+   * @param cacheBytes the size of the message cache
    */
   public ReplicationEngine(
       PeerId self,
       long epoch,
       long givePerSecond,
+      long cacheBytes,
       GossipView gossip,
       ReplicationPort port,
       long nowNanos) {
@@ -104,7 +106,7 @@ public final class ReplicationEngine {
     this.replicas = new ReplicaSet(clock, store, gossip);
     this.notifier = new ChangeNotifier(clock, replicas, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
-    this.pulls = new PullScheduler(clock, store, replicas, gossip, port);
+    this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes);
     this.rounds = new RoundScheduler(clock, store, replicas, port);
     this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
     this.status = new StatusMonitor(context, cursors.values());

@@ -197,8 +197,7 @@ abstract class StoreCursor {
       return List.of();
     }
     CursorLogState track = tracks.get(log.id);
-    LogRange demand =
-        track == null || listing.table() != null || !waiting.contains(track) ? null : track.demand;
+    LogRange demand = track == null || listing.table() != null ? null : lacking(track);
     return demand == null || !listing.ranges().has(demand.from())
         ? List.of()
         : List.of(new LogRange(
@@ -207,9 +206,23 @@ abstract class StoreCursor {
             Math.min(demand.to(), listing.ranges().nextAbsent(demand.from()) - 1)));
   }
 
+  /** What a log waits for. While it has fetched batches to deliver, it is what follows them. */
+  private @Nullable LogRange lacking(CursorLogState track) {
+    if (waiting.contains(track)) {
+      return track.demand;
+    }
+    LogIndex log = track.log;
+    long from = buffer.nextAbsent(log.id, track.number);
+    long to =
+        Math.min(track.demandedTo, Math.min(log.nextLocal(from), buffer.next(log.id, from)) - 1);
+    return ready.contains(track) && from > track.number && from <= to && needs(log, from)
+        ? new LogRange(log.id, from, to)
+        : null;
+  }
+
   /** Whether more batches would only evict those that wait for the subscriber. */
   private boolean isBacklogged() {
-    return !ready.isEmpty() && buffer.isHalfFull();
+    return !ready.isEmpty() && buffer.isBacklogged();
   }
 
   /** Tells the subscriber of a failure that is retried. */
@@ -293,6 +306,7 @@ abstract class StoreCursor {
     long here = Math.min(log.nextLocal(from + 1), buffer.next(log.id, from + 1));
     track.demand = new LogRange(
         log.id, from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
+    track.demandedTo = track.demand.to();
     node.pulls().demand(log);
     await(track);
   }
@@ -304,7 +318,7 @@ abstract class StoreCursor {
         && !changed.contains(track)
         && !ready.contains(track)
         && !loading.contains(track)
-        && !buffer.isHalfFull()
+        && !buffer.isBacklogged()
         && Math.min(log.nextLocal(from), buffer.next(log.id, from)) != from
         && nextAvailable(log, from) == from) {
       demand(track, from, RangeSet.NONE);
@@ -523,7 +537,7 @@ abstract class StoreCursor {
         && isOrdered()
         && elapsed < MERGE_MILLIS
         && head.age() > elapsed
-        && !buffer.isHalfFull()
+        && !buffer.isBacklogged()
         && wasEmpty
         && (comparedAt < 0 || !waiting.isEmpty());
   }

@@ -54,6 +54,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,6 +169,25 @@ class SyncTransportTest {
     PullRequest request = pull(1, 11, SyncMessage.PULL_BYTES);
     assertThat(send(to, 0, request)).isEqualTo(large);
     assertThat(heard).containsExactly(new ServeRequest(new ReplicaAddress(asker.id, ""), request));
+  }
+
+  @Test
+  @Tag("slow")
+  void repliesShrinkWhileTheFragmentBufferFills() {
+    PullReply large = reply(batches(70, 100_000));
+    TestNode replica = new TestNode(2, any -> large).withHistory();
+    PullRequest request = pull(1, 70, SyncMessage.PULL_BYTES);
+    Buffer call =
+        Buffer.buffer(SyncCodec.encodeCall(new SyncCodec.StoreCall(0, request)).unwrap());
+    for (int key = 3; key < 7; key++) { // none of them fetches its fragments
+      PeerNetwork client = new TestNode(key, any -> new NoticeReceipt()).network;
+      await(client.connect(replica.server.listening().toString()));
+      await(client.request(replica.id, SyncServer.TOPIC, call, Duration.ofSeconds(20)));
+    }
+
+    assertThat(heard)
+        .map(one -> ((PullRequest) ((ServeRequest) one).request()).bytesMax() < request.bytesMax())
+        .containsExactly(false, false, false, true);
   }
 
   @Test

@@ -40,7 +40,7 @@ class CopyTrackerTest {
   private final List<CopyResult> results = new ArrayList<>();
   private final List<String> losses = new ArrayList<>();
   private final ReplicationEngine engine = new ReplicationEngine(
-      SELF, 1, 1, Fakes.of(GossipView.class), Fakes.port(this::sent, losses::add), 0);
+      SELF, 1, 1, 1, Fakes.of(GossipView.class), Fakes.port(this::sent, losses::add), 0);
   private long millis;
   private int topics;
 

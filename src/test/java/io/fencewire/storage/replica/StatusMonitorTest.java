@@ -29,8 +29,8 @@ class StatusMonitorTest {
   private static final PeerId HUB = peer(2);
 
   private final ArrayDeque<Consumer<SyncReply>> catalogRequests = new ArrayDeque<>();
-  private final ReplicationEngine engine =
-      new ReplicationEngine(peer(1), 1, 1, fake(GossipView.class), fake(ReplicationPort.class), 0);
+  private final ReplicationEngine engine = new ReplicationEngine(
+      peer(1), 1, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), 0);
   private int floorLookups;
 
   @Test
