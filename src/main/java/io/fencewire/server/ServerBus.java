@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.BurstSplitter;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
@@ -34,6 +35,7 @@ import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
 import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.flight.FlightEvent;
 import io.fencewire.server.net.HandshakeWorkers;
 import io.vertx.core.Context;
@@ -76,6 +78,7 @@ final class ServerBus implements ServerPort {
 
   private final NodeBus bus;
   private final Context context;
+  private final BurstSplitter requests;
   private final LongSupplier nanoTime;
   private final ServerOptions options;
   private final ServerId self;
@@ -103,6 +106,7 @@ final class ServerBus implements ServerPort {
       BiConsumer<@Nullable ServerConnection, FlightEvent> witness) {
     this.bus = bus;
     this.context = context;
+    this.requests = new BurstSplitter(context, ConnectionRequests.HANDLED_MAX / 2);
     this.nanoTime = nanoTime;
     this.options = options;
     this.self = self;
@@ -477,7 +481,11 @@ final class ServerBus implements ServerPort {
     ConnectionToken token = connection.token();
     long id = request.id();
     long timeout = Math.min(request.timeout(), TIMEOUT_MILLIS_MAX) + PEER_FIRST_MILLIS;
-    bus.handle(request.topic(), () -> asked(token, id), timeout).onComplete(answer -> {
+    requests.run(() -> handle(token, id, request.topic(), timeout));
+  }
+
+  private void handle(ConnectionToken token, long id, String topic, long timeout) {
+    bus.handle(topic, () -> asked(token, id), timeout).onComplete(answer -> {
       Reply reply =
           answer.succeeded() ? new Reply(id, null, answer.result()) : refusal(id, answer.cause());
       inTurn(() -> server.exchange(reading(), exchanges -> exchanges.handled(token, reply)));

@@ -78,6 +78,7 @@ final class HouseRules {
       "io.fencewire.service.history.ReaderRegistry",
       "io.fencewire.service.history.DeadLetterFile",
       "io.fencewire.bus.EventLoopBudget",
+      "io.fencewire.bus.BurstSplitter",
       "io.fencewire.bus.RemoteReaderLease",
       "io.fencewire.storage.journal.OffsetFile",
       "io.fencewire.service.history.TableFile",
