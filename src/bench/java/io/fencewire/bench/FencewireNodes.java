@@ -5,8 +5,8 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.api.PeerNetwork;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -67,26 +68,34 @@ final class FencewireNodes implements Network {
   @Override
   public void start(int count, Receiver receiver) throws Exception {
     keys = Files.createTempDirectory("fencewire-bench");
+    // All before the first node: its own verticles would upset Vert.x's rotation of the loops.
+    List<Context> verticles = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      await(vertx.deployVerticle(context -> Future.succeededFuture(verticles.add(context))));
+    }
     if (isPrivate) {
       try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         firstPort = free.getLocalPort();
       }
-      invitation = await(NetworkOwner.create(
-          vertx, keys.resolve("owner").toString(), "bench", "127.0.0.1:" + firstPort));
+      invitation = await(
+          verticles.get(0),
+          () -> NetworkOwner.create(
+              vertx, keys.resolve("owner").toString(), "bench", "127.0.0.1:" + firstPort));
     }
     String first = null;
     for (int i = 0; i < count; i++) {
       String name = "node-" + i;
       int number = i;
       FencewireOptions options = new FencewireOptions(config(name, keys.resolve(name), first));
-      Promise<Node> started = Promise.promise();
-      await(vertx.deployVerticle(context -> Fencewire.start(vertx, options).map(node -> {
-        started.complete(node);
-        return node.network()
-            .subscribe("bench")
-            .handler(message -> receiver.received(number, message.body().getBytes()));
-      })));
-      Node node = await(started.future());
+      Node node = await(
+          verticles.get(i),
+          () -> Fencewire.start(vertx, options).map(started -> {
+            started
+                .network()
+                .subscribe("bench")
+                .handler(message -> receiver.received(number, message.body().getBytes()));
+            return started;
+          }));
       first = first == null ? node.address() : first;
       nodes.add(node.network());
     }
@@ -161,5 +170,10 @@ final class FencewireNodes implements Network {
 
   private static <T> T await(Future<T> future) throws Exception {
     return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+  }
+
+  private static <T> T await(Context verticle, Supplier<Future<T>> call) throws Exception {
+    return await(
+        Future.<T>future(result -> verticle.runOnContext(turn -> call.get().onComplete(result))));
   }
 }
