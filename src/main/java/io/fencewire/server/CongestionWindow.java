@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Bounds the bulk bytes in flight to one peer by the delay that they cause. Nothing overtakes data
  * in the buffers of kernels and routers, so the backlog has to stay in this process.
  *
- * <p>A marker ping follows each quarter of the window. Its pong shows how far the peer has read, and
+ * <p>A marker ping follows each chunk of the window. Its pong shows how far the peer has read, and
  * gives {@link PathEstimator} a sample. The window is what the estimated rate delivers in the target
  * RTT.
  *
@@ -64,6 +64,9 @@ final class CongestionWindow {
   /** The largest window since the last probe. */
   private long peakWindow = INITIAL;
 
+  /** The first marker after a late pong, unless a timely pong has followed. */
+  private long lateNonce = Long.MAX_VALUE;
+
   /** The first marker of the current burst. */
   private long firstNonce;
 
@@ -114,7 +117,7 @@ final class CongestionWindow {
 
   /** The bulk bytes of one write. Each write is a TLS record, which the peer can only read whole. */
   int chunk() {
-    return (int) Math.max(CHUNK_MIN, window / 4);
+    return (int) Math.max(CHUNK_MIN, window / (path.isDelayed() ? 8 : 4));
   }
 
   /**
@@ -197,15 +200,18 @@ final class CongestionWindow {
       path.resumed(rttNanos, marker.bytes);
       scheduler.resumed(now);
     }
-    boolean isLate = rttNanos > path.targetNanos();
-    if (isLate) {
-      // With jitter a single sample is too low. And a single pause takes at most half.
-      double estimate = path.isDelayed() ? path.bytesPerNano() : rate;
-      shrink(Math.max(estimate * path.targetNanos(), marker.window / 2.0));
+    long target = path.targetNanos();
+    long tolerated = path.isDelayed() ? target * 5 / 4 : target;
+    lateNonce = rttNanos > tolerated ? Math.min(lateNonce, nonce + 1) : Long.MAX_VALUE;
+    boolean staysLate = marker.nonce >= lateNonce;
+    if (rttNanos > target) {
+      // A short pause makes one round trip late, and its samples too low.
+      double estimate = staysLate || rttNanos > 4 * target ? rate : path.bytesPerNano();
+      shrink(Math.max(estimate * target, marker.window / 2.0));
     } else {
       grow(marker, rttNanos, rate);
     }
-    boolean isCollapsing = isLate && window <= Math.max(MIN, peakWindow / 3);
+    boolean isCollapsing = staysLate && window <= Math.max(MIN, peakWindow / 2);
     Round round = scheduler.answered(rttNanos, now - answeredAt, isCollapsing, now, wallMillis);
     if (round != null) {
       beginProbe(round, marker, rttNanos);
@@ -225,6 +231,7 @@ final class CongestionWindow {
       return;
     }
     probe = null;
+    lateNonce = Long.MAX_VALUE;
     scheduler.probed(marker.at + rttNanos);
     if (path.targetNanos() > before * 3 / 2) { // the window has shrunk in vain
       window = Math.max(window, peakWindow);
@@ -237,7 +244,7 @@ final class CongestionWindow {
     long target = path.targetNanos();
     boolean hasNoQueue = rttNanos <= path.rttNanos() * 5 / 4; // then it doubles, as in slow start
     double nanos =
-        hasNoQueue ? Math.max(target + rttNanos / 2, 2 * rttNanos) : GROWTH_MIN * rttNanos;
+        hasNoQueue ? target + Math.min(rttNanos / 2, target - rttNanos) : GROWTH_MIN * rttNanos;
     long wanted = (long) Math.max(path.bytesPerNano() * target, rate * nanos);
     long proven = Math.max(4 * marker.bytes, Math.min(2 * window, UNPROVEN_MAX));
     if (path.isDelayed()) { // a jump to the whole estimate would overflow the router's queue

@@ -5,8 +5,8 @@ final class PathEstimator {
   /** The delay that our own data may add, beyond half of the RTT. */
   private static final long QUEUE_NANOS = 100_000_000L;
 
-  /** What a delayed path may get on top. Up to that, the target is twice the delay, as in BBR. */
-  private static final long JITTER_NANOS = 500_000_000L;
+  /** The allowance of a delayed path. Up to that, the target is twice the delay, as in BBR. */
+  private static final long JITTER_NANOS = 600_000_000L;
 
   private long lowestNanos;
 
@@ -94,7 +94,7 @@ final class PathEstimator {
   /** The RTT that a full window should have. */
   long targetNanos() {
     return isDelayed()
-        ? unloadedNanos + Math.min(unloadedNanos, allowanceNanos() + JITTER_NANOS)
+        ? unloadedNanos + Math.min(unloadedNanos, Math.max(allowanceNanos(), JITTER_NANOS))
         : lowestNanos + allowanceNanos();
   }
 

@@ -86,7 +86,7 @@ final class RttProbeScheduler {
    * Takes a pong. Returns the round in which to probe now, or null.
    *
    * @param gapNanos the time since the pong before
-   * @param isCollapsing whether late pongs have taken most of the window
+   * @param isCollapsing whether late pongs have taken half of the window
    */
   @Nullable
   Round answered(long rttNanos, long gapNanos, boolean isCollapsing, long now, long wallMillis) {
@@ -104,7 +104,7 @@ final class RttProbeScheduler {
       round.isShared = true;
     } else if (isNewPeriod && mayHideQueue(rttNanos, now)) {
       round = new Round(now - wallMillis % period * MILLI, Math.min(excess, 2 * target), true);
-    } else if (isCollapsing || (!isDelayKnown && isStuck(rttNanos, now))) {
+    } else if (isUrgent(rttNanos, isCollapsing, now)) {
       round = new Round(now, excess, false);
     } else {
       return null;
@@ -119,6 +119,13 @@ final class RttProbeScheduler {
     return path.isDelayed()
         && rttNanos > path.rttNanos()
         && now - burstAt > SPACING_ROUND_TRIPS * path.targetNanos();
+  }
+
+  /** Whether a probe can't wait for the period. Another node's queue is about twice the target. */
+  private boolean isUrgent(long rttNanos, boolean isCollapsing, long now) {
+    return isDelayKnown
+        ? isCollapsing && rttNanos > path.targetNanos() * 5 / 2
+        : isCollapsing || isStuck(rttNanos, now);
   }
 
   private boolean isStuck(long rttNanos, long now) {

@@ -126,6 +126,17 @@ class CongestionWindowTest {
   }
 
   @Test
+  void aReceiverThatPausesHalfOfTheTimeGetsTheOtherHalf() {
+    for (long millis = 20; millis <= 200; millis += 20) {
+      BottleneckModel link = new BottleneckModel(100_000, millis * MILLI);
+      link.isPaused = time -> time % SECOND > 500 * MILLI;
+      link.run(10 * SECOND);
+
+      assertThat(link.run(30 * SECOND).share()).as("%d ms", millis).isGreaterThan(0.45);
+    }
+  }
+
+  @Test
   void anOutageLeavesNoQueueWheneverItBegins() {
     for (long millis = 0; millis < 16_000; millis += 100) {
       BottleneckModel link = new BottleneckModel(200_000, 20 * MILLI);
