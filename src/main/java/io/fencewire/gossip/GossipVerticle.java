@@ -721,8 +721,8 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
   private void arm() {
     OptionalLong next = gossip.deadline();
     if (next.isPresent() && armedFor.isPresent() && next.getAsLong() - armedFor.getAsLong() >= 0) {
-      return; // most batches postpone the deadline, and one early wake-up is cheaper than new
-      // timers
+      // Most batches postpone the deadline. One early wake-up is cheaper than new timers.
+      return;
     }
     armedFor = next;
     if (next.isPresent()) {

@@ -71,10 +71,10 @@ final class CongestionWindow {
   private long firstNonce;
 
   /**
-   * A cut of the window. It ends with the first marker that is behind {@code position}, and was
-   * written after the round has drained. The RTT is from before the cut.
+   * A cut of the window. It ends with a marker that is behind {@code position}, fills the window, and
+   * was written after the round has drained. The other values are from before the cut.
    */
-  private record Probe(long position, Round round, long rttNanos) {}
+  private record Probe(long position, Round round, long rttNanos, long window) {}
 
   /**
    * A marker in flight.
@@ -168,7 +168,7 @@ final class CongestionWindow {
   }
 
   /** Handles a pong, and returns whether it answers a marker. */
-  boolean answered(long pongNonce, long now, long wallMillis) {
+  boolean answered(long pongNonce, long now) {
     Marker marker = null;
     while (!markers.isEmpty() && pongNonce <= nonce && markers.peek().nonce <= pongNonce) {
       marker = markers.remove();
@@ -176,7 +176,7 @@ final class CongestionWindow {
     if (marker == null) {
       return false;
     }
-    sample(marker, now, wallMillis);
+    sample(marker, now);
     repeats = 0;
     answeredAt = now;
     acknowledged = marker.position;
@@ -186,23 +186,25 @@ final class CongestionWindow {
     return true;
   }
 
-  private void sample(Marker marker, long now, long wallMillis) {
+  private void sample(Marker marker, long now) {
     long rttNanos = Math.max(1, now - marker.at);
     double rate = (double) marker.bytes / Math.max(rttNanos, marker.writingNanos);
     path.sampled(rttNanos, rate, now);
     if (probe != null) {
-      if (marker.position > probe.position && probe.round.isDrained(marker.at)) {
+      boolean endsFlight = marker.bytes >= marker.window || markers.isEmpty();
+      if (endsFlight && marker.position > probe.position && probe.round.isDrained(marker.at)) {
         endProbe(probe, marker, rttNanos, rate);
+      } else if (rttNanos > probe.rttNanos) { // the queue was still growing
+        probe = new Probe(probe.position, probe.round, rttNanos, probe.window);
       }
       return;
     }
     if (marker.nonce == firstNonce) {
       path.resumed(rttNanos, marker.bytes);
-      scheduler.resumed(now);
+      scheduler.measured(now);
     }
     long target = path.targetNanos();
-    long tolerated = path.isDelayed() ? target * 5 / 4 : target;
-    lateNonce = rttNanos > tolerated ? Math.min(lateNonce, nonce + 1) : Long.MAX_VALUE;
+    lateNonce = rttNanos > path.toleratedNanos() ? Math.min(lateNonce, nonce + 1) : Long.MAX_VALUE;
     boolean staysLate = marker.nonce >= lateNonce;
     if (rttNanos > target) {
       // A short pause makes one round trip late, and its samples too low.
@@ -212,27 +214,28 @@ final class CongestionWindow {
       grow(marker, rttNanos, rate);
     }
     boolean isCollapsing = staysLate && window <= Math.max(MIN, peakWindow / 2);
-    Round round = scheduler.answered(rttNanos, now - answeredAt, isCollapsing, now, wallMillis);
+    Round round = scheduler.answered(rttNanos, now - answeredAt, isCollapsing, now);
     if (round != null) {
       beginProbe(round, marker, rttNanos);
     }
   }
 
   private void beginProbe(Round round, Marker marker, long rttNanos) {
-    probe = new Probe(sent, round, rttNanos);
+    probe = new Probe(sent, round, rttNanos, marker.window);
     double excess = path.isDelayed() ? Math.max(1, (double) rttNanos / path.targetNanos()) : 1;
     shrink(PROBE_GAIN * marker.bytes / excess);
   }
 
   private void endProbe(Probe ended, Marker marker, long rttNanos, double rate) {
     long before = path.targetNanos();
-    if (path.probed(rttNanos, marker.position - acknowledged, ended.rttNanos)) {
+    if (path.probed(
+        rttNanos, marker.position - acknowledged, ended.rttNanos, ended.window < 3 * MIN / 2)) {
       beginProbe(ended.round, marker, rttNanos);
       return;
     }
     probe = null;
     lateNonce = Long.MAX_VALUE;
-    scheduler.probed(marker.at + rttNanos);
+    scheduler.measured(marker.at + rttNanos);
     if (path.targetNanos() > before * 3 / 2) { // the window has shrunk in vain
       window = Math.max(window, peakWindow);
     }
@@ -247,7 +250,7 @@ final class CongestionWindow {
         hasNoQueue ? target + Math.min(rttNanos / 2, target - rttNanos) : GROWTH_MIN * rttNanos;
     long wanted = (long) Math.max(path.bytesPerNano() * target, rate * nanos);
     long proven = Math.max(4 * marker.bytes, Math.min(2 * window, UNPROVEN_MAX));
-    if (path.isDelayed()) { // a jump to the whole estimate would overflow the router's queue
+    if (path.rttNanos() > PAUSE_NANOS) { // a jump would overflow a router's queue
       proven = Math.min(proven, window + 2 * (marker.position - acknowledged));
     }
     window = Math.max(window, Math.min(MAX, Math.min(wanted, proven)));

@@ -300,7 +300,7 @@ final class MessageSender {
 
   /** Handles a pong. That of a marker may open the window for more data. */
   boolean answered(ServerConnection connection, NoncePong pong, long now) {
-    boolean isMarker = connection.window().answered(pong.nonce(), now, port.wallMillis());
+    boolean isMarker = connection.window().answered(pong.nonce(), now);
     if (isMarker) {
       connection.activity().progressed(now);
       report(connection, false);

@@ -8,7 +8,15 @@ final class PathEstimator {
   /** The allowance of a delayed path. Up to that, the target is twice the delay, as in BBR. */
   private static final long JITTER_NANOS = 600_000_000L;
 
+  // Other nodes' queues look like jitter, and their answer to ours would too. So the target stays
+  // below so many lowest RTTs plus this time.
+  private static final int CEILING_RTTS = 5;
+  private static final long CEILING_NANOS = 900_000_000L;
+
   private long lowestNanos;
+
+  /** The lowest RTT since a delay was found that came at once, or left us no window. It lifts the ceiling. */
+  private long floorNanos;
 
   /** The RTT without a queue of ours. It rises at once and falls slowly, to cover most jitter. */
   private long unloadedNanos;
@@ -25,6 +33,7 @@ final class PathEstimator {
   /** Takes a round trip, or an upper bound of one. */
   void measured(long rttNanos) {
     lowestNanos = Math.max(1, lowestNanos == 0 ? rttNanos : Math.min(lowestNanos, rttNanos));
+    floorNanos = Math.min(floorNanos, rttNanos);
   }
 
   /** Takes the sample of any marker. */
@@ -44,28 +53,33 @@ final class PathEstimator {
 
   /** Takes the RTT of a burst's first marker. A much longer one than expected may be an outage. */
   void resumed(long rttNanos, long bytes) {
-    unloaded(Math.min(rttNanos, 8 * targetNanos()), bytes);
+    if (rttNanos < 8 * targetNanos()) {
+      unloaded(rttNanos, bytes);
+    }
   }
 
   /**
    * Takes the result of a probe. If the RTT fell with the window, the queue was ours.
    *
    * @param loadedNanos the RTT before the window was cut
+   * @param isStarved whether the window was too small to be cut
    * @return whether a smaller window may show a still shorter RTT
    */
-  boolean probed(long rttNanos, long bytes, long loadedNanos) {
+  boolean probed(long rttNanos, long bytes, long loadedNanos, boolean isStarved) {
     boolean wasOurs = rttNanos < loadedNanos * 3 / 5;
     long before = unloadedNanos;
     if (wasOurs) {
-      unloaded(Math.min(rttNanos, unloadedNanos), 0);
+      unloaded(Math.min(rttNanos, unloadedNanos), bytes);
       unloadedNanos = probeWithoutTransfer();
     } else {
-      unloaded(Math.min(rttNanos, 2 * loadedNanos), 0);
+      unloaded(Math.min(rttNanos, 2 * loadedNanos), isStarved ? bytes : 0);
+      floorNanos = isStarved ? probeNanos : floorNanos;
     }
     return wasOurs && isDelayed() && unloadedNanos < before * 3 / 4;
   }
 
   private void unloaded(long rttNanos, long bytes) {
+    floorNanos = rttNanos > targetNanos() * 5 / 2 ? rttNanos : floorNanos;
     probeNanos = rttNanos;
     probeBytes = bytes;
     long nanos = probeWithoutTransfer();
@@ -93,9 +107,18 @@ final class PathEstimator {
 
   /** The RTT that a full window should have. */
   long targetNanos() {
-    return isDelayed()
-        ? unloadedNanos + Math.min(unloadedNanos, Math.max(allowanceNanos(), JITTER_NANOS))
-        : lowestNanos + allowanceNanos();
+    long least = Math.max(lowestNanos, floorNanos) + Math.max(allowanceNanos(), floorNanos / 4);
+    if (!isDelayed()) {
+      return least;
+    }
+    long margin = Math.min(unloadedNanos, Math.max(allowanceNanos(), JITTER_NANOS));
+    long ceiling = CEILING_RTTS * lowestNanos + CEILING_NANOS;
+    return Math.max(least, Math.min(unloadedNanos + margin, ceiling));
+  }
+
+  /** A pong is late above this RTT. Jitter inflates the highest rate, and so the window. */
+  long toleratedNanos() {
+    return isDelayed() ? targetNanos() * 5 / 4 : targetNanos();
   }
 
   /** Whether delay that we did not cause takes most of the allowance. */

@@ -6,34 +6,30 @@ import org.jspecify.annotations.Nullable;
  * Decides when a connection cuts its window, to measure the RTT without its own queue.
  *
  * <p>Connections that share a link would each take the others' queue for the path's delay, and add
- * their own to it. So they probe together. Those of one server join each other's probes. Those of
- * different nodes meet when the wall clock passes a multiple of the period.
+ * their own to it. So those of one server join each other's probes.
  */
 final class RttProbeScheduler {
-  private static final long PERIOD_MILLIS = 15_000;
+  /** A delay may have ended, and our own queue may have taken its place. It is measured this often. */
+  private static final long PERIOD_NANOS = 15_000_000_000L;
 
-  /** A probe costs most of a round trip, and disturbs a slow start. This many lie between two. */
-  private static final int SPACING_ROUND_TRIPS = 8;
+  /** A probe costs most of a round trip. Unless the window collapses, this many lie between two. */
+  private static final int SPACING_ROUND_TRIPS = 12;
 
   /** After so many round trips at the target, the path's own delay may be that long. */
   private static final int BEHIND_ROUND_TRIPS = 6;
 
-  private static final long MILLI = 1_000_000;
-
   private final PathEstimator path;
   private final Group group;
   private @Nullable Round lastRound;
-  private long lastWallMillis;
-  private long burstAt;
+
+  /** When the burst began, or its last probe ended. */
+  private long measuredAt;
 
   /** When the last long pause between two pongs ended. A full link has none. */
   private long pauseAt;
 
   /** When a pong last let the window grow freely. */
   private long quickAt;
-
-  /** Whether a probe of this burst has found a delay. A further one then needs more cause. */
-  private boolean isDelayKnown;
 
   /** What the connections of one server share. */
   static final class Group {
@@ -46,10 +42,9 @@ final class RttProbeScheduler {
     private final long excessNanos;
     private boolean isShared;
 
-    private Round(long at, long excessNanos, boolean isShared) {
+    private Round(long at, long excessNanos) {
       this.at = at;
       this.excessNanos = excessNanos;
-      this.isShared = isShared;
     }
 
     /** Whether the other connections' queues have drained at this time. */
@@ -68,18 +63,11 @@ final class RttProbeScheduler {
     this.group = group;
   }
 
-  /** A burst begins. */
-  void resumed(long now) {
+  /** The unloaded RTT was measured: a burst has begun, or a probe has ended. */
+  void measured(long now) {
+    measuredAt = now;
     quickAt = now;
-    burstAt = now;
     pauseAt = now;
-    isDelayKnown = false;
-  }
-
-  /** A probe has ended. */
-  void probed(long now) {
-    quickAt = now;
-    isDelayKnown = path.isDelayed();
   }
 
   /**
@@ -89,23 +77,19 @@ final class RttProbeScheduler {
    * @param isCollapsing whether late pongs have taken half of the window
    */
   @Nullable
-  Round answered(long rttNanos, long gapNanos, boolean isCollapsing, long now, long wallMillis) {
+  Round answered(long rttNanos, long gapNanos, boolean isCollapsing, long now) {
     long target = path.targetNanos();
-    long period = periodMillis();
-    boolean isNewPeriod = wallMillis / period != lastWallMillis / period;
-    lastWallMillis = wallMillis;
     pauseAt = gapNanos > rttNanos * 2 / 5 ? now : pauseAt;
     boolean hasPauses = now - pauseAt < 2 * rttNanos;
-    quickAt = rttNanos <= (hasPauses ? target * 3 / 4 : target) ? now : quickAt;
+    long limit = hasPauses ? target * 3 / 4 : target * 5 / 4;
+    quickAt = rttNanos <= limit ? now : quickAt;
 
     long excess = rttNanos - path.lowestNanos();
     Round round = group.latest;
     if (round != null && !round.equals(lastRound) && round.concerns(excess, now)) {
       round.isShared = true;
-    } else if (isNewPeriod && mayHideQueue(rttNanos, now)) {
-      round = new Round(now - wallMillis % period * MILLI, Math.min(excess, 2 * target), true);
-    } else if (isUrgent(rttNanos, isCollapsing, now)) {
-      round = new Round(now, excess, false);
+    } else if (isCollapsing || isStuck(rttNanos, now) || isStale(rttNanos, now)) {
+      round = new Round(now, excess);
     } else {
       return null;
     }
@@ -114,30 +98,14 @@ final class RttProbeScheduler {
     return round;
   }
 
-  /** Whether the delay may have ended, and our own queue may have taken its place. */
-  private boolean mayHideQueue(long rttNanos, long now) {
-    return path.isDelayed()
-        && rttNanos > path.rttNanos()
-        && now - burstAt > SPACING_ROUND_TRIPS * path.targetNanos();
-  }
-
-  /** Whether a probe can't wait for the period. Another node's queue is about twice the target. */
-  private boolean isUrgent(long rttNanos, boolean isCollapsing, long now) {
-    return isDelayKnown
-        ? isCollapsing && rttNanos > path.targetNanos() * 5 / 2
-        : isCollapsing || isStuck(rttNanos, now);
-  }
-
   private boolean isStuck(long rttNanos, long now) {
     return now - quickAt >= BEHIND_ROUND_TRIPS * rttNanos
-        && (lastRound == null || now - lastRound.at > 3 * SPACING_ROUND_TRIPS * rttNanos);
+        && (lastRound == null || now - lastRound.at > SPACING_ROUND_TRIPS * rttNanos);
   }
 
-  private long periodMillis() {
-    long period = PERIOD_MILLIS;
-    while (period < SPACING_ROUND_TRIPS * path.rttNanos() / MILLI) {
-      period *= 2;
-    }
-    return period;
+  private boolean isStale(long rttNanos, long now) {
+    return path.isDelayed()
+        && rttNanos > path.rttNanos()
+        && now - measuredAt > Math.max(PERIOD_NANOS, SPACING_ROUND_TRIPS * rttNanos);
   }
 }

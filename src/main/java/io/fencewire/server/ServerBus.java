@@ -2,7 +2,6 @@ package io.fencewire.server;
 
 import io.fencewire.bus.BurstSplitter;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
@@ -148,11 +147,6 @@ final class ServerBus implements ServerPort {
   }
 
   // What a new connection needs.
-
-  @Override
-  public long wallMillis() {
-    return RuntimeEnvironment.of(context.owner()).wallMillis().getAsLong();
-  }
 
   @Override
   public SocketPort dial(ListenAddress address) {

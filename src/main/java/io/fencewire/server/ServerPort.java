@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A peer server's effects other than socket I/O. It never calls back synchronously. */
 interface ServerPort {
-  /** Reads the wall clock. It only aligns RTT probes. */
-  long wallMillis();
-
   /** Opens a socket; {@link PeerServer#opened} or {@link PeerServer#socketClosed} follows. */
   SocketPort dial(ListenAddress address);
 

@@ -69,7 +69,7 @@ final class BottleneckModel {
     CongestionWindow window = sender.window;
     while (!sender.pongs.isEmpty() && sender.pongs.element().at <= now && !isPaused.test(now)) {
       Pong pong = sender.pongs.remove();
-      window.answered(pong.nonce, Math.max(pong.at, now - STEP), now / MILLI);
+      window.answered(pong.nonce, Math.max(pong.at, now - STEP));
     }
     while (window.hasRoom()) {
       int chunk = Math.min(64 * 1024, window.chunk());

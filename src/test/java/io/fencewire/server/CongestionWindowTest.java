@@ -96,17 +96,17 @@ class CongestionWindowTest {
 
   @Test
   void theConnectionsOfOneNodeKeepTheirCommonQueueShort() {
-    assertThat(meanQueueOfFourSenders(true)).isLessThan(200 * MILLI);
+    assertThat(meanQueue(4, true)).isLessThan(200 * MILLI);
   }
 
   @Test
   void theCommonQueueOfSeveralNodesIsBounded() {
-    assertThat(meanQueueOfFourSenders(false)).isLessThan(2 * SECOND);
+    assertThat(meanQueue(12, false)).isLessThan(1_500 * MILLI);
   }
 
-  private static long meanQueueOfFourSenders(boolean areOfOneNode) {
+  private static long meanQueue(int senders, boolean areOfOneNode) {
     BottleneckModel link = new BottleneckModel(500_000, 30 * MILLI);
-    for (int i = 0; i < 3; i++) {
+    for (int i = 1; i < senders; i++) {
       link.run(SECOND);
       link.addSender(30 * MILLI, areOfOneNode);
     }
@@ -159,9 +159,9 @@ class CongestionWindowTest {
     long now = window.repeatAt();
     NoncePing again = Objects.requireNonNull(window.repeat(0, now));
 
-    assertThat(window.answered(again.nonce() + 1, now, 0)).isFalse();
+    assertThat(window.answered(again.nonce() + 1, now)).isFalse();
     assertThat(window.hasRoom()).isFalse();
-    assertThat(window.answered(again.nonce(), now + MILLI, 1)).isTrue();
+    assertThat(window.answered(again.nonce(), now + MILLI)).isTrue();
     assertThat(window.hasRoom()).isTrue();
   }
 }

@@ -173,11 +173,6 @@ final class ToyServer implements ServerPort {
   }
 
   @Override
-  public long wallMillis() {
-    return now() / 1_000_000;
-  }
-
-  @Override
   public SocketPort dial(ListenAddress to) {
     return network.connect(this, to);
   }
