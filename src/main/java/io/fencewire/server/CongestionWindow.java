@@ -200,7 +200,7 @@ final class CongestionWindow {
       return;
     }
     if (marker.nonce == firstNonce) {
-      path.resumed(rttNanos, marker.bytes);
+      path.resumed(rttNanos, marker.bytes, now);
       scheduler.measured(now);
     }
     long target = path.targetNanos();

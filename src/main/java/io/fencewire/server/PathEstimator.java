@@ -13,6 +13,8 @@ final class PathEstimator {
   private static final int CEILING_RTTS = 5;
   private static final long CEILING_NANOS = 900_000_000L;
 
+  private static final int CONFIRMATIONS = 4;
+
   private long lowestNanos;
 
   /** The lowest RTT since a delay was found that came at once, or left us no window. It lifts the ceiling. */
@@ -24,6 +26,11 @@ final class PathEstimator {
   // The last marker that had no queue before it. Its own bytes took time too.
   private long probeNanos;
   private long probeBytes;
+
+  // A burst's first RTT may be a single pause. The markers after its pong have to confirm it.
+  private long resumedAt;
+  private int confirmations;
+  private long confirmedNanos;
 
   // The highest rates of this period and of the one before, in bytes per nanosecond.
   private double rate;
@@ -47,13 +54,20 @@ final class PathEstimator {
     }
     rate = Math.max(rate, bytesPerNano);
     long plausible = 8 * rttNanos + QUEUE_NANOS / 2; // more was an outage, and no jitter
+    if (confirmations > 0 && now - rttNanos - resumedAt >= 0) {
+      confirmedNanos = Math.max(confirmedNanos, rttNanos * 3 / 2);
+      plausible = --confirmations == 0 ? Math.min(plausible, confirmedNanos) : plausible;
+    }
     probeNanos = Math.min(probeNanos, plausible);
     unloadedNanos = Math.min(plausible, Math.max(unloadedNanos, probeWithoutTransfer()));
   }
 
   /** Takes the RTT of a burst's first marker. A much longer one than expected may be an outage. */
-  void resumed(long rttNanos, long bytes) {
+  void resumed(long rttNanos, long bytes, long now) {
     if (rttNanos < 8 * targetNanos()) {
+      resumedAt = now;
+      confirmations = CONFIRMATIONS;
+      confirmedNanos = unloadedNanos;
       unloaded(rttNanos, bytes);
     }
   }

@@ -137,6 +137,15 @@ class CongestionWindowTest {
   }
 
   @Test
+  void onePauseAtTheStartOfABurstIsNoJitter() {
+    BottleneckModel link = new BottleneckModel(500_000, 40 * MILLI);
+    link.isPaused = time -> time < SECOND;
+    link.run(3 * SECOND);
+
+    assertThat(link.run(10 * SECOND).meanQueueNanos()).isLessThan(300 * MILLI);
+  }
+
+  @Test
   void anOutageLeavesNoQueueWheneverItBegins() {
     for (long millis = 0; millis < 16_000; millis += 100) {
       BottleneckModel link = new BottleneckModel(200_000, 20 * MILLI);
