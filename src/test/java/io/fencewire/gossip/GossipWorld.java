@@ -68,6 +68,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The gossips of many nodes, the real classes, in one thread and in simulated time. */
 final class GossipWorld {
+  @SuppressWarnings("UnnecessaryLambda") // it is compared by identity
   private static final Function<Judge, ValidationResult> NO_VALIDATOR =
       question -> ValidationResult.ACCEPT;
 
