@@ -189,6 +189,7 @@ final class CongestionWindow {
   private void sample(Marker marker, long now) {
     long rttNanos = Math.max(1, now - marker.at);
     double rate = (double) marker.bytes / Math.max(rttNanos, marker.writingNanos);
+    path.spaced(marker.position - acknowledged, now - answeredAt);
     path.sampled(rttNanos, rate, now);
     if (probe != null) {
       boolean endsFlight = marker.bytes >= marker.window || markers.isEmpty();

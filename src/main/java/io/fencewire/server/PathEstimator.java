@@ -15,6 +15,16 @@ final class PathEstimator {
 
   private static final int CONFIRMATIONS = 4;
 
+  /** Pongs that acknowledge data faster than this come from a wide link, or were bunched by jitter. */
+  private static final double DENSE_BYTES_PER_NANO = 400_000 / 1e9;
+
+  /** With fewer such pongs the link is narrow and steady. */
+  private static final double DENSE_SHARE_MIN = 1 / 20.0;
+
+  /** On such a link, delay is often another node's queue. No more than this counts. */
+  private static final long STEADY_NANOS = 400_000_000L;
+
+  private double denseShare = 2 * DENSE_SHARE_MIN;
   private long lowestNanos;
 
   /** The lowest RTT since a delay was found that came at once, or left us no window. It lifts the ceiling. */
@@ -60,6 +70,11 @@ final class PathEstimator {
     }
     probeNanos = Math.min(probeNanos, plausible);
     unloadedNanos = Math.min(plausible, Math.max(unloadedNanos, probeWithoutTransfer()));
+  }
+
+  /** Takes the bytes that a pong acknowledges, and the time since the one before. */
+  void spaced(long bytes, long gapNanos) {
+    denseShare += ((bytes > DENSE_BYTES_PER_NANO * gapNanos ? 1 : 0) - denseShare) / 16;
   }
 
   /** Takes the RTT of a burst's first marker. A much longer one than expected may be an outage. */
@@ -125,6 +140,10 @@ final class PathEstimator {
     if (!isDelayed()) {
       return least;
     }
+    if (isNarrow()) {
+      return Math.max(
+          least, Math.min(unloadedNanos, lowestNanos + STEADY_NANOS) + allowanceNanos());
+    }
     long margin = Math.min(unloadedNanos, Math.max(allowanceNanos(), JITTER_NANOS));
     long ceiling = CEILING_RTTS * lowestNanos + CEILING_NANOS;
     return Math.max(least, Math.min(unloadedNanos + margin, ceiling));
@@ -133,6 +152,11 @@ final class PathEstimator {
   /** A pong is late above this RTT. Jitter inflates the highest rate, and so the window. */
   long toleratedNanos() {
     return isDelayed() ? targetNanos() * 5 / 4 : targetNanos();
+  }
+
+  /** Whether the link is slow, and has little jitter. */
+  boolean isNarrow() {
+    return denseShare < DENSE_SHARE_MIN;
   }
 
   /** Whether delay that we did not cause takes most of the allowance. */

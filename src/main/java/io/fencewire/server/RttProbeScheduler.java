@@ -104,8 +104,9 @@ final class RttProbeScheduler {
   }
 
   private boolean isStale(long rttNanos, long now) {
-    return path.isDelayed()
-        && rttNanos > path.rttNanos()
-        && now - measuredAt > Math.max(PERIOD_NANOS, SPACING_ROUND_TRIPS * rttNanos);
+    // On a narrow link, the first marker was delayed by its own bytes.
+    boolean isDue = (lastRound == null && path.isNarrow())
+        || now - measuredAt > Math.max(PERIOD_NANOS, SPACING_ROUND_TRIPS * rttNanos);
+    return isDue && path.isDelayed() && rttNanos > path.targetNanos() / 2;
   }
 }

@@ -96,16 +96,17 @@ class CongestionWindowTest {
 
   @Test
   void theConnectionsOfOneNodeKeepTheirCommonQueueShort() {
-    assertThat(meanQueue(4, true)).isLessThan(200 * MILLI);
+    assertThat(meanQueue(500_000, 4, true)).isLessThan(200 * MILLI);
   }
 
   @Test
   void theCommonQueueOfSeveralNodesIsBounded() {
-    assertThat(meanQueue(12, false)).isLessThan(1_500 * MILLI);
+    assertThat(meanQueue(500_000, 12, false)).isLessThan(1_500 * MILLI);
+    assertThat(meanQueue(125_000, 4, false)).isLessThan(700 * MILLI);
   }
 
-  private static long meanQueue(int senders, boolean areOfOneNode) {
-    BottleneckModel link = new BottleneckModel(500_000, 30 * MILLI);
+  private static long meanQueue(long rate, int senders, boolean areOfOneNode) {
+    BottleneckModel link = new BottleneckModel(rate, 30 * MILLI);
     for (int i = 1; i < senders; i++) {
       link.run(SECOND);
       link.addSender(30 * MILLI, areOfOneNode);
