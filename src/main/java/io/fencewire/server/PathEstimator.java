@@ -27,7 +27,7 @@ final class PathEstimator {
   private double denseShare = 2 * DENSE_SHARE_MIN;
   private long lowestNanos;
 
-  /** The lowest RTT since a delay was found that came at once, or left us no window. It lifts the ceiling. */
+  /** The lowest RTT since a delay was found that other nodes can't explain. It lifts the ceiling. */
   private long floorNanos;
 
   /** The RTT without a queue of ours. It rises at once and falls slowly, to cover most jitter. */
@@ -102,7 +102,10 @@ final class PathEstimator {
       unloadedNanos = probeWithoutTransfer();
     } else {
       unloaded(Math.min(rttNanos, 2 * loadedNanos), isStarved ? bytes : 0);
-      floorNanos = isStarved ? probeNanos : floorNanos;
+      // Other nodes keep their queue near the limit. A delay well above it is not theirs.
+      boolean isAboveLimit =
+          isNarrow() && probeNanos > toleratedNanos() && probeNanos < CEILING_RTTS * lowestNanos;
+      floorNanos = isStarved || isAboveLimit ? probeNanos : floorNanos;
     }
     return wasOurs && isDelayed() && unloadedNanos < before * 3 / 4;
   }

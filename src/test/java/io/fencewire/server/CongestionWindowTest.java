@@ -103,6 +103,7 @@ class CongestionWindowTest {
   void theCommonQueueOfSeveralNodesIsBounded() {
     assertThat(meanQueue(500_000, 12, false)).isLessThan(1_500 * MILLI);
     assertThat(meanQueue(125_000, 4, false)).isLessThan(700 * MILLI);
+    assertThat(meanQueue(125_000, 12, false)).isLessThan(2 * SECOND);
   }
 
   private static long meanQueue(long rate, int senders, boolean areOfOneNode) {
