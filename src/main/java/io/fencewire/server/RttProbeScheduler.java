@@ -18,9 +18,13 @@ final class RttProbeScheduler {
   /** After so many round trips at the target, the path's own delay may be that long. */
   private static final int BEHIND_ROUND_TRIPS = 6;
 
+  /** It joins so many probes in a row. Else one peer could keep all connections probing. */
+  private static final int JOINS_MAX = 4;
+
   private final PathEstimator path;
   private final Group group;
   private @Nullable Round lastRound;
+  private double joinCredit = JOINS_MAX;
 
   /** When the burst began, or its last probe ended. */
   private long measuredAt;
@@ -85,8 +89,15 @@ final class RttProbeScheduler {
     quickAt = rttNanos <= limit ? now : quickAt;
 
     long excess = rttNanos - path.lowestNanos();
+    joinCredit = Math.min(
+        JOINS_MAX, joinCredit + (double) gapNanos / (SPACING_ROUND_TRIPS * Math.max(1, rttNanos)));
+    boolean hasQueue = !path.isDelayed() && excess > (target - path.lowestNanos()) / 2;
     Round round = group.latest;
-    if (round != null && !round.equals(lastRound) && round.concerns(excess, now)) {
+    if (round != null
+        && !round.equals(lastRound)
+        && round.concerns(excess, now)
+        && (hasQueue || joinCredit >= 1)) {
+      joinCredit = Math.max(0, joinCredit - 1);
       round.isShared = true;
     } else if (isCollapsing || isStuck(rttNanos, now) || isStale(rttNanos, now)) {
       round = new Round(now, excess);

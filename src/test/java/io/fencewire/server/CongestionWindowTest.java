@@ -100,6 +100,28 @@ class CongestionWindowTest {
   }
 
   @Test
+  void onePeerCannotKeepOtherConnectionsProbing() {
+    RttProbeScheduler.Group group = new RttProbeScheduler.Group();
+    PathEstimator path = new PathEstimator();
+    path.measured(40 * MILLI);
+    path.resumed(150 * MILLI, 0, 0);
+    RttProbeScheduler collapsing = new RttProbeScheduler(path, group);
+    RttProbeScheduler healthy = new RttProbeScheduler(path, group);
+    long rtt = 150 * MILLI;
+    int probes = 0;
+
+    for (long now = rtt; now <= 120 * rtt; now += rtt) {
+      assertThat(collapsing.answered(rtt, rtt, true, now)).isNotNull();
+      if (healthy.answered(rtt, rtt, false, now) != null) {
+        healthy.measured(now);
+        probes++;
+      }
+    }
+
+    assertThat(probes).isBetween(1, 15);
+  }
+
+  @Test
   void theCommonQueueOfSeveralNodesIsBounded() {
     assertThat(meanQueue(500_000, 12, false)).isLessThan(1_500 * MILLI);
     assertThat(meanQueue(125_000, 4, false)).isLessThan(700 * MILLI);
