@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class SimCluster {
   // The first of each queue holds the lock.
   private final Map<String, ArrayDeque<LockRequest>> locks = new LinkedHashMap<>();
   private final Map<String, MessageCodec<Object, Object>> codecs = new HashMap<>();
+  private Predicate<Object> isHandled = request -> true;
   private long lastArrival;
   private int remoteRecords;
 
@@ -55,6 +57,11 @@ final class SimCluster {
   SimCluster(World world, boolean isClustered) {
     this.world = world;
     this.isClustered = isClustered;
+  }
+
+  /** Other requests find no handler. */
+  void handleOnly(Predicate<Object> requests) {
+    isHandled = requests;
   }
 
   boolean isClustered() {
@@ -219,7 +226,7 @@ final class SimCluster {
       SimContext asker = jvm.current();
       Promise<Message<Object>> reply = asker.promise();
       List<Registration> all = targets(address, options);
-      if (all.isEmpty()) {
+      if (all.isEmpty() || !isHandled.test(body)) {
         reply.fail(new ReplyException(ReplyFailure.NO_HANDLERS, address));
       } else {
         long timer = asker

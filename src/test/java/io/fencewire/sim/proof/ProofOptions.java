@@ -36,6 +36,7 @@ record ProofOptions(
             new Leg("drain", node.seeds() / 10),
             new Leg("links", node.seeds() / 10),
             new Leg("reader", node.seeds() / 10),
+            new Leg("released", node.seeds() / 10),
             new Leg("authors", node.seeds() / 10),
             new Leg("fleet", node.seeds() / 100),
             node,

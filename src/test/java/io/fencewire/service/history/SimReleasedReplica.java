@@ -1,0 +1,23 @@
+package io.fencewire.service.history;
+
+import io.fencewire.bus.message.DirectMessage.Asked;
+import io.fencewire.bus.message.DirectMessage.Offered;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.util.stream.Stream;
+
+/** Makes a simulated node serve its store as the second release does: by topic, over streams. */
+public final class SimReleasedReplica {
+  private SimReleasedReplica() {}
+
+  /** Whether that release has a handler for this bus record, with these logs and tables. */
+  public static boolean handles(Object record, Stream<String> logs, Stream<String> tables) {
+    if (record instanceof Asked request) {
+      return !request.topic().equals(SyncServer.TOPIC)
+          && !request.topic().equals(DiscoveryAdapter.TOPIC);
+    }
+    return !(record instanceof Offered stream)
+        || !stream.topic().startsWith(TopicMessage.OF_KEEPERS)
+        || Stream.concat(logs.map(LegacyCodec::logService), tables.map(LegacyCodec::tableService))
+            .anyMatch(service -> service.topic().equals(stream.topic()));
+  }
+}
