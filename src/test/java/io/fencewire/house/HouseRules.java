@@ -216,7 +216,7 @@ final class HouseRules {
       room(
           "service.history",
           "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
-              + " ReaderCommands ReaderState ReaderStore ReaderSync StateFileCodec LocalStoreClient"
+              + " ReaderCommands ReaderState ReaderStore ReaderSync LocalStoreClient"
               + " PendingPeersClient SyncClient SyncException SyncServer TableRegistry TableStore"),
       room(
           "service.reach",

@@ -60,7 +60,7 @@ public final class Batch implements WireMessage {
     in.part(SIGNATURE, "signature");
     this.bytes = bytes;
     this.age = age;
-    this.log = LogRange.log(in);
+    this.log = in.log();
     this.number = in.u64("number of the batch");
     this.first = in.u64("number of its first message");
     this.time = in.u64("time");
@@ -168,7 +168,7 @@ public final class Batch implements WireMessage {
         messages.stream().mapToInt(message -> Integer.BYTES + message.size()).sum();
     ByteWriter out = new ByteWriter(HEADER + utf8.length + size + certificate.size());
     out.bytes(new byte[SIGNATURE]);
-    LogRange.encode(log, out);
+    out.log(log);
     out.u64(number).u64(first).u64(time).u8(utf8.length).bytes(utf8).u16(messages.size());
     messages.forEach(message -> out.u32(message.size()).bytes(message));
     try {

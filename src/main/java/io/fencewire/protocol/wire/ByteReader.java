@@ -1,6 +1,8 @@
 package io.fencewire.protocol.wire;
 
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import java.util.Locale;
 
 /**
@@ -164,5 +166,10 @@ public final class ByteReader {
       value |= (array[at++] & 0xffL) << (8 * i);
     }
     return value;
+  }
+
+  /** Reads the author and the run of a log. */
+  public LogId log() throws WireException {
+    return new LogId(PeerId.of(array(PeerId.SIZE, "author")), u64("run"));
   }
 }

@@ -1,6 +1,7 @@
 package io.fencewire.protocol.wire;
 
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.LogId;
 import java.util.Arrays;
 
 /** Appends the primitive encodings of the protocol, little-endian, to a growing array. */
@@ -94,5 +95,10 @@ public final class ByteWriter {
     if (size + more > array.length) {
       array = Arrays.copyOf(array, Math.max(array.length * 2, size + more));
     }
+  }
+
+  /** Writes the author and the run of a log. */
+  public ByteWriter log(LogId log) {
+    return bytes(log.author().toBytes()).u64(log.run());
   }
 }

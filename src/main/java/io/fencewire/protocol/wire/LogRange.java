@@ -33,8 +33,7 @@ public record LogRange(LogId log, long from, long to) {
   static void encode(List<LogRange> ranges, ByteWriter out) {
     out.u16(ranges.size());
     for (LogRange range : ranges) {
-      encode(range.log, out);
-      out.u64(range.from).u64(range.to);
+      out.log(range.log).u64(range.from).u64(range.to);
     }
   }
 
@@ -42,17 +41,9 @@ public record LogRange(LogId log, long from, long to) {
     int count = in.room(in.u16("number of ranges"), SIZE, "ranges");
     List<LogRange> ranges = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      ranges.add(new LogRange(log(in), in.u64("first number"), in.u64("last number")));
+      ranges.add(new LogRange(in.log(), in.u64("first number"), in.u64("last number")));
     }
     return Collections.unmodifiableList(ranges);
-  }
-
-  static void encode(LogId log, ByteWriter out) {
-    out.bytes(log.author().toBytes()).u64(log.run());
-  }
-
-  static LogId log(ByteReader in) throws WireException {
-    return new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
   }
 
   static List<LogRange> checked(List<LogRange> ranges) {

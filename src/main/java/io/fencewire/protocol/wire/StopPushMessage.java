@@ -16,14 +16,14 @@ public record StopPushMessage(List<LogId> logs) implements WireMessage {
   @Override
   public void encode(ByteWriter out) {
     out.u16(logs.size());
-    logs.forEach(log -> LogRange.encode(log, out));
+    logs.forEach(out::log);
   }
 
   static StopPushMessage decode(ByteReader in) throws WireException {
     int count = in.room(in.u16("number of logs"), PeerId.SIZE + Long.BYTES, "logs");
     List<LogId> logs = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      logs.add(LogRange.log(in));
+      logs.add(in.log());
     }
     return new StopPushMessage(logs);
   }

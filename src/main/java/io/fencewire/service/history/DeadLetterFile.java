@@ -7,6 +7,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class DeadLetterFile {
     }
     Letter.Key key = new Letter.Key(in.u64("origin"), in.u64("serial"));
     long revision = in.u64("revision");
-    MessageId id = new MessageId(StateFileCodec.readLog(in), in.u64("message"));
+    MessageId id = new MessageId(in.log(), in.u64("message"));
     long time = in.u64("time");
     int reason = in.u8("reason");
     if (reason >= Letter.Reason.values().length) {
@@ -113,7 +114,8 @@ final class DeadLetterFile {
           .u64(letter.key().origin())
           .u64(letter.key().serial())
           .u64(letter.revision());
-      StateFileCodec.writeLog(record, letter.id().log())
+      record
+          .log(letter.id().log())
           .u64(letter.id().number())
           .u64(letter.time())
           .constant(status.reason())

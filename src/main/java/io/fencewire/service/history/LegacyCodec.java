@@ -92,7 +92,7 @@ final class LegacyCodec {
   static Bytes encodeList(List<LogListing> logs) {
     ByteWriter out = new ByteWriter(256).u32(logs.size());
     for (LogListing one : logs) {
-      out.bytes(one.log.author().toBytes()).u64(one.log.run()).u64(one.time).u32(one.ranges.size());
+      out.log(one.log).u64(one.time).u32(one.ranges.size());
       one.ranges.forEach(range -> out.u64(range.from()).u64(range.to()));
     }
     return Bytes.wrap(out.toArray());
@@ -108,7 +108,7 @@ final class LegacyCodec {
     Map<LogId, Long> times = new HashMap<>();
     int count = 0;
     for (int left = in.room(in.u32("logs"), PeerId.SIZE + 20, "logs"); left > 0; left--) {
-      LogId log = new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
+      LogId log = in.log();
       times.putIfAbsent(log, in.u64("time"));
       for (int ranges = in.room(in.u32("ranges"), 16, "ranges"); ranges > 0; ranges--) {
         long from = in.u64("first number");

@@ -12,6 +12,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -190,19 +191,17 @@ final class ReaderState {
 
   byte[] encode() {
     ByteWriter out = StateFileCodec.begin(HEAD).u64(generation).u64(startId).u64(startMillis);
-    StateFileCodec.writeOffsets(out, starts.values());
+    out.u32(starts.size());
+    starts.values().forEach(one -> out.log(one.log()).u64(one.batch()).u64(one.message()));
     List<Gap> gaps = skipped.all();
     out.u32(gaps.size());
-    gaps.forEach(gap -> StateFileCodec.writeLog(out, gap.log())
-        .u64(gap.from())
-        .u64(gap.to())
-        .u8(REASONS.indexOf(gap.reason())));
+    gaps.forEach(
+        gap -> out.log(gap.log()).u64(gap.from()).u64(gap.to()).u8(REASONS.indexOf(gap.reason())));
     for (BoundedRangeMap<LogId> table : List.of(missed, recovered)) {
       out.u32(table.rangeCount());
       table
           .list(null, LogRange::new)
-          .forEach(range ->
-              StateFileCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+          .forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
     }
     return StateFileCodec.finish(out);
   }
@@ -212,9 +211,11 @@ final class ReaderState {
     ReaderState state = new ReaderState(in.u64("generation"), null, 0);
     state.startId = in.u64("start id");
     state.startMillis = in.u64("start time");
-    StateFileCodec.readOffsets(in).forEach(state::moveStart);
+    for (long left = in.u32("offsets"); left > 0; left--) {
+      state.moveStart(new Position(in.log(), in.u64("batch"), in.u64("message")));
+    }
     for (long left = in.u32("gaps"); left > 0; left--) {
-      LogId log = StateFileCodec.readLog(in);
+      LogId log = in.log();
       long from = in.u64("first message");
       long to = in.u64("last message");
       int reason = in.u8("reason");
@@ -225,7 +226,7 @@ final class ReaderState {
     }
     for (BoundedRangeMap<LogId> table : List.of(state.missed, state.recovered)) {
       for (long left = in.u32("ranges"); left > 0; left--) {
-        table.add(StateFileCodec.readLog(in), in.u64("first batch"), in.u64("last batch"));
+        table.add(in.log(), in.u64("first batch"), in.u64("last batch"));
       }
     }
     return state;

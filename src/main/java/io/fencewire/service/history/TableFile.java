@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class TableFile {
   /** A name that is empty or too long is not written. */
   static byte[] encode(Saved table, Bytes network, String name) {
     ByteWriter out = StateFileCodec.begin(HEAD);
-    StateFileCodec.writeOffsets(out, List.of()); // so a released node replays the topic
+    out.u32(0); // no offsets, so a released node replays the topic
     out.u32(table.batches().size());
     for (Kept kept : table.batches()) {
       out.u32(kept.batch().size());
@@ -63,13 +64,10 @@ final class TableFile {
         coverage.forgotten(),
         coverage.dropped())) {
       out.u32(ranges.size());
-      ranges.forEach(
-          range -> StateFileCodec.writeLog(out, range.log()).u64(range.from()).u64(range.to()));
+      ranges.forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
     }
     out.u32(coverage.dropTimes().size());
-    coverage
-        .dropTimes()
-        .forEach((log, time) -> StateFileCodec.writeLog(out, log).u64(time));
+    coverage.dropTimes().forEach((log, time) -> out.log(log).u64(time));
     out.u64(coverage.horizon())
         .u64(coverage.coveredAt())
         .u32(coverage.staleKeys().size());
@@ -89,7 +87,7 @@ final class TableFile {
   static @Nullable Content decode(byte[] all) {
     try {
       ByteReader in = StateFileCodec.open(all, HEAD);
-      StateFileCodec.readOffsets(in); // a released node's offsets may have passed missing messages
+      skipOffsets(in); // a released node's offsets may have passed missing messages
       List<Kept> batches = readBatches(in);
       if (in.remaining() <= NETWORK_SIZE) {
         return new Content(
@@ -120,7 +118,7 @@ final class TableFile {
   private static List<LogRange> readRanges(ByteReader in) throws WireException {
     List<LogRange> ranges = new ArrayList<>();
     for (long left = in.u32("ranges"); left > 0; left--) {
-      ranges.add(new LogRange(StateFileCodec.readLog(in), in.u64("first"), in.u64("last")));
+      ranges.add(new LogRange(in.log(), in.u64("first"), in.u64("last")));
     }
     return ranges;
   }
@@ -128,7 +126,7 @@ final class TableFile {
   private static Map<LogId, Long> readTimes(ByteReader in) throws WireException {
     Map<LogId, Long> times = new LinkedHashMap<>();
     for (long left = in.u32("logs"); left > 0; left--) {
-      times.put(StateFileCodec.readLog(in), in.u64("time"));
+      times.put(in.log(), in.u64("time"));
     }
     return times;
   }
@@ -158,5 +156,13 @@ final class TableFile {
       batches.add(new Kept(batch, marks));
     }
     return batches;
+  }
+
+  private static void skipOffsets(ByteReader in) throws WireException {
+    for (long left = in.u32("offsets"); left > 0; left--) {
+      in.log();
+      in.u64("batch");
+      in.u64("message");
+    }
   }
 }

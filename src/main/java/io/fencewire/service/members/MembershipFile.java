@@ -8,8 +8,8 @@ import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.service.history.StateFileCodec;
 import java.util.List;
 
 /**

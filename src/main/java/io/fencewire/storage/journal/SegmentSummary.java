@@ -40,7 +40,7 @@ final class SegmentSummary {
     metadata.forEach((name, value) -> encodeMetadata(name, value, out));
     out.u32(logs.size());
     for (LogExtents one : logs) {
-      out.bytes(one.log.author().toBytes()).u64(one.log.run());
+      out.log(one.log);
       TopicMessage.encode(one.topic, out);
       out.u64(one.time).u32(one.extents.size());
       for (SegmentBatchRange extent : one.extents) {
@@ -68,7 +68,7 @@ final class SegmentSummary {
     }
     int slot = 0;
     for (int left = in.room(in.u32("logs"), PeerId.SIZE, "logs"); left > 0; left--) {
-      LogId log = new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
+      LogId log = in.log();
       LogExtents one =
           new LogExtents(log, TopicMessage.decode(in), in.u64("time"), new ArrayList<>(1));
       long last = 0;

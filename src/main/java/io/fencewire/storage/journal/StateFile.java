@@ -2,7 +2,6 @@ package io.fencewire.storage.journal;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -86,7 +85,7 @@ final class StateFile {
       if (kind == ID) {
         id = in.u64("store");
       } else if (kind == FLOOR || kind == REFUSED) {
-        LogId log = new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
+        LogId log = in.log();
         long number = in.u64("batch");
         if (number < 1 || number > LogLocations.NUMBER_MAX) {
           return false;
@@ -163,11 +162,7 @@ final class StateFile {
   }
 
   private static ByteWriter body(int kind, LogId log, long number) {
-    return new ByteWriter(64)
-        .u8(kind)
-        .bytes(log.author().toBytes())
-        .u64(log.run())
-        .u64(number);
+    return new ByteWriter(64).u8(kind).log(log).u64(number);
   }
 
   private static ByteWriter body(RefusedBatch batch) {

@@ -1,17 +1,16 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.common.RangeSet;
-import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * The file {@code copies.state}: what other nodes have acknowledged. docs/FORMATS.md has its
@@ -21,15 +20,14 @@ public final class CopyFile {
   /** Its name in the directory. */
   public static final String NAME = "copies.state";
 
-  private static final long MAGIC = 0x736569706f637766L; // "fwcopies"
-  private static final int FORMAT = 1;
+  private static final String MAGIC = "fwcopies";
 
   private CopyFile() {}
 
   static byte[] encode(Collection<OwnLogCopies> logs) {
-    ByteWriter out = new ByteWriter(4_096).u64(MAGIC).u32(FORMAT).u32(logs.size());
+    ByteWriter out = StateFileCodec.begin(MAGIC).u32(logs.size());
     for (OwnLogCopies log : logs) {
-      out.bytes(log.id.author().toBytes()).u64(log.id.run());
+      out.log(log.id);
       TopicMessage.encode(log.topic, out);
       out.u64(log.lastBatch);
       write(out, log.tracked);
@@ -45,8 +43,7 @@ public final class CopyFile {
     if (logs.stream().anyMatch(log -> !log.lost.isEmpty())) {
       logs.forEach(log -> write(out, log.lost));
     }
-    byte[] content = out.toArray();
-    return out.u32(checksum(content, content.length)).toArray();
+    return StateFileCodec.finish(out);
   }
 
   private static void write(ByteWriter out, RangeSet numbers) {
@@ -55,19 +52,10 @@ public final class CopyFile {
   }
 
   static List<OwnLogCopies> decode(byte[] file) throws WireException {
-    int length = file.length - Integer.BYTES;
-    if (length < 0
-        || new ByteReader(file, length, file.length).u32("checksum") != checksum(file, length)) {
-      throw new WireException("its checksum is wrong");
-    }
-    ByteReader in = new ByteReader(file, 0, length);
-    if (in.u64("header") != MAGIC || in.u32("format") != FORMAT) {
-      throw new WireException("it is not fwcopies of format " + FORMAT);
-    }
+    ByteReader in = StateFileCodec.open(file, MAGIC);
     List<OwnLogCopies> logs = new ArrayList<>();
     for (long left = in.u32("logs"); left > 0; left--) {
-      OwnLogCopies log =
-          new OwnLogCopies(new LogId(peer(in), in.u64("run")), TopicMessage.decode(in));
+      OwnLogCopies log = new OwnLogCopies(in.log(), TopicMessage.decode(in));
       log.lastBatch = number(in);
       read(in, log.tracked);
       read(in, log.abandoned);
@@ -111,11 +99,5 @@ public final class CopyFile {
       throw new WireException("the number " + number + " is out of range");
     }
     return number;
-  }
-
-  private static long checksum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return crc.getValue();
   }
 }

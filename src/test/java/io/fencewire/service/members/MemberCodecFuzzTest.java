@@ -9,7 +9,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.RoundTrip;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.ByteWriter;
-import io.fencewire.service.history.StateFileCodec;
+import io.fencewire.protocol.wire.StateFileCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,20 +1,11 @@
-package io.fencewire.service.history;
+package io.fencewire.protocol.wire;
 
-import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.peer.LogId;
-import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.ByteReader;
-import io.fencewire.protocol.wire.ByteWriter;
-import io.fencewire.protocol.wire.WireException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The header, checksum and fields that the files of tables, readers and members share. */
+/** The envelope of a state file: its magic, its format number and its checksum. */
 public final class StateFileCodec {
   private static final int FORMAT = 1;
 
@@ -52,26 +43,5 @@ public final class StateFileCodec {
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, length);
     return crc.getValue();
-  }
-
-  static ByteWriter writeLog(ByteWriter out, LogId log) {
-    return out.bytes(log.author().toBytes()).u64(log.run());
-  }
-
-  static LogId readLog(ByteReader in) throws WireException {
-    return new LogId(PeerId.of(in.array(PeerId.SIZE, "author")), in.u64("run"));
-  }
-
-  static void writeOffsets(ByteWriter out, Collection<Position> offsets) {
-    out.u32(offsets.size());
-    offsets.forEach(one -> writeLog(out, one.log()).u64(one.batch()).u64(one.message()));
-  }
-
-  static List<Position> readOffsets(ByteReader in) throws WireException {
-    List<Position> offsets = new ArrayList<>();
-    for (long left = in.u32("offsets"); left > 0; left--) {
-      offsets.add(new Position(readLog(in), in.u64("batch"), in.u64("message")));
-    }
-    return offsets;
   }
 }
