@@ -75,8 +75,8 @@ final class HouseRules {
       "io.fencewire.storage.journal.TopicSizeReader",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.LingerTimer",
-      "io.fencewire.service.history.ReaderRegistry",
-      "io.fencewire.service.history.DeadLetterFile",
+      "io.fencewire.service.reader.ReaderRegistry",
+      "io.fencewire.service.reader.DeadLetterFile",
       "io.fencewire.bus.EventLoopBudget",
       "io.fencewire.bus.BurstSplitter",
       "io.fencewire.bus.RemoteReaderLease",
@@ -131,11 +131,12 @@ final class HouseRules {
       room("storage.journal", "bus.message peer policy protocol.wire"),
       room(
           "service.history",
-          "api bus protocol.identity storage.journal bus.message peer protocol.wire"),
+          "api bus service.reader protocol.identity storage.journal bus.message peer protocol.wire"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
       room(
           "service.members",
           "api bus bus.message peer policy protocol.identity protocol.wire service.history"),
+      room("service.reader", "bus bus.message peer protocol.wire storage.journal"),
       room("service.work", "bus bus.message peer"),
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
@@ -216,7 +217,7 @@ final class HouseRules {
       room(
           "service.history",
           "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
-              + " ReaderCommands ReaderState ReaderStore ReaderSync LocalStoreClient"
+              + " LocalStoreClient"
               + " PendingPeersClient SyncClient SyncException SyncServer TableRegistry TableStore"),
       room(
           "service.reach",
@@ -226,6 +227,7 @@ final class HouseRules {
       room(
           "service.members",
           "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey OwnerSession PolicyPublisher"),
+      room("service.reader", "ReaderCommands ReaderState ReaderStore ReaderSync"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(
@@ -263,7 +265,8 @@ final class HouseRules {
       .because("the time and the random generator are arguments");
 
   static final ArchRule ADAPTERS_USE_THE_ENVIRONMENT = noClasses()
-      .that(inRooms("api", "service.history", "service.members", "service.reach", "service.work"))
+      .that()
+      .resideInAnyPackage("io.fencewire.api..", "io.fencewire.service..")
       .should()
       .accessTargetWhere(describe(
           "reads the system's clock or randomness",

@@ -45,6 +45,7 @@ import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.service.reader.ReaderRegistry;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
@@ -281,7 +282,7 @@ public final class HistoryVerticle extends VerticleBase {
   private StoredTopics storedTopics() throws IOException {
     Set<String> topics = new TreeSet<>(tables.storedTopics());
     if (readers != null) {
-      readers.stores().forEach(reader -> topics.add(reader.topic()));
+      topics.addAll(readers.topics());
     }
     return new StoredTopics(List.copyOf(topics));
   }

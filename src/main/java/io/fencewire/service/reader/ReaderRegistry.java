@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.reader;
 
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * {@link ReaderCommands} executes commands for them, and {@link ReaderSync} replicates them between
  * the JVMs of the node.
  */
-final class ReaderRegistry implements ReaderOffsets {
+public final class ReaderRegistry implements ReaderOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderRegistry.class);
 
   /** The lag metric is updated so often. */
@@ -93,7 +93,7 @@ final class ReaderRegistry implements ReaderOffsets {
    * @param ends where the logs of a topic end that this node knows
    * @param deliverableEnds the same before the refused batches at their ends, for the lag
    */
-  ReaderRegistry(
+  public ReaderRegistry(
       Vertx vertx,
       NodeBus bus,
       @Nullable StorageDirectory folder,
@@ -151,7 +151,7 @@ final class ReaderRegistry implements ReaderOffsets {
   }
 
   /** Listens to the other JVMs, until the calling verticle ends. */
-  Future<Void> start() {
+  public Future<Void> start() {
     return bus.listen(bus.addresses().readers(bus.jvm()), this::heard).completion();
   }
 
@@ -197,6 +197,11 @@ final class ReaderRegistry implements ReaderOffsets {
   @Nullable
   ReaderStore find(String topic, String name) {
     return all.get(new Key(topic, name));
+  }
+
+  /** The topic of each stored reader. */
+  public List<String> topics() {
+    return stores().stream().map(ReaderStore::topic).toList();
   }
 
   Collection<ReaderStore> stores() {
@@ -339,7 +344,7 @@ final class ReaderRegistry implements ReaderOffsets {
   }
 
   /** The messages that readers have missed since the node's start. */
-  long skipped() {
+  public long skipped() {
     return skipped.get();
   }
 
@@ -401,24 +406,24 @@ final class ReaderRegistry implements ReaderOffsets {
   }
 
   /** The lag of those that read here now, as counted a little while ago. */
-  long lag() {
+  public long lag() {
     return lag;
   }
 
   /** How many read here now. */
-  long reading() {
+  public long reading() {
     return (long) running.size() + remoteUntil.size();
   }
 
   /** The dead letters of all readers, whether they run or not. */
-  long deadLetters() {
+  public long deadLetters() {
     return all.values().stream()
         .mapToLong(store -> store.withLetters(DeadLetterQueue::size))
         .sum();
   }
 
   /** Sends the changes to the other JVMs, and fsyncs them. */
-  void everySecond() {
+  public void everySecond() {
     long second = seconds;
     seconds = second + 1;
     remoteUntil.values().removeIf(until -> until < second);
@@ -486,7 +491,7 @@ final class ReaderRegistry implements ReaderOffsets {
   }
 
   /** The node ends. Blocks. */
-  synchronized void close() {
+  public synchronized void close() {
     isClosed = true;
     for (ReaderStore store : all.values()) {
       try {

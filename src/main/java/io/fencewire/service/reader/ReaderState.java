@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.reader;
 
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;

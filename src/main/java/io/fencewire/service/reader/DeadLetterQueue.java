@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.reader;
 
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.reader;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.reader;
 
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.reader;
 
 import io.fencewire.common.RangeSet;
 import java.util.ArrayList;
