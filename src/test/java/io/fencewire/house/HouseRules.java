@@ -131,11 +131,13 @@ final class HouseRules {
       room("storage.journal", "bus.message peer policy protocol.wire"),
       room(
           "service.history",
-          "api bus service.reader protocol.identity storage.journal bus.message peer protocol.wire"),
+          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal bus.message peer protocol.wire"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
+      room("service.members", "api bus bus.message peer policy protocol.identity protocol.wire"),
       room(
-          "service.members",
-          "api bus bus.message peer policy protocol.identity protocol.wire service.history"),
+          "service.history.legacy",
+          "api bus bus.message peer protocol.identity protocol.wire service.history.store"),
+      room("service.history.store", "api bus bus.message peer protocol.wire"),
       room("service.reader", "bus bus.message peer protocol.wire storage.journal"),
       room("service.work", "bus bus.message peer"),
       room("monitor", "bus bus.message peer policy"),
@@ -209,16 +211,15 @@ final class HouseRules {
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),
       room(
           "bus",
-          "DiskExecutor ShortWriteExecutor"
+          "DiskExecutor FutureLoops ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
-          "FutureLoops DiscoveryAdapter LegacyClient LegacyServer LegacyStream"
-              + " LocalStoreClient"
-              + " PendingPeersClient SyncClient SyncException SyncServer TableRegistry TableStore"),
+          "DiscoveryAdapter"
+              + " PendingPeersClient SyncClient SyncServer TableRegistry TableStore"),
       room(
           "service.reach",
           "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
@@ -227,6 +228,8 @@ final class HouseRules {
       room(
           "service.members",
           "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey OwnerSession PolicyPublisher"),
+      room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
+      room("service.history.store", "LocalStoreClient SyncException"),
       room("service.reader", "ReaderCommands ReaderState ReaderStore ReaderSync"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 

@@ -235,7 +235,14 @@ public sealed interface SyncMessage extends BusRecord {
       boolean isRetained, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {}
 
   /** A request has failed. That says nothing about what the store has. */
-  record SyncFailure(FailureKind kind, String cause) implements SyncReply {}
+  record SyncFailure(FailureKind kind, String cause) implements SyncReply {
+    private static final int CAUSE_MAX = 256;
+
+    /** A peer's text ends up in the log. */
+    public static String printable(String cause) {
+      return cause.substring(0, Math.min(CAUSE_MAX, cause.length())).replaceAll("\\p{C}", "?");
+    }
+  }
 
   /** Why a request has failed. */
   enum FailureKind {

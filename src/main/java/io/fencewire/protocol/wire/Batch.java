@@ -184,6 +184,14 @@ public final class Batch implements WireMessage {
     return new Batch(in.array(in.remaining(), "batch"), age);
   }
 
+  /** The same, but refuses a batch that is too large for gossip. */
+  public static Batch decodeWithinLimit(ByteReader in) throws WireException {
+    if (Short.BYTES + in.remaining() > WireLimits.PRIVATE.max(MessageType.BATCH)) {
+      throw new WireException("a batch of " + in.remaining() + " bytes is too large");
+    }
+    return decode(in);
+  }
+
   /** Whether the batch that is encoded here is on this topic, in UTF-8. */
   public static boolean isOn(byte[] topic, byte[] bytes, int from, int length) {
     int at = from + Integer.BYTES + TOPIC;

@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.service.history.legacy.LegacyDiscovery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -147,7 +148,7 @@ public final class ReplicaDiscovery {
     this.port = port;
     this.clock = clock;
     this.random = random;
-    this.legacy = new LegacyDiscovery(port, limiter, clock, this::jitter, this::wake);
+    this.legacy = new LegacyDiscovery(new TopicSearchPort(), clock, this::jitter, this::wake);
   }
 
   /** Starts a search. The result is a {@link SearchResult} or a {@link SyncFailure}. */
@@ -302,12 +303,12 @@ public final class ReplicaDiscovery {
   /** A topic has got its first cursor, or lost its last. */
   public void useTopic(String topic, boolean isUsed) {
     usedHashes.merge(EdgeOffer.hash(topic), isUsed ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
-    legacy.use(LegacyCodec.logService(topic), isUsed);
+    legacy.useTopic(topic, isUsed);
     wake();
   }
 
   void useTable(String topic, boolean isOpen) {
-    legacy.use(LegacyCodec.tableService(topic), isOpen);
+    legacy.useTable(topic, isOpen);
     wake();
   }
 
@@ -504,5 +505,18 @@ public final class ReplicaDiscovery {
   private long jitter() {
     return (long)
         (JITTER_MILLIS * StrictMath.log1p(1_000 * random.nextDouble()) / StrictMath.log1p(1_000));
+  }
+
+  private final class TopicSearchPort implements LegacyDiscovery.Port {
+    @Override
+    public long freeAt(boolean isBackground) {
+      return limiter.freeAt(isBackground);
+    }
+
+    @Override
+    public void search(Service service, long now, Consumer<Boolean> result) {
+      limiter.take(now);
+      port.search(service, FindProviders.RELEASED, result);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -19,6 +20,8 @@ import io.fencewire.service.history.SyncCodec.Call;
 import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
+import io.fencewire.service.history.legacy.LegacyClient;
+import io.fencewire.service.history.store.SyncException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

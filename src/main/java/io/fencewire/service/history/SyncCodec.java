@@ -28,11 +28,9 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.protocol.wire.WireLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +50,7 @@ final class SyncCodec {
   private static final int ACK = 6;
 
   private static final int TEXT_MAX = 4_096;
-  private static final int CAUSE_MAX = 256;
+
   private static final int REPLY_RANGES_MAX = 65_536;
 
   /** Low enough that adding a clock reading can't overflow. */
@@ -207,7 +205,10 @@ final class SyncCodec {
         case UNSUPPORTED -> 2;
         case NOT_SERVED -> 3;
       };
-      return new Encoder(FAILURE).number(code).text(printable(failure.cause())).finish();
+      return new Encoder(FAILURE)
+          .number(code)
+          .text(SyncFailure.printable(failure.cause()))
+          .finish();
     }
     return new Encoder(NOTICE).finish();
   }
@@ -222,7 +223,7 @@ final class SyncCodec {
         case 3 -> FailureKind.NOT_SERVED;
         default -> FailureKind.TEMPORARY;
       };
-      return in.finish(new SyncFailure(kind, printable(in.text())));
+      return in.finish(new SyncFailure(kind, SyncFailure.printable(in.text())));
     }
     if (in.kind == CATALOG && request instanceof CatalogRequest) {
       return in.finish(page(in));
@@ -242,11 +243,6 @@ final class SyncCodec {
       return in.finish(new NoticeReceipt());
     }
     throw new WireException("reply " + in.kind + " does not match the request");
-  }
-
-  /** A peer's text ends up in the log. */
-  static String printable(String cause) {
-    return cause.substring(0, Math.min(CAUSE_MAX, cause.length())).replaceAll("\\p{C}", "?");
   }
 
   private static CatalogPage page(Decoder in) throws WireException {
@@ -287,7 +283,8 @@ final class SyncCodec {
     int largest = 0;
     for (int left = in.count("batches", in.bytes.remaining()); left > 0; left--) {
       long age = in.number("age", NUMBER_MAX);
-      Batch batch = batch(in.bytes.part(in.count("batch size", in.bytes.remaining()), "batch"));
+      Batch batch = Batch.decodeWithinLimit(
+          in.bytes.part(in.count("batch size", in.bytes.remaining()), "batch"));
       Long previous = last.put(batch.log(), batch.number());
       if (previous != null && previous >= batch.number()) {
         throw new WireException("batch " + batch.number() + " follows batch " + previous);
@@ -309,14 +306,6 @@ final class SyncCodec {
       masks.add(in.bytes.bytes(in.count("mask size", Batch.MESSAGES_MAX / Byte.SIZE), "mask"));
     }
     return new Compaction(horizon, masks);
-  }
-
-  /** Reads a batch that gossip could carry, too. */
-  static Batch batch(ByteReader in) throws WireException {
-    if (Short.BYTES + in.remaining() > WireLimits.PRIVATE.max(MessageType.BATCH)) {
-      throw new WireException("a batch of " + in.remaining() + " bytes is too large");
-    }
-    return Batch.decode(in);
   }
 
   static Bytes encodeFragment(Fragment fragment) {

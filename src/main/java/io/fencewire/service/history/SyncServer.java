@@ -1,6 +1,7 @@
 package io.fencewire.service.history;
 
 import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
@@ -16,6 +17,8 @@ import io.fencewire.service.history.SyncCodec.Call;
 import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
+import io.fencewire.service.history.store.LocalStoreClient;
+import io.fencewire.service.history.store.SyncException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -1,7 +1,4 @@
-/**
- * Finds replicas and carries sync requests, also to and from nodes of the second release. Stores
- * the state of named readers and tables.
- */
+/** Finds replicas and carries sync requests. Its verticle also hosts readers and tables. */
 @NullMarked
 package io.fencewire.service.history;
 

@@ -1,12 +1,12 @@
 package io.fencewire.service.members;
 
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.service.history.FutureLoops;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.fencewire.service.members;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -9,7 +10,6 @@ import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.service.history.FutureLoops;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.fencewire.service.members;
 
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
@@ -12,7 +13,6 @@ import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
-import io.fencewire.service.history.FutureLoops;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

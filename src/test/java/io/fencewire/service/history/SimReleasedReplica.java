@@ -3,6 +3,7 @@ package io.fencewire.service.history;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Offered;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.service.history.legacy.LegacySamples;
 import java.util.stream.Stream;
 
 /** Makes a simulated node serve its store as the second release does: by topic, over streams. */
@@ -17,7 +18,7 @@ public final class SimReleasedReplica {
     }
     return !(record instanceof Offered stream)
         || !stream.topic().startsWith(TopicMessage.OF_KEEPERS)
-        || Stream.concat(logs.map(LegacyCodec::logService), tables.map(LegacyCodec::tableService))
+        || LegacySamples.services(logs, tables)
             .anyMatch(service -> service.topic().equals(stream.topic()));
   }
 }

@@ -18,9 +18,9 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Peers, logs and batches for tests of the sync protocols. */
-final class SyncSamples {
+public final class SyncSamples {
   static final String TOPIC = "orders";
-  static final LogId LOG = log(1, 0);
+  public static final LogId LOG = log(1, 0);
 
   private SyncSamples() {}
 
@@ -28,11 +28,11 @@ final class SyncSamples {
     return PeerId.of(ByteBuffer.allocate(PeerId.SIZE).putInt(number).array());
   }
 
-  static LogId log(int author, int start) {
+  public static LogId log(int author, int start) {
     return new LogId(peer(author), LogRunNumber.of(start, 7));
   }
 
-  static AgedBatch batch(LogId log, long number, int size, long age) {
+  public static AgedBatch batch(LogId log, long number, int size, long age) {
     byte[] body = new byte[size];
     new Random(number).nextBytes(body);
     return new AgedBatch(
@@ -48,19 +48,19 @@ final class SyncSamples {
         age);
   }
 
-  static List<AgedBatch> batches(int count, int size) {
+  public static List<AgedBatch> batches(int count, int size) {
     return IntStream.rangeClosed(1, count).mapToObj(i -> batch(LOG, i, size, 0)).toList();
   }
 
-  static PullRequest pull(long from, long to, int bytesMax) {
+  public static PullRequest pull(long from, long to, int bytesMax) {
     return new PullRequest(List.of(new LogRange(LOG, from, to)), bytesMax, Long.MAX_VALUE, null);
   }
 
-  static PullReply reply(List<AgedBatch> batches, LogRange... absent) {
+  public static PullReply reply(List<AgedBatch> batches, LogRange... absent) {
     return new PullReply(batches, List.of(absent), List.of(), null);
   }
 
-  static CatalogPage page(long store, LogRange... ranges) {
+  public static CatalogPage page(long store, LogRange... ranges) {
     return new CatalogPage(
         store,
         2,

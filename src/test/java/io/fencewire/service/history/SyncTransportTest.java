@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Ear;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
@@ -48,6 +49,10 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.ServerOptions;
+import io.fencewire.service.history.legacy.LegacyClient;
+import io.fencewire.service.history.legacy.LegacySamples;
+import io.fencewire.service.history.legacy.LegacyServer;
+import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -224,7 +229,7 @@ class SyncTransportTest {
             .flatMap(one ->
                 one instanceof MergeSnapshot part ? part.batches().stream() : Stream.empty()))
         .isEqualTo(table);
-    for (int i = 0; i <= LegacyServer.STREAMS_PER_PEER; i++) { // each stream frees its slot
+    for (int i = 0; i <= LegacySamples.STREAMS_PER_PEER; i++) { // each stream frees its slot
       assertThat(send(to, listed.store(), pull(1, 40, SyncMessage.PULL_BYTES)))
           .isEqualTo(reply(batches(40, 20_000)));
     }
@@ -248,7 +253,7 @@ class SyncTransportTest {
     PeerId to = new TestNode(2, any -> page(1))
         .takingStreams(stream -> {
           var unused =
-              streams.incrementAndGet() == 1 ? stream.reset(LegacyCodec.BUSY) : stream.end();
+              streams.incrementAndGet() == 1 ? stream.reset(LegacySamples.BUSY) : stream.end();
         })
         .connect();
     assertThat(kind(send(to, 0, pull(1, 2, 1_000)))).isEqualTo(FailureKind.TEMPORARY);

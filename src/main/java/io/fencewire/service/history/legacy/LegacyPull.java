@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
@@ -8,8 +8,8 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.service.history.LegacyCodec.GiveQuery;
-import io.fencewire.service.history.LegacyCodec.LogListing;
+import io.fencewire.service.history.legacy.LegacyCodec.GiveQuery;
+import io.fencewire.service.history.legacy.LegacyCodec.LogListing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
@@ -10,7 +10,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
-import io.fencewire.service.history.LegacyCodec.LogListing;
+import io.fencewire.service.history.legacy.LegacyCodec.LogListing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

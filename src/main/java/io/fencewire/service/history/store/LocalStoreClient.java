@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.store;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.SyncMessage;
@@ -13,25 +13,25 @@ import io.fencewire.peer.Role;
 import io.vertx.core.Future;
 
 /** Asks the store of this JVM, which is in the gossip verticle. */
-final class LocalStoreClient {
+public final class LocalStoreClient {
   /** Below a peer's timeout, so that it learns the cause. */
-  static final long TIMEOUT_MILLIS = 55_000;
+  public static final long TIMEOUT_MILLIS = 55_000;
 
   private final NodeBus bus;
   private long given;
 
-  LocalStoreClient(NodeBus bus) {
+  public LocalStoreClient(NodeBus bus) {
     this.bus = bus;
   }
 
   /** Never fails: an error is a {@link SyncMessage.SyncFailure}. */
-  Future<SyncReply> ask(SyncMessage question) {
+  public Future<SyncReply> ask(SyncMessage question) {
     return bus.askHere(bus.addresses().role(Role.GOSSIP), question, TIMEOUT_MILLIS, SyncReply.class)
         .otherwise(SyncException::toFailure);
   }
 
   /** Serves another node. */
-  Future<SyncReply> serve(PeerId peer, SyncMessage.SyncRequest request) {
+  public Future<SyncReply> serve(PeerId peer, SyncMessage.SyncRequest request) {
     return ask(new ServeRequest(new ReplicaAddress(peer, ""), request)).onSuccess(reply -> {
       if (reply instanceof PullReply pull) {
         pull.batches().forEach(one -> given += one.batch().size());
@@ -39,12 +39,12 @@ final class LocalStoreClient {
     });
   }
 
-  Future<CatalogPage> list(String topic) {
+  public Future<CatalogPage> list(String topic) {
     return ask(new ListTopic(topic)).map(reply -> SyncException.expect(CatalogPage.class, reply));
   }
 
   /** Bytes of batches served to other nodes. */
-  long given() {
+  public long given() {
     return given;
   }
 }

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.bus;
 
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.store;
 
 import io.fencewire.api.PeerException;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -8,34 +8,37 @@ import io.fencewire.peer.Failure;
 import java.util.Objects;
 
 /** Carries a {@link SyncFailure} through futures. */
-final class SyncException extends RuntimeException {
+public final class SyncException extends RuntimeException {
+  /** The reset code of a stream whose sender could not read its disk. */
+  public static final int READ_ERROR_CODE = 2;
+
   private static final long serialVersionUID = 1;
 
   private final FailureKind kind;
 
-  SyncException(FailureKind kind, String cause) {
+  public SyncException(FailureKind kind, String cause) {
     super(cause, null, false, false);
     this.kind = kind;
   }
 
-  static SyncException temporary(String cause) {
+  public static SyncException temporary(String cause) {
     return new SyncException(FailureKind.TEMPORARY, cause);
   }
 
   /** The reply as this type; throws if it is a failure. */
-  static <T> T expect(Class<T> type, SyncReply reply) {
+  public static <T> T expect(Class<T> type, SyncReply reply) {
     if (reply instanceof SyncFailure failure) {
       throw new SyncException(failure.kind(), failure.cause());
     }
     return type.cast(reply);
   }
 
-  static boolean is(Throwable problem, Failure failure) {
+  public static boolean is(Throwable problem, Failure failure) {
     return problem instanceof PeerException peer && peer.failure() == failure;
   }
 
   /** Classifies any error of an exchange. */
-  static SyncFailure toFailure(Throwable problem) {
+  public static SyncFailure toFailure(Throwable problem) {
     FailureKind kind = FailureKind.TEMPORARY;
     if (problem instanceof SyncException known) {
       kind = known.kind;
@@ -43,12 +46,12 @@ final class SyncException extends RuntimeException {
       kind = FailureKind.UNREACHABLE;
     } else if (is(problem, Failure.UNSUPPORTED)) {
       kind = FailureKind.UNSUPPORTED;
-    } else if (problem instanceof PeerException reset && reset.code() == LegacyCodec.READ_ERROR) {
+    } else if (problem instanceof PeerException reset && reset.code() == READ_ERROR_CODE) {
       return new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk");
     }
     return new SyncFailure(
         kind,
-        SyncCodec.printable(
+        SyncFailure.printable(
             Objects.requireNonNullElseGet(problem.getMessage(), problem::toString)));
   }
 }

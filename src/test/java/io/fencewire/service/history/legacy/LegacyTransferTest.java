@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
 import static io.fencewire.service.history.SyncSamples.LOG;
 import static io.fencewire.service.history.SyncSamples.batch;
@@ -14,7 +14,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.service.history.LegacyCodec.LogListing;
+import io.fencewire.service.history.legacy.LegacyCodec.LogListing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

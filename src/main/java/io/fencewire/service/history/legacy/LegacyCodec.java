@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.common.RangeSet;
@@ -6,6 +6,7 @@ import io.fencewire.common.Sha256;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -26,9 +27,6 @@ import java.util.Map;
 final class LegacyCodec {
   /** Reset code: too many streams are open. */
   static final int BUSY = 1;
-
-  /** Reset code: the disk could not be read. */
-  static final int READ_ERROR = 2;
 
   /** A released node ignores further ranges of a list. */
   static final int RANGES_MAX = 65_536;
@@ -113,7 +111,7 @@ final class LegacyCodec {
       for (int ranges = in.room(in.u32("ranges"), 16, "ranges"); ranges > 0; ranges--) {
         long from = in.u64("first number");
         long to = in.u64("last number");
-        if (from < 1 || to < from || to > SyncCodec.NUMBER_MAX) {
+        if (from < 1 || to < from || to > LogRange.NUMBER_MAX) {
           throw new WireException("batches are numbered from 1 upwards, not " + from + " to " + to);
         }
         if (++count > RANGES_MAX) {
@@ -141,10 +139,10 @@ final class LegacyCodec {
   static AgedBatch decodeBatch(Bytes frame) throws WireException {
     ByteReader in = reader(frame);
     long age = in.u64("age");
-    if (age < 0 || age > SyncCodec.NUMBER_MAX) {
+    if (age < 0 || age > LogRange.NUMBER_MAX) {
       throw new WireException("a batch has the age " + age);
     }
-    return new AgedBatch(SyncCodec.batch(in), age);
+    return new AgedBatch(Batch.decodeWithinLimit(in), age);
   }
 
   /** Says that a table is not complete, so that the receiver also reads the logs. */

@@ -1,9 +1,5 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
-import static io.fencewire.service.history.ReplicaDiscovery.LONG_AGO;
-import static io.fencewire.service.history.ReplicaDiscovery.NEVER;
-
-import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.peer.Service;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Schedules the searches for nodes of the second release, which can be found only by topic. While
  * none was seen, only a sample of the topics is searched promptly. Times are in milliseconds.
  */
-final class LegacyDiscovery {
+public final class LegacyDiscovery {
   /** The searches that a caller waits for while no released node was seen. */
   static final int SAMPLE = 2;
 
@@ -31,9 +28,18 @@ final class LegacyDiscovery {
 
   private static final long SEEN_MILLIS = 3_600_000;
   private static final int RETRIES = 4;
+  private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
-  private final ReplicaDiscovery.Port port;
-  private final SearchRateLimiter limiter;
+  /** Network queries, whose rate limit is shared with other searches. */
+  public interface Port {
+    /** When the next query may be sent. */
+    long freeAt(boolean isBackground);
+
+    /** Asks the network. The result is false after a refusal or timeout. */
+    void search(Service service, long now, Consumer<Boolean> result);
+  }
+
+  private final Port port;
   private final LongSupplier clock;
   private final LongSupplier jitter;
   private final Runnable onProgress;
@@ -51,20 +57,23 @@ final class LegacyDiscovery {
   private long started;
   private int failures;
 
-  LegacyDiscovery(
-      ReplicaDiscovery.Port port,
-      SearchRateLimiter limiter,
-      LongSupplier clock,
-      LongSupplier jitter,
-      Runnable onProgress) {
+  public LegacyDiscovery(Port port, LongSupplier clock, LongSupplier jitter, Runnable onProgress) {
+
     this.port = port;
-    this.limiter = limiter;
     this.clock = clock;
     this.jitter = jitter;
     this.onProgress = onProgress;
   }
 
-  void use(Service service, boolean isUsed) {
+  public void useTopic(String topic, boolean isUsed) {
+    use(LegacyCodec.logService(topic), isUsed);
+  }
+
+  public void useTable(String topic, boolean isOpen) {
+    use(LegacyCodec.tableService(topic), isOpen);
+  }
+
+  private void use(Service service, boolean isUsed) {
     if (!isUsed) {
       unsearched.remove(service);
       searchedAt.remove(service);
@@ -78,7 +87,7 @@ final class LegacyDiscovery {
   }
 
   /** A caller waits for these topics, or else for a sample of those that were never searched. */
-  void require(List<String> topics) {
+  public void require(List<String> topics) {
     long validFrom = Math.max(changedAt, clock.getAsLong() - VALID_MILLIS);
     for (String topic : topics) {
       Service table = LegacyCodec.tableService(topic);
@@ -91,29 +100,29 @@ final class LegacyDiscovery {
   }
 
   /** No caller waits any more. */
-  void release() {
+  public void release() {
     awaited.clear();
     awaitedIfSeen.clear();
   }
 
-  boolean isAwaited() {
+  public boolean isAwaited() {
     return !awaited.isEmpty() || (wasSeen() && !awaitedIfSeen.isEmpty());
   }
 
   /** Searches that have failed in a row. */
-  int failures() {
+  public int failures() {
     return failures;
   }
 
-  void changed() {
+  public void changed() {
     changedAt = clock.getAsLong();
   }
 
-  void overheard() {
+  public void overheard() {
     slowAt = clock.getAsLong() + SLOW_MILLIS + jitter.getAsLong();
   }
 
-  void sawNode() {
+  public void sawNode() {
     seenAt = clock.getAsLong();
   }
 
@@ -122,18 +131,18 @@ final class LegacyDiscovery {
   }
 
   /** Whether this node needs the offer. Either its author or the asker is a released node. */
-  boolean offered(Service service) {
+  public boolean offered(Service service) {
     sawNode();
     return isUsed(service) || running.contains(service);
   }
 
   /** Starts the searches that are due. Returns when the next one is. */
-  long advance() {
+  public long advance() {
     long now = clock.getAsLong();
     while (true) {
       Service next = firstIdle(awaited);
       next = next == null && wasSeen() ? firstIdle(awaitedIfSeen) : next;
-      long dueAt = limiter.freeAt(next == null);
+      long dueAt = port.freeAt(next == null);
       if (next == null) {
         next = firstIdle(unsearched);
         boolean isPrompt =
@@ -143,7 +152,7 @@ final class LegacyDiscovery {
       if (next == null) {
         next = firstIdle(searchedAt.keySet());
         if (next == null || (!wasSeen() && searchedAt.getOrDefault(next, LONG_AGO) >= changedAt)) {
-          return NEVER;
+          return Long.MAX_VALUE;
         }
       }
       if (dueAt > now) {
@@ -158,11 +167,10 @@ final class LegacyDiscovery {
   }
 
   private void search(Service service, long now) {
-    limiter.take(now);
     running.add(service);
     started++;
     overheard();
-    port.search(service, FindProviders.RELEASED, isSure -> {
+    port.search(service, now, isSure -> {
       running.remove(service);
       failures = isSure ? 0 : failures + 1;
       if (isSure) {

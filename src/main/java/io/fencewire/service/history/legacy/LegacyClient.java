@@ -1,7 +1,8 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
@@ -20,8 +21,10 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.service.history.LegacyCodec.ListQuery;
-import io.fencewire.service.history.LegacyCodec.LogListing;
+import io.fencewire.service.history.legacy.LegacyCodec.ListQuery;
+import io.fencewire.service.history.legacy.LegacyCodec.LogListing;
+import io.fencewire.service.history.store.LocalStoreClient;
+import io.fencewire.service.history.store.SyncException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -32,9 +35,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Translates sync requests for nodes of the second release. */
-final class LegacyClient {
+public final class LegacyClient {
   /** The store id and epoch of every released node. */
-  static final long STORE = -1;
+  public static final long STORE = -1;
 
   /** A released node serves four streams per peer. */
   private static final int STREAMS_MAX = 2;
@@ -54,14 +57,14 @@ final class LegacyClient {
   private final LongSupplier millis;
   private final Map<String, Integer> batchSizes = new BoundedMap<>(1_024, true);
 
-  LegacyClient(Vertx vertx, PeerNetwork peers, LocalStoreClient store, LongSupplier millis) {
+  public LegacyClient(Vertx vertx, PeerNetwork peers, LocalStoreClient store, LongSupplier millis) {
     this.vertx = vertx;
     this.peers = peers;
     this.store = store;
     this.millis = millis;
   }
 
-  Future<SyncReply> send(SendRequest command) {
+  public Future<SyncReply> send(SendRequest command) {
     PeerId peer = command.to().peer();
     if (command.request() instanceof CatalogRequest) {
       return FutureLoops.forEach(

@@ -1,6 +1,7 @@
-package io.fencewire.service.history;
+package io.fencewire.service.history.legacy;
 
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -12,9 +13,11 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.service.history.LegacyCodec.GiveQuery;
-import io.fencewire.service.history.LegacyCodec.ListQuery;
-import io.fencewire.service.history.LegacyCodec.Query;
+import io.fencewire.service.history.legacy.LegacyCodec.GiveQuery;
+import io.fencewire.service.history.legacy.LegacyCodec.ListQuery;
+import io.fencewire.service.history.legacy.LegacyCodec.Query;
+import io.fencewire.service.history.store.LocalStoreClient;
+import io.fencewire.service.history.store.SyncException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -26,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Serves logs and tables to nodes of the second release. */
-final class LegacyServer {
+public final class LegacyServer {
   static final int STREAMS_MAX = 128;
   static final int STREAMS_PER_PEER = 4;
 
@@ -50,7 +53,7 @@ final class LegacyServer {
   private final List<Session> sessions = new ArrayList<>();
   private long refused;
 
-  LegacyServer(
+  public LegacyServer(
       Vertx vertx,
       LocalStoreClient store,
       LongSupplier millis,
@@ -61,32 +64,32 @@ final class LegacyServer {
     this.snapshots = snapshots;
   }
 
-  void offerLogs(String topic) {
+  public void offerLogs(String topic) {
     logTopics.put(LegacyCodec.logService(topic).topic(), topic);
   }
 
-  void offerTable(String topic, boolean isOpen) {
+  public void offerTable(String topic, boolean isOpen) {
     tableTopics.compute(
         LegacyCodec.tableService(topic).topic(), (service, old) -> isOpen ? topic : null);
   }
 
-  boolean hasTables() {
+  public boolean hasTables() {
     return !tableTopics.isEmpty();
   }
 
-  boolean provides(Service service) {
+  public boolean provides(Service service) {
     return logTopics.containsKey(service.topic()) || tableTopics.containsKey(service.topic());
   }
 
-  long open() {
+  public long open() {
     return sessions.size();
   }
 
-  long refused() {
+  public long refused() {
     return refused;
   }
 
-  void accept(PeerStream stream) {
+  public void accept(PeerStream stream) {
     String table = tableTopics.get(stream.topic());
     String topic = table != null ? table : logTopics.get(stream.topic());
     if (topic == null) {
@@ -104,7 +107,7 @@ final class LegacyServer {
             sessions.remove(session);
             boolean isReadError = end.failed()
                 && SyncException.toFailure(end.cause()).kind() == FailureKind.READ_ERROR;
-            stream.reset(isReadError ? LegacyCodec.READ_ERROR : 0);
+            stream.reset(isReadError ? SyncException.READ_ERROR_CODE : 0);
           });
     }
   }
