@@ -219,8 +219,14 @@ public final class HistoryVerticle extends VerticleBase {
   }
 
   private void heard(Message<BusRecord> message) {
+    if (!handleSync(message) && !handleDiscovery(message)) {
+      handleAdmin(message);
+    }
+  }
+
+  /** Requests between stores. Returns false for any other record. */
+  private boolean handleSync(Message<BusRecord> message) {
     BusRecord record = message.body();
-    ReplicaDiscovery discovery = adapter.discovery();
     if (record instanceof SendRequest command) {
       reply(message, bus.call(() -> send(command)));
     } else if (record instanceof ServeRequest fromSibling) {
@@ -237,20 +243,20 @@ public final class HistoryVerticle extends VerticleBase {
       reply(message, server.handleForwarded(forwarded));
     } else if (record instanceof ReadTable read) {
       reply(message, diskThreads.executeBlocking(() -> tables.read(read.request()), false));
-    } else if (record instanceof FindReplicas find && signs) {
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Searches and offers. Returns false for any other record. */
+  private boolean handleDiscovery(Message<BusRecord> message) {
+    BusRecord record = message.body();
+    ReplicaDiscovery discovery = adapter.discovery();
+    if (record instanceof FindReplicas find && signs) {
       discovery.find(find.topics(), result -> NodeBus.answer(message, result));
     } else if (record instanceof FindReplicas) {
       NodeBus.answer(message, new SearchResult(List.of(), false, false));
-    } else if (record instanceof AskStoredTopics) {
-      diskThreads
-          .executeBlocking(this::storedTopics, false)
-          .onSuccess(topics -> NodeBus.answer(message, topics))
-          .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
-    } else if (record instanceof ListTables) {
-      diskThreads
-          .executeBlocking(tables::list, false)
-          .onSuccess(list -> NodeBus.answer(message, list))
-          .onFailure(problem -> NodeBus.fail(message, 0, "can't read the tables: " + problem));
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
     } else if (record instanceof SyncMessage.UnmirroredTopics topics) {
@@ -262,15 +268,38 @@ public final class HistoryVerticle extends VerticleBase {
     } else if (record instanceof SearchOverheard search) {
       discovery.overheard(search.service());
     } else if (record instanceof AskService ask) {
-      Service service = ask.service();
-      Service offered = service.equals(FindProviders.REPLICA) ? discovery.service() : null;
-      if (offered != null) {
-        NodeBus.answer(message, new AnnounceService(offered));
-      } else if (legacyServer.provides(service)) {
-        NodeBus.answer(message, new Taken());
-      } else {
-        NodeBus.fail(message, NodeBus.ABSENT, "this JVM does not provide the service");
-      }
+      answerSearch(message, ask.service());
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void answerSearch(Message<BusRecord> message, Service service) {
+    Service offered =
+        service.equals(FindProviders.REPLICA) ? adapter.discovery().service() : null;
+    if (offered != null) {
+      NodeBus.answer(message, new AnnounceService(offered));
+    } else if (legacyServer.provides(service)) {
+      NodeBus.answer(message, new Taken());
+    } else {
+      NodeBus.fail(message, NodeBus.ABSENT, "this JVM does not provide the service");
+    }
+  }
+
+  /** Lists, purges and counts what this JVM stores. */
+  private void handleAdmin(Message<BusRecord> message) {
+    BusRecord record = message.body();
+    if (record instanceof AskStoredTopics) {
+      diskThreads
+          .executeBlocking(this::storedTopics, false)
+          .onSuccess(topics -> NodeBus.answer(message, topics))
+          .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
+    } else if (record instanceof ListTables) {
+      diskThreads
+          .executeBlocking(tables::list, false)
+          .onSuccess(list -> NodeBus.answer(message, list))
+          .onFailure(problem -> NodeBus.fail(message, 0, "can't read the tables: " + problem));
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
         failures.report("delete a topic", problem);
