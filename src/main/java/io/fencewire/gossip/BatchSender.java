@@ -358,7 +358,7 @@ final class BatchSender {
 
   /** A peer that is too slow to catch up skips ahead. A released one would never fetch the rest. */
   private boolean isRepairFirst(long now) {
-    return link.isLegacy() || now - link.liveAt() < RepairScheduler.SLOW_NANOS;
+    return link.dependsOnRepair() || now - link.liveAt() < RepairScheduler.SLOW_NANOS;
   }
 
   private void announceInstead(CachedBatch entry, PeerLogState known, long now) {

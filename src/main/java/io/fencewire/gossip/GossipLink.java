@@ -14,7 +14,6 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
@@ -47,6 +46,7 @@ final class GossipLink {
 
   private final @Nullable PeerConnection connection;
   private final @Nullable RoleInstance instance;
+  private final LinkFeatures features;
   private final GossipPort port;
   private final BatchSender sender;
   private final Map<LogId, PeerLogState> logStates = new BoundedMap<>(LOG_STATES_MAX);
@@ -86,7 +86,8 @@ final class GossipLink {
     this.connection = connection;
     this.instance = instance;
     this.port = port;
-    this.window = new SendWindow(isLegacy());
+    this.features = LinkFeatures.of(connection);
+    this.window = new SendWindow(countsMessages());
     this.sender = new BatchSender(this, window, control, port, cache, counters);
   }
 
@@ -126,17 +127,22 @@ final class GossipLink {
 
   /** Whether the other end knows only transactions and solutions. */
   boolean isPlain() {
-    return connection != null && !connection.traits().hasExtensions();
+    return !features.takesBatches();
   }
 
-  /** Whether the other end is a released node, whose budget counts each message as a kibibyte. */
-  boolean isLegacy() {
-    return !isPlain() && !takesFilters();
+  /** Whether the other end's rate limit counts each message of a batch as a kibibyte. */
+  boolean countsMessages() {
+    return features.countsMessages();
+  }
+
+  /** Whether only live repair can fill the other end's gaps. A plain peer has no logs, so no gaps. */
+  boolean dependsOnRepair() {
+    return features.takesBatches() && !features.replicates();
   }
 
   /** Whether the other end understands topic filters. */
   boolean takesFilters() {
-    return connection == null || MessageType.TOPICS.isIn(connection.traits().extensions());
+    return features.takesFilters();
   }
 
   /** The topics that the peer wants; null unless it is an edge node. */

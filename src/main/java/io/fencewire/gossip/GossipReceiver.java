@@ -198,7 +198,8 @@ final class GossipReceiver {
     if (pending != null) { // this one may still come
       last = Math.min(last, pending - 1);
     }
-    if (last >= range.from() && link.isLegacy()) { // after a Gone it waits only 5 s for our repair
+    if (last >= range.from()
+        && link.dependsOnRepair()) { // after a Gone it waits only 5 s for our repair
       last = Math.min(last, repair.firstOffered(range.log(), range.from()) - 1);
     }
     if (last >= range.from()) {

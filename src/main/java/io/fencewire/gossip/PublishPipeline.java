@@ -255,7 +255,7 @@ final class PublishPipeline {
 
   /** While a released node is a peer, we publish no faster than it may be sent our messages. */
   private long cost(Batch batch) {
-    return links.stream().anyMatch(GossipLink::isLegacy) ? batch.legacyCost() : batch.cost();
+    return links.stream().anyMatch(GossipLink::countsMessages) ? batch.legacyCost() : batch.cost();
   }
 
   /** When something more can be written; null if nothing waits for a time. */

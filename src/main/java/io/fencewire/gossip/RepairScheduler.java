@@ -218,7 +218,7 @@ final class RepairScheduler {
    * oldest missing batches. Replication would fetch them for this node, but not for a released peer.
    */
   boolean defers(GossipLink link, LogId log, long number, long now) {
-    if (number - missing.seen(log) > DEFERRED_MAX || !forwardsToLegacy(link)) {
+    if (number - missing.seen(log) > DEFERRED_MAX || !hasDependentPeer(link)) {
       return false;
     }
     Search known = searches.get(log);
@@ -245,11 +245,11 @@ final class RepairScheduler {
     return age > SLOW_NANOS
         && (age > LEGACY_NANOS
             || (search.asked != null && search.asked != source)
-            || !forwardsToLegacy(source));
+            || !hasDependentPeer(source));
   }
 
-  private boolean forwardsToLegacy(GossipLink source) {
-    return links.stream().anyMatch(link -> link != source && link.isLegacy());
+  private boolean hasDependentPeer(GossipLink source) {
+    return links.stream().anyMatch(link -> link != source && link.dependsOnRepair());
   }
 
   /** The link that was asked does not have it. */

@@ -41,8 +41,8 @@ final class SendWindow {
   private record Flight(long sentBy, long at) {}
 
   /** A released peer closes a connection that exceeds its budget, so that window has a rate limit too. */
-  SendWindow(boolean isLegacy) {
-    legacyBudget = isLegacy ? PublishPipeline.authorBudget() : null;
+  SendWindow(boolean countsMessages) {
+    legacyBudget = countsMessages ? PublishPipeline.authorBudget() : null;
   }
 
   /** The link begins. */
