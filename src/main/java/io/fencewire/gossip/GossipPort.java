@@ -14,7 +14,7 @@ interface GossipPort {
   /**
    * Writes a message to the other end of a link.
    *
-   * @param position the cache position of a batch, else negative: {@link GossipEngine#refused}
+   * @param position the cache position of a batch, else negative: {@link LinkRegistry#refused}
    *     reports it if the send queue was full
    */
   void send(GossipLink link, WireMessage message, long position);

@@ -484,7 +484,7 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
     }
     if (record instanceof RoleQuestion.AskHeard) {
       linger.awaitBriefly().onSuccess(isOver -> {
-        gossip.part(); // else a steady publisher would always have messages in flight
+        gossip.links().part(); // else a steady publisher would always have messages in flight
         NodeBus.answer(
             message,
             isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(announcer.instance(), now));
@@ -499,24 +499,24 @@ public final class GossipVerticle extends VerticleBase implements GossipPort {
       arrivals
           .all()
           .forEach(received ->
-              gossip.received(received.token(), received.message(), received.total(), now));
-      arrivals.written().forEach(gossip::arrived);
-      arrivals.links().forEach((token, status) -> gossip.measured(token, status, now));
-      arrivals.refused().forEach(refused -> gossip.refused(refused, now));
+              gossip.links().received(received.token(), received.message(), received.total(), now));
+      arrivals.written().forEach(gossip.links()::arrived);
+      arrivals.links().forEach((token, status) -> gossip.links().measured(token, status, now));
+      arrivals.refused().forEach(refused -> gossip.links().refused(refused, now));
     } else if (message instanceof RoleMessage.Prepare prepare) {
-      gossip.prepared(prepare.connection(), prepare.lease());
+      gossip.links().prepared(prepare.connection(), prepare.lease());
       if (prepare.isEdge()) {
-        gossip.preparedEdge(prepare.connection().token());
+        gossip.links().preparedEdge(prepare.connection().token());
       }
       return new RoleAnswer.Prepared(prepare.connection().token(), prepare.lease());
     } else if (message instanceof RoleMessage.Promoted promoted) {
-      gossip.promoted(promoted.token(), now);
+      gossip.links().promoted(promoted.token(), now);
     } else if (message instanceof RoleMessage.Responsiveness report) {
-      gossip.setResponsive(report.connection().token(), report.isResponsive());
+      gossip.links().setResponsive(report.connection().token(), report.isResponsive());
     } else if (message instanceof RoleMessage.Ended ended) {
-      gossip.ended(ended.token(), now);
+      gossip.links().ended(ended.token(), now);
     } else if (message instanceof RoleMessage.Snapshot snapshot) {
-      gossip.reconciled(snapshot.serverId(), snapshot.holdings(), now);
+      gossip.links().reconciled(snapshot.serverId(), snapshot.holdings(), now);
     }
     return null;
   }

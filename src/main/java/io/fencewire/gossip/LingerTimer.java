@@ -52,7 +52,9 @@ final class LingerTimer {
 
   /** Only a server may have stopped. A new message of the application gets a new deadline. */
   void published(String topic) {
-    if (waiting == null && !topic.startsWith(TopicMessage.OF_NODES) && gossip.hasPeer()) {
+    if (waiting == null
+        && !topic.startsWith(TopicMessage.OF_NODES)
+        && gossip.links().hasPeer()) {
       deadline = null;
       wasSentUnconfirmed = false;
     }
@@ -60,7 +62,7 @@ final class LingerTimer {
 
   /** Completes when there is nothing to wait for, or at the deadline. */
   Future<Void> await() {
-    if (waiting != null || !gossip.hasPeer()) {
+    if (waiting != null || !gossip.links().hasPeer()) {
       return Objects.requireNonNullElseGet(waiting, Future::succeededFuture);
     }
     long end =
@@ -93,9 +95,9 @@ final class LingerTimer {
     }
     CopyTracker copies = gossip.replication().copies();
     wasSentUnconfirmed |=
-        gossip.hasPeer() && !copies.hasAcknowledgingPeer() && gossip.unheard() == 0;
+        gossip.links().hasPeer() && !copies.hasAcknowledgingPeer() && gossip.unheard() == 0;
     copies.setClosing(false);
-    gossip.part();
+    gossip.links().part();
     waiting = null;
     context.runOnContext(later -> done.complete());
   }

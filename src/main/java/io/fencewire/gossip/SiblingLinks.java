@@ -45,8 +45,8 @@ final class SiblingLinks {
         && hello.instance().role() == Role.GOSSIP
         && !hello.instance().equals(self)) {
       sibling(hello.instance()).heardAt = now;
-      gossip.met(hello.instance(), now);
-      gossip.repeatFilter(hello.instance());
+      gossip.links().met(hello.instance(), now);
+      gossip.links().repeatFilter(hello.instance());
     } else if (record instanceof ServerCommand.Bye bye) {
       lose(bye.instance(), now);
     }
@@ -61,14 +61,14 @@ final class SiblingLinks {
 
   private void lose(RoleInstance instance, long now) {
     all.remove(instance);
-    gossip.lost(instance, now);
+    gossip.links().lost(instance, now);
   }
 
   /** Handles frames from one of them. */
   void heard(Frames frames, long now) {
     sibling(frames.from()).heardAt = now;
-    gossip.arrived(frames.from(), frames.taken());
-    frames.frames().forEach(frame -> gossip.received(frames.from(), frame, now));
+    gossip.links().arrived(frames.from(), frames.taken());
+    frames.frames().forEach(frame -> gossip.links().received(frames.from(), frame, now));
   }
 
   /** Queues a frame; {@link #tell} sends it. */

@@ -150,7 +150,7 @@ final class GossipWorld {
                 new Holding.Traffic(end.brought, end.written, end.written),
                 List.of()))
             .toList();
-        node.fromServer(() -> node.gossip.reconciled(new ServerId(1, 1), holdings, now));
+        node.fromServer(() -> node.gossip.links().reconciled(new ServerId(1, 1), holdings, now));
       }
       listConnections();
     });
@@ -243,8 +243,8 @@ final class GossipWorld {
       for (End end : ends) {
         end.node.ends.put(end.connection.token(), end);
         end.node.turn(() -> {
-          end.node.gossip.prepared(end.connection, new Lease(end.node.lease));
-          end.node.gossip.promoted(end.connection.token(), now);
+          end.node.gossip.links().prepared(end.connection, new Lease(end.node.lease));
+          end.node.gossip.links().promoted(end.connection.token(), now);
         });
       }
     }
@@ -256,7 +256,7 @@ final class GossipWorld {
     void cut() {
       for (End end : ends) {
         if (end.node.ends.remove(end.connection.token()) != null) {
-          end.node.turn(() -> end.node.gossip.ended(end.connection.token(), now));
+          end.node.turn(() -> end.node.gossip.links().ended(end.connection.token(), now));
         }
       }
     }
@@ -294,8 +294,9 @@ final class GossipWorld {
       if (size > sizeMax || Math.max(0, freeAt - now) / nanosPerByte + size > queueBytes) {
         after(
             MILLI,
-            () -> node.fromServer(() -> node.gossip.refused(
-                new Refused(connection.token(), size, position, size > sizeMax), now)));
+            () -> node.fromServer(() -> node.gossip
+                .links()
+                .refused(new Refused(connection.token(), size, position, size > sizeMax), now)));
         return;
       }
       int batch = position >= 0 ? size : 0;
@@ -306,11 +307,11 @@ final class GossipWorld {
           long rate =
               Math.min(1_000 * MILLI / nanosPerByte, written < 4_096 ? 160_000 : Long.MAX_VALUE);
           LinkStatus status = new LinkStatus(written, written, 2 * delay, rate, false);
-          node.fromServer(() -> node.gossip.measured(connection.token(), status, now));
+          node.fromServer(() -> node.gossip.links().measured(connection.token(), status, now));
         }
         if (written - reported >= reportBytes) {
           reported = written;
-          node.fromServer(() -> node.gossip.arrived(connection.token(), written));
+          node.fromServer(() -> node.gossip.links().arrived(connection.token(), written));
         }
       });
       if (random.nextDouble() < lossy || (message instanceof Batch && misers.contains(node))) {
@@ -323,8 +324,11 @@ final class GossipWorld {
           if (there.node.plain) {
             there.node.received.add(message);
           }
-          there.node.fromServer(() ->
-              there.node.gossip.received(there.connection.token(), message, there.brought, now));
+          there.node.fromServer(() -> there
+              .node
+              .gossip
+              .links()
+              .received(there.connection.token(), message, there.brought, now));
         }
       });
     }
@@ -513,10 +517,10 @@ final class GossipWorld {
         end.reported = 0;
         turn(() -> {
           if (newLinks) {
-            gossip.ended(end.connection.token(), now);
+            gossip.links().ended(end.connection.token(), now);
           }
-          gossip.prepared(end.connection, new Lease(lease));
-          gossip.promoted(end.connection.token(), now);
+          gossip.links().prepared(end.connection, new Lease(lease));
+          gossip.links().promoted(end.connection.token(), now);
         });
       }
     }
@@ -603,12 +607,12 @@ final class GossipWorld {
 
     /** Another instance says, as each does every second, that it is there. */
     void meet(Node other) {
-      turn(() -> gossip.met(other.instance, now));
+      turn(() -> gossip.links().met(other.instance, now));
     }
 
     /** Another instance was silent for too long. */
     void lose(Node other) {
-      turn(() -> gossip.lost(other.instance, now));
+      turn(() -> gossip.links().lost(other.instance, now));
     }
 
     private void tell(RoleInstance sibling, Consumer<GossipEngine> what) {
@@ -632,13 +636,13 @@ final class GossipWorld {
     void receives(Wire wire, WireMessage message) {
       End end =
           ends.values().stream().filter(one -> one.wire == wire).findFirst().orElseThrow();
-      turn(() -> gossip.received(end.connection.token(), message, end.brought, now));
+      turn(() -> gossip.links().received(end.connection.token(), message, end.brought, now));
     }
 
     @Override
     public void send(GossipLink link, WireMessage message, long position) {
       if (link.instance() != null) {
-        tell(link.instance(), other -> other.received(instance, message, now));
+        tell(link.instance(), other -> other.links().received(instance, message, now));
       }
       End end = ends.get(link.token());
       if (end != null && !isTurnLost && !losesOutput) {
@@ -654,7 +658,7 @@ final class GossipWorld {
     @Override
     public void taken(GossipLink link, long bytes) {
       if (link.instance() != null) {
-        tell(link.instance(), other -> other.arrived(instance, bytes));
+        tell(link.instance(), other -> other.links().arrived(instance, bytes));
       }
     }
 

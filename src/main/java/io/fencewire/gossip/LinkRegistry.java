@@ -1,0 +1,324 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.LinkStatus;
+import io.fencewire.bus.message.RoleMessage.Refused;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Lease;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.storage.replica.ReplicationEngine;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The links to peers and to the other instances of this node. It opens and closes them, tells each
+ * stage, and finds the link that an event is for.
+ */
+final class LinkRegistry {
+  /** Peers without extensions are sent all batches younger than this: they can't request any. */
+  private static final long RECENT_NANOS = 10_000_000_000L;
+
+  /** A log is announced again after this idle time, after twice that, four times and so on. */
+  private static final long ANNOUNCE_AGAIN_NANOS = 4_000_000_000L;
+
+  /** For how many servers the time of the last snapshot is kept. */
+  private static final int SERVERS_MAX = 64;
+
+  private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
+  private final Map<RoleInstance, GossipLink> instances = new LinkedHashMap<>();
+  private final Map<ServerId, Long> listedAt = new BoundedMap<>(SERVERS_MAX, true);
+  private final Set<GossipLink> links;
+  private final GossipPort port;
+  private final BatchWriter writer;
+  private final LogRegistry logs;
+  private final BatchCache cache;
+  private final JoinBacklogDetector joinTracker;
+  private final PublishPipeline publishing;
+  private final GossipReceiver receiver;
+  private final SourceSelector sources;
+  private final RepairScheduler repair;
+  private final SingleCopyScheduler singleCopies;
+  private final TopicFilterExchange filters;
+  private final PolicyEnforcer policy;
+  private final ReplicationEngine replication;
+  private final GossipCounters counters;
+  private boolean parting;
+
+  /** Keeps the live links in {@code links}, which the stages read. */
+  LinkRegistry(
+      Set<GossipLink> links,
+      GossipPort port,
+      BatchWriter writer,
+      LogRegistry logs,
+      BatchCache cache,
+      JoinBacklogDetector joinTracker,
+      PublishPipeline publishing,
+      GossipReceiver receiver,
+      SourceSelector sources,
+      RepairScheduler repair,
+      SingleCopyScheduler singleCopies,
+      TopicFilterExchange filters,
+      PolicyEnforcer policy,
+      ReplicationEngine replication,
+      GossipCounters counters) {
+    this.links = links;
+    this.port = port;
+    this.writer = writer;
+    this.logs = logs;
+    this.cache = cache;
+    this.joinTracker = joinTracker;
+    this.publishing = publishing;
+    this.receiver = receiver;
+    this.sources = sources;
+    this.repair = repair;
+    this.singleCopies = singleCopies;
+    this.filters = filters;
+    this.policy = policy;
+    this.replication = replication;
+    this.counters = counters;
+  }
+
+  /** A connection is being prepared, or another lease is given on one that is known. */
+  void prepared(PeerConnection connection, Lease lease) {
+    parting = false;
+    peers
+        .computeIfAbsent(
+            connection.token(), token -> new GossipLink(connection, port, cache, counters))
+        .renew(lease);
+  }
+
+  /** The peer of a connection that is being prepared is an edge node. */
+  void preparedEdge(ConnectionToken token) {
+    GossipLink link = peers.get(token);
+    if (link != null && link.filter() == null) {
+      link.setFilter(TopicFilter.NONE);
+    }
+  }
+
+  /** A connection is LIVE. */
+  void promoted(ConnectionToken token, long now) {
+    GossipLink link = peers.get(token);
+    if (link != null && !link.isLive()) {
+      begin(link, now);
+    }
+  }
+
+  private void begin(GossipLink link, long now) {
+    if (link.isOurs()) {
+      writer.sawSibling();
+    }
+    links.add(link);
+    publishing.met(link, now);
+    joinTracker.met(now);
+    link.begin(link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
+    filters.send(link);
+    if (link.isPlain()) {
+      link.sender().wantsUnheard(); // it can't ask
+    } else {
+      link.announce(logs.held(), now);
+    }
+    replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
+  }
+
+  /** A peer has become unresponsive, or responds again. */
+  void setResponsive(ConnectionToken token, boolean isResponsive) {
+    GossipLink link = peers.get(token);
+    if (link != null && link.isLive() && link.isResponsive() != isResponsive) {
+      link.setResponsive(isResponsive);
+      replication.setResponsive(link.replica(writer.self()), isResponsive);
+    }
+  }
+
+  /** A connection has closed. */
+  void ended(ConnectionToken token, long now) {
+    setResponsive(token, true); // replication counts the unresponsive links
+    GossipLink link = peers.remove(token);
+    if (link != null) {
+      end(link, now);
+    }
+  }
+
+  private void end(GossipLink link, long now) {
+    link.end();
+    if (links.remove(link)) {
+      replication.disconnected(link.replica(writer.self()));
+    }
+    repair.left(link, now);
+    singleCopies.left(link, now);
+    filters.left(link);
+    policy.left(link);
+    sources.left(link, logs.all(), now);
+  }
+
+  /** Reconciles the links with a server's snapshot of the connections leased to us. */
+  void reconciled(ServerId server, List<Holding> holdings, long now) {
+    Set<ConnectionToken> listed = new LinkedHashSet<>();
+    long before = Objects.requireNonNullElse(listedAt.put(server, now), now);
+    List<LogState> announcedAgain = logs.held()
+        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()))
+        .toList();
+    for (Holding holding : holdings) {
+      if (!holding.lease().equals(Lease.NONE)) {
+        listed.add(holding.connection().token());
+        prepared(holding.connection(), holding.lease());
+        GossipLink link = Objects.requireNonNull(peers.get(holding.connection().token()));
+        link.align(holding.traffic(), now);
+        filters.reconcile(link, holding);
+        announcedAgain.forEach(log -> link.announceAgain(log, now));
+        if (holding.isLive()) {
+          promoted(holding.connection().token(), now);
+          setResponsive(holding.connection().token(), holding.isResponsive());
+        }
+      }
+    }
+    List.copyOf(peers.keySet()).stream()
+        .filter(token -> token.serverId().equals(server) && !listed.contains(token))
+        .forEach(token -> ended(token, now));
+  }
+
+  /** The last batch of a log, or its announcement, may be lost: no later batch reveals that. */
+  private static boolean isAnnouncedAgain(long restBefore, long rest) {
+    return Long.numberOfLeadingZeros(Math.max(0, restBefore) / ANNOUNCE_AGAIN_NANOS)
+        != Long.numberOfLeadingZeros(rest / ANNOUNCE_AGAIN_NANOS);
+  }
+
+  /** Another gossip instance of this node has joined. */
+  void met(RoleInstance instance, long now) {
+    if (!instances.containsKey(instance)) {
+      GossipLink link = new GossipLink(instance, port, cache, counters);
+      instances.put(instance, link);
+      begin(link, now);
+    }
+  }
+
+  /** The bus may have lost the topic filter that another instance was sent. */
+  void repeatFilter(RoleInstance instance) {
+    GossipLink link = instances.get(instance);
+    if (link != null) {
+      filters.send(link);
+    }
+  }
+
+  /** Another gossip instance of this node is gone. */
+  void lost(RoleInstance instance, long now) {
+    GossipLink link = instances.remove(instance);
+    if (link != null) {
+      end(link, now);
+    }
+  }
+
+  /** Updates the total bytes written to this peer. */
+  void arrived(ConnectionToken token, long bytes) {
+    GossipLink link = peers.get(token);
+    if (link != null) {
+      link.arrived(bytes);
+    }
+  }
+
+  /** Takes what the server has measured of this connection. */
+  void measured(ConnectionToken token, LinkStatus status, long now) {
+    GossipLink link = peers.get(token);
+    if (link != null) {
+      link.measured(status, now);
+    }
+  }
+
+  /** Updates the total bytes that another instance has consumed. */
+  void arrived(RoleInstance instance, long bytes) {
+    GossipLink link = instances.get(instance);
+    if (link != null) {
+      link.arrived(bytes);
+    }
+  }
+
+  /** The server could not write something to a peer. */
+  void refused(Refused what, long now) {
+    GossipLink link = peers.get(what.token());
+    if (link != null) {
+      counters.add(GossipCounter.REFUSED);
+      long position = what.position();
+      if (position < 0) {
+        link.refusedControl(position, what.isForGood(), now);
+      } else {
+        link.sender().refused(what.size(), cache.at(position), what.isForGood(), now);
+      }
+    }
+  }
+
+  // Incoming messages.
+
+  /**
+   * Handles a peer's message.
+   *
+   * @param total the total bytes received from the peer
+   */
+  void received(ConnectionToken token, WireMessage message, long total, long now) {
+    GossipLink link = peers.get(token);
+    if (link == null) {
+      counters.add(
+          GossipCounter.STRANGERS); // the next snapshot names it, and Have tells what was missed
+    } else {
+      link.brought(total);
+      receiver.received(link, message, now);
+    }
+  }
+
+  /** Handles a message from another instance of this node. */
+  void received(RoleInstance instance, WireMessage message, long now) {
+    met(instance, now);
+    GossipLink link = instances.get(instance);
+    if (link != null) {
+      link.broughtMore(message instanceof Batch ? Frame.length(message) : 0);
+      receiver.received(link, message, now);
+    }
+  }
+
+  // State.
+
+  /** Refuses further publishes: all connections are about to close. */
+  void part() {
+    parting = true;
+  }
+
+  /** Whether any peer is LIVE. */
+  boolean hasPeer() {
+    return peers.values().stream().anyMatch(GossipLink::isLive);
+  }
+
+  /** Whether no link will take a new batch: the connections close, and there is no other instance. */
+  boolean isParting() {
+    return parting && instances.isEmpty();
+  }
+
+  /** The topics that a peer wants; null unless it is a connected edge node. */
+  @Nullable
+  TopicFilter filterOf(PeerId peer) {
+    for (GossipLink link : peers.values()) {
+      if (peer.equals(link.peer())) {
+        return link.filter();
+      }
+    }
+    return null;
+  }
+
+  int peerCount() {
+    return peers.size();
+  }
+
+  int instanceCount() {
+    return instances.size();
+  }
+}

@@ -1,0 +1,157 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.message.StoreMessage.TopicSize;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.replica.GossipView;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Tells replication what gossip holds, awaits and wants, and validates what replication fetches. */
+final class LiveStateView implements GossipView {
+  private final GossipEngine engine;
+  private final LogRegistry logs;
+  private final JoinBacklogDetector joinTracker;
+  private final TopicUsageTracker usage;
+  private final WantedTopics wanted;
+  private final BatchWriter writer;
+  private final PolicyEnforcer policy;
+  private final BatchValidator validator;
+
+  /** The stages that need the store are created after this view, so it gets them from the engine. */
+  LiveStateView(
+      GossipEngine engine,
+      LogRegistry logs,
+      JoinBacklogDetector joinTracker,
+      TopicUsageTracker usage,
+      WantedTopics wanted,
+      BatchWriter writer,
+      PolicyEnforcer policy,
+      BatchValidator validator) {
+    this.engine = engine;
+    this.logs = logs;
+    this.joinTracker = joinTracker;
+    this.usage = usage;
+    this.wanted = wanted;
+    this.writer = writer;
+    this.policy = policy;
+    this.validator = validator;
+  }
+
+  @Override
+  public @Nullable StoredBatch heldFrom(LogId id, long number) {
+    LogState log = logs.get(id);
+    CachedBatch entry = log == null ? null : log.heldFrom(number);
+    return entry == null ? null : entry.stored(engine.now());
+  }
+
+  @Override
+  public TopicSize heldSize(LogId id, long wallMillis) {
+    LogState log = logs.get(id);
+    return log == null ? TopicSize.EMPTY : log.heldSize(engine.now(), wallMillis);
+  }
+
+  @Override
+  public long fetchingFrom(LogId id, long number) {
+    return Math.min(
+        Objects.requireNonNullElse(engine.validation().firstValidating(id, number), RangeSet.NONE),
+        engine.repair().firstOffered(id, number));
+  }
+
+  @Override
+  public boolean isPending(LogId id, long number) {
+    LogState log = logs.get(id);
+    return (log == null || !log.isSettled(number))
+        && (engine.repair().isSearching(id) || engine.validation().isValidating(id, number));
+  }
+
+  @Override
+  public boolean awaitsEarlierRun(LogId id) {
+    LogState log = logs.get(id);
+    LogState before = log == null ? null : logs.before(log);
+    return joinTracker.isGathering(engine.now())
+        || (log != null && before != null && engine.repair().isAwaited(before, log, engine.now()));
+  }
+
+  @Override
+  public boolean isCatchingUp(long ageMillis) {
+    return joinTracker.isGathering(engine.now())
+        || engine.repair().hasBegunBy(engine.now() - (ageMillis - 1) * 1_000_000);
+  }
+
+  @Override
+  public boolean isMuted(LogId id) {
+    LogState log = logs.get(id);
+    return log != null && log.isMuted();
+  }
+
+  @Override
+  public boolean isRepeat(Batch batch) {
+    LogState log = logs.get(batch.log());
+    CachedBatch entry = log == null ? null : log.held(batch.number());
+    return entry != null && !entry.use().isForSubscribers();
+  }
+
+  @Override
+  public RetentionClass retentionClass(String topic) {
+    return usage.retention(topic, engine.now());
+  }
+
+  @Override
+  public void use(String topic) {
+    usage.use(topic, engine.now());
+  }
+
+  @Override
+  public boolean wants(String topic) {
+    return wanted.has(topic);
+  }
+
+  @Override
+  public @Nullable TopicFilter filter() {
+    return wanted.isEdge() ? wanted.ofNode() : null;
+  }
+
+  @Override
+  public @Nullable TopicFilter filterOf(PeerId peer) {
+    return engine.links().filterOf(peer);
+  }
+
+  @Override
+  public void validate(Batch batch, PeerId from, Consumer<Validity> result) {
+    validator.validateFetched(batch, from, from.equals(writer.self()), validity -> {
+      if (validity != Validity.FORGED) {
+        writer.observe(batch.log());
+      }
+      result.accept(validity);
+    });
+  }
+
+  @Override
+  public Authorizer authorizer() {
+    return policy.authorizer();
+  }
+
+  @Override
+  public boolean isExpelled(PeerId node) {
+    return policy.isRemoved(node);
+  }
+
+  @Override
+  public void voided(VoidRange range) {
+    policy.voided(range);
+  }
+
+  @Override
+  public void stored(LogId id) {
+    engine.subscriptions().stored(id);
+  }
+}
