@@ -19,7 +19,6 @@ import java.util.Map;
 final class SiblingLinks {
   private final NodeBus bus;
   private final RoleInstance self;
-  private final GossipEngine gossip;
   private final Map<RoleInstance, Sibling> all = new LinkedHashMap<>();
 
   private static final class Sibling {
@@ -29,10 +28,9 @@ final class SiblingLinks {
     private long told;
   }
 
-  SiblingLinks(NodeBus bus, RoleInstance self, GossipEngine gossip) {
+  SiblingLinks(NodeBus bus, RoleInstance self) {
     this.bus = bus;
     this.self = self;
-    this.gossip = gossip;
   }
 
   private Sibling sibling(RoleInstance instance) {
@@ -40,35 +38,36 @@ final class SiblingLinks {
   }
 
   /** Handles an instance's hello or goodbye, and drops the instances that have timed out. */
-  void heard(BusRecord record, long now) {
+  void heard(BusRecord record, GossipEngine gossip, long now) {
+    LinkRegistry links = gossip.links();
     if (record instanceof ServerCommand.Hello hello
         && hello.instance().role() == Role.GOSSIP
         && !hello.instance().equals(self)) {
       sibling(hello.instance()).heardAt = now;
-      gossip.links().met(hello.instance(), now);
-      gossip.links().repeatFilter(hello.instance());
+      links.met(hello.instance(), now);
+      links.repeatFilter(hello.instance());
     } else if (record instanceof ServerCommand.Bye bye) {
-      lose(bye.instance(), now);
+      lose(bye.instance(), links, now);
     }
     gossip.unsubscribeAllBut(bus.members());
     for (RoleInstance instance : List.copyOf(all.keySet())) {
       boolean silent = now - sibling(instance).heardAt > instance.silenceNanos();
       if (silent || !bus.members().contains(instance.jvm())) {
-        lose(instance, now);
+        lose(instance, links, now);
       }
     }
   }
 
-  private void lose(RoleInstance instance, long now) {
+  private void lose(RoleInstance instance, LinkRegistry links, long now) {
     all.remove(instance);
-    gossip.links().lost(instance, now);
+    links.lost(instance, now);
   }
 
   /** Handles frames from one of them. */
-  void heard(Frames frames, long now) {
+  void heard(Frames frames, LinkRegistry links, long now) {
     sibling(frames.from()).heardAt = now;
-    gossip.links().arrived(frames.from(), frames.taken());
-    frames.frames().forEach(frame -> gossip.links().received(frames.from(), frame, now));
+    links.arrived(frames.from(), frames.taken());
+    frames.frames().forEach(frame -> links.received(frames.from(), frame, now));
   }
 
   /** Queues a frame; {@link #tell} sends it. */

@@ -1,0 +1,295 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ServerClient;
+import io.fencewire.bus.message.ApplicationQuestion.Judge;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.MemberMessage.Invalidated;
+import io.fencewire.bus.message.ServerAnswer.Answer;
+import io.fencewire.bus.message.ServerCommand.Write;
+import io.fencewire.peer.Budget;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Histogram;
+import io.fencewire.peer.Judgement;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.ServerId;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireMessage;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.eventbus.ReplyException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The I/O adapter of {@link GossipEngine}: runs its requests on the bus and on worker threads. The
+ * writes of one turn go to each server in one record.
+ */
+final class GossipAdapter implements GossipPort {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
+  private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+  private static final int CHECKS_PER_TASK = 8;
+
+  /** The signatures a second that are made on the event loop. They take about a quarter of it. */
+  private static final int SIGNATURES_IN_TURN = 6_000;
+
+  private final Budget signaturesInTurn = new Budget(SIGNATURES_IN_TURN, 1);
+  private final List<Check> unverified = new ArrayList<>();
+  private final List<LongConsumer> results = new ArrayList<>();
+  private final ClockSkewDetector clockSkew = new ClockSkewDetector();
+  private final Histogram validationTimes = new Histogram("judging");
+  private final Map<ServerId, Outgoing> outgoing = new LinkedHashMap<>();
+  private final String node;
+  private final WorkerExecutor workers;
+  private final Context context;
+  private final NodeBus bus;
+  private final ServerClient servers;
+  private final SiblingLinks siblings;
+  private final GossipOptions options;
+  private final SigningIdentity identity;
+  private final @Nullable PolicyState policy;
+  private final @Nullable TopicUseStore uses;
+  private final LongSupplier nanoTime;
+  private final LongSupplier wallMillis;
+  private final ObjLongConsumer<Runnable> turns;
+  private final Runnable onSigningFailure;
+
+  /** {@code turns} runs an event at once, as a turn of gossip at the given time. */
+  GossipAdapter(
+      Context context,
+      NodeBus bus,
+      ServerClient servers,
+      SiblingLinks siblings,
+      GossipOptions options,
+      SigningIdentity identity,
+      @Nullable PolicyState policy,
+      @Nullable TopicUseStore uses,
+      LongSupplier nanoTime,
+      LongSupplier wallMillis,
+      ObjLongConsumer<Runnable> turns,
+      Runnable onSigningFailure) {
+    this.context = context;
+    this.bus = bus;
+    this.servers = servers;
+    this.siblings = siblings;
+    this.options = options;
+    this.identity = identity;
+    this.policy = policy;
+    this.uses = uses;
+    this.nanoTime = nanoTime;
+    this.wallMillis = wallMillis;
+    this.turns = turns;
+    this.onSigningFailure = onSigningFailure;
+    this.node = bus.addresses().node();
+    this.workers = context.owner().createSharedWorkerExecutor("fencewire-signatures", THREADS);
+  }
+
+  /** The output of one turn for one server. */
+  private static final class Outgoing {
+    private final List<Write> writes = new ArrayList<>();
+    private final Map<ConnectionToken, Long> taken = new HashMap<>();
+
+    // Several links are sent the same message; it is looked up by identity, not by content.
+    private final IdentityHashMap<WireMessage, Write> known = new IdentityHashMap<>();
+  }
+
+  /** Sends what a turn has produced. */
+  void flush() {
+    startChecks();
+    outgoing.forEach(
+        (server, turn) -> servers.write(server, List.copyOf(turn.writes), Map.copyOf(turn.taken)));
+    outgoing.clear();
+    siblings.tell();
+  }
+
+  Future<Void> close() {
+    return workers.close();
+  }
+
+  Histogram validationTimes() {
+    return validationTimes;
+  }
+
+  private Outgoing outgoing(ConnectionToken token) {
+    return outgoing.computeIfAbsent(token.serverId(), none -> new Outgoing());
+  }
+
+  @Override
+  public void send(GossipLink link, WireMessage message, long position) {
+    RoleInstance instance = link.instance();
+    if (instance != null) {
+      siblings.send(instance, message);
+      return;
+    }
+    Outgoing turn = outgoing(link.target().token());
+    Write write = turn.known.get(message);
+    if (write == null) {
+      write = new Write(new ArrayList<>(), message, position);
+      turn.known.put(message, write);
+      turn.writes.add(write);
+    }
+    write.targets().add(link.target());
+  }
+
+  @Override
+  public void taken(GossipLink link, long bytes) {
+    RoleInstance instance = link.instance();
+    if (instance != null) {
+      siblings.taken(instance, bytes);
+    } else {
+      outgoing(link.target().token()).taken.put(link.target().token(), bytes);
+    }
+  }
+
+  @Override
+  public void verify(Batch batch, Answer<Boolean> answer) {
+    unverified.add(new Check(batch, answer));
+  }
+
+  private record Check(Batch batch, Answer<Boolean> answer) {}
+
+  /** Several checks share a task, because a task costs a third of a check. */
+  private void startChecks() {
+    for (int from = 0; from < unverified.size(); from += CHECKS_PER_TASK) {
+      List<Check> checks = List.copyOf(
+          unverified.subList(from, Math.min(unverified.size(), from + CHECKS_PER_TASK)));
+      workers
+          .executeBlocking(
+              () -> checks.stream().map(check -> isAuthentic(check.batch)).toList(), false)
+          .onComplete(done -> {
+            for (int i = 0; i < checks.size(); i++) {
+              later(checks.get(i).answer, done.succeeded() && done.result().get(i));
+            }
+          });
+    }
+    unverified.clear();
+  }
+
+  @Override
+  public void verifyAlone(Batch batch, Answer<Boolean> answer) {
+    later(answer, isAuthentic(batch));
+  }
+
+  @Override
+  public boolean maySignInTurn(int signatures, long now) {
+    boolean may = !signaturesInTurn.isOver(now);
+    signaturesInTurn.take(may ? signatures : 0, now);
+    return may;
+  }
+
+  @Override
+  public void sign(Supplier<List<List<Batch>>> task, Answer<List<List<Batch>>> answer) {
+    workers
+        .executeBlocking(task::get, false)
+        .onSuccess(signed -> later(answer, signed))
+        .onFailure(problem -> {
+          LOG.debug("{}: a worker failed to sign, so the event loop does", node, problem);
+          onSigningFailure.run();
+        });
+  }
+
+  private boolean isAuthentic(Batch batch) {
+    return identity.verify(batch.log().author(), batch.digest(options.network()), batch.signature())
+        && (policy == null ? batch.issuer() == null : policy.hasAuthenticCertificate(batch));
+  }
+
+  @Override
+  public @Nullable ValidationResult resultWithoutValidator(String topic) {
+    return bus.mayHaveValidator(topic) ? null : withoutValidator(topic);
+  }
+
+  @Override
+  public void validate(Judge question, Answer<ValidationResult> answer) {
+    ValidationResult known = resultWithoutValidator(question.topic());
+    if (known != null) {
+      later(answer, known);
+      return;
+    }
+    long asked = nanoTime.getAsLong();
+    bus.judge(question, options.validate().toMillis()).onComplete(done -> {
+      validationTimes.add(nanoTime.getAsLong() - asked);
+      later(answer, toResult(done, question.topic()));
+    });
+  }
+
+  @Override
+  public void invalidated(List<LogRange> messages) {
+    bus.publish(bus.addresses().membership(), new Invalidated(messages));
+  }
+
+  @Override
+  public void deliver(String jvm, Delivery delivery) {
+    String address = bus.addresses().subscriber(delivery.subscriber());
+    bus.tell(new NodeBus.RemoteListener(jvm, address), delivery);
+  }
+
+  @Override
+  public void accepted(Batch batch) {
+    String wrong = clockSkew.compare(batch, wallMillis.getAsLong());
+    if (wrong != null) {
+      LOG.warn("{}: {}", node, wrong);
+    }
+  }
+
+  @Override
+  public void use(String topic) {
+    if (uses != null) {
+      uses.save(topic, wallMillis.getAsLong());
+    }
+  }
+
+  /** Results that come together share a turn. */
+  private <T> void later(Answer<T> answer, T result) {
+    results.add(now -> answer.take(result, now));
+    if (results.size() == 1) {
+      context.runOnContext(turn -> {
+        List<LongConsumer> all = List.copyOf(results);
+        results.clear();
+        long now = nanoTime.getAsLong();
+        turns.accept(() -> all.forEach(one -> one.accept(now)), now);
+      });
+    }
+  }
+
+  private ValidationResult withoutValidator(String topic) {
+    return options.form().needsValidation(topic)
+        ? ValidationResult.UNJUDGED
+        : ValidationResult.ACCEPT;
+  }
+
+  /** Maps a validator's reply, or its failure, to a result. */
+  private ValidationResult toResult(AsyncResult<Judgement> answer, String topic) {
+    if (answer.succeeded()) {
+      return switch (answer.result()) {
+        case ACCEPT -> ValidationResult.ACCEPT;
+        case IGNORE -> ValidationResult.IGNORE;
+        case REJECT -> ValidationResult.REJECT;
+      };
+    }
+    if (answer.cause() instanceof ReplyException failure) {
+      return switch (failure.failureType()) {
+        case NO_HANDLERS -> withoutValidator(topic);
+        case TIMEOUT -> ValidationResult.EXPIRED;
+        case RECIPIENT_FAILURE, ERROR -> ValidationResult.IGNORE;
+      };
+    }
+    return ValidationResult.IGNORE;
+  }
+}

@@ -1,0 +1,242 @@
+package io.fencewire.gossip;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ServerClient;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Frames;
+import io.fencewire.bus.message.GossipCommand.Publish;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.bus.message.GossipCommand.Unsubscribe;
+import io.fencewire.bus.message.HistoryMessage;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleMessage;
+import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.bus.message.RoleQuestion.AskServers;
+import io.fencewire.bus.message.StoreMessage.ListTopics;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AskStatus;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.SyncMessage.NodeStatus;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalOptions;
+import io.vertx.core.eventbus.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns each record that the gossip role gets on the bus into calls of the engine, and answers it. */
+final class GossipBusHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
+
+  private final Map<Class<?>, Route<BusRecord>> routes = new HashMap<>();
+  private final String node;
+  private final LinkRegistry links;
+  private final NodeBus bus;
+  private final RoleInstance self;
+  private final GossipOptions options;
+  private final boolean isPrivate;
+  private final @Nullable DiskJournal journal;
+  private final GossipEngine gossip;
+  private final ServerClient servers;
+  private final LingerTimer linger;
+  private final ReplicationAdapter adapter;
+  private final LongSupplier wallMillis;
+
+  GossipBusHandler(
+      NodeBus bus,
+      RoleInstance self,
+      GossipOptions options,
+      boolean isPrivate,
+      @Nullable DiskJournal journal,
+      GossipEngine gossip,
+      ServerClient servers,
+      LingerTimer linger,
+      ReplicationAdapter adapter,
+      LongSupplier wallMillis,
+      SiblingLinks siblings,
+      Supplier<BusRecord> stats) {
+    this.bus = bus;
+    this.self = self;
+    this.options = options;
+    this.isPrivate = isPrivate;
+    this.journal = journal;
+    this.gossip = gossip;
+    this.servers = servers;
+    this.linger = linger;
+    this.adapter = adapter;
+    this.wallMillis = wallMillis;
+    this.node = bus.addresses().node();
+    this.links = gossip.links();
+
+    // From servers and other instances.
+    on(RoleMessage.Arrivals.class, this::arrived);
+    on(RoleMessage.Prepare.class, this::prepare);
+    onEvent(RoleMessage.Promoted.class, (event, now) -> links.promoted(event.token(), now));
+    onEvent(RoleMessage.Ended.class, (event, now) -> links.ended(event.token(), now));
+    onEvent(
+        RoleMessage.Responsiveness.class,
+        (event, now) -> links.setResponsive(event.connection().token(), event.isResponsive()));
+    onEvent(
+        RoleMessage.Snapshot.class,
+        (event, now) -> links.reconciled(event.serverId(), event.holdings(), now));
+    onEvent(Frames.class, (frames, now) -> siblings.heard(frames, links, now));
+    on(RoleQuestion.AskHeard.class, this::awaitDelivery);
+
+    // From applications.
+    on(Publish.class, this::publish);
+    on(HistoryMessage.AskKept.class, this::awaitStored);
+    on(AwaitCopies.class, this::awaitCopies);
+    on(Subscribe.class, this::subscribe);
+    on(Took.class, this::grantCredit);
+    on(Unsubscribe.class, this::unsubscribe);
+    on(HistoryMessage.Forget.class, this::forget);
+
+    // Queries.
+    on(ListTopics.class, this::listTopics);
+    onQuery(
+        AskStatus.class, () -> new NodeStatus(bus.jvm(), gossip.replication().status()));
+    onQuery(AskServers.class, () -> new RoleAnswer.ServersAnswer(servers.servers()));
+    onQuery(
+        RoleQuestion.AskTopics.class,
+        () -> new RoleAnswer.TopicsAnswer(
+            gossip.topics().delivered(), gossip.topics().others()));
+    onQuery(RoleQuestion.AskStats.class, stats);
+  }
+
+  private interface Route<T> {
+    void handle(T record, Message<BusRecord> message, long now);
+  }
+
+  private <T extends Record & BusRecord> void on(Class<T> type, Route<T> route) {
+    routes.put(type, (record, message, now) -> route.handle(type.cast(record), message, now));
+  }
+
+  private <T extends Record & BusRecord> void onEvent(Class<T> type, ObjLongConsumer<T> handler) {
+    on(type, (record, message, now) -> handler.accept(record, now));
+  }
+
+  private <T extends Record & BusRecord> void onQuery(Class<T> type, Supplier<BusRecord> answer) {
+    on(type, (record, message, now) -> NodeBus.answer(message, answer.get()));
+  }
+
+  /** Handles a record within a turn. A sync message without a route is for replication. */
+  void handle(Message<BusRecord> message, long now) {
+    BusRecord record = message.body();
+    if (record instanceof RoleMessage said
+        && !servers.heard(said)
+        && said instanceof RoleMessage.Snapshot) {
+      return; // it is out of date
+    }
+    Route<BusRecord> route = routes.get(record.getClass());
+    if (route != null) {
+      route.handle(record, message, now);
+    } else if (record instanceof SyncMessage sync) {
+      gossip.replication().handle(sync, reply -> NodeBus.answer(message, reply));
+    }
+  }
+
+  private void arrived(RoleMessage.Arrivals arrivals, Message<BusRecord> message, long now) {
+    arrivals.all().forEach(one -> links.received(one.token(), one.message(), one.total(), now));
+    arrivals.written().forEach(links::arrived);
+    arrivals.links().forEach((token, status) -> links.measured(token, status, now));
+    arrivals.refused().forEach(refused -> links.refused(refused, now));
+  }
+
+  private void prepare(RoleMessage.Prepare prepare, Message<BusRecord> message, long now) {
+    ConnectionToken token = prepare.connection().token();
+    links.prepared(prepare.connection(), prepare.lease());
+    if (prepare.isEdge()) {
+      links.preparedEdge(token);
+    }
+    NodeBus.answer(message, new RoleAnswer.Prepared(token, prepare.lease()));
+  }
+
+  private void publish(Publish command, Message<BusRecord> message, long now) {
+    linger.published(command.topic());
+    boolean isStored = journal != null && !command.topic().startsWith(TopicMessage.OF_NODES);
+    gossip.publish(
+        command,
+        wallMillis.getAsLong(),
+        published -> NodeBus.answer(message, published.writtenBy(self, isStored)));
+  }
+
+  private void awaitStored(HistoryMessage.AskKept asked, Message<BusRecord> message, long now) {
+    DiskJournal disk = Objects.requireNonNull(journal, "gossip.folder is not set");
+    disk.whenStored(asked.first(), failure -> {
+      if (failure.isEmpty() || !disk.options().requireDisk()) {
+        NodeBus.answer(message, new RoleAnswer.Taken());
+      } else {
+        NodeBus.fail(message, 0, failure);
+      }
+    });
+  }
+
+  private void awaitCopies(AwaitCopies command, Message<BusRecord> message, long now) {
+    if (options.signs()) {
+      gossip.replication().handle(command, reply -> NodeBus.answer(message, reply));
+    } else {
+      NodeBus.answer(
+          message,
+          new CopyResult("nodes of an Aleo network send no acknowledgements", 0, 0, 0, List.of()));
+    }
+  }
+
+  private void forget(HistoryMessage.Forget forget, Message<BusRecord> message, long now) {
+    gossip.forget(forget.topic());
+    NodeBus.answer(message, new RoleAnswer.Taken());
+  }
+
+  private void subscribe(Subscribe asked, Message<BusRecord> message, long now) {
+    String problem = options.form().problem(asked.topic(), List.of());
+    if (!problem.isEmpty()) {
+      LOG.warn(
+          "{}: the subscription to topic '{}' will receive no messages: {}",
+          node,
+          asked.topic(),
+          problem);
+    }
+    gossip.subscribe(asked, now);
+    NodeBus.answer(message, new RoleAnswer.Here(self, now, isPrivate));
+  }
+
+  private void grantCredit(Took took, Message<BusRecord> message, long now) {
+    if (!gossip.taken(took, now)) {
+      bus.tell( // it has to subscribe again
+          bus.addresses().subscriber(took.id()),
+          new Delivery(took.id(), took.attempt(), 0, List.of()));
+    }
+  }
+
+  private void unsubscribe(Unsubscribe gone, Message<BusRecord> message, long now) {
+    gossip.unsubscribe(gone.id());
+    NodeBus.answer(message, new RoleAnswer.Taken());
+  }
+
+  private void listTopics(ListTopics query, Message<BusRecord> message, long now) {
+    JournalOptions disk = journal == null ? null : journal.options();
+    adapter
+        .addDiskSizes(new TopicLister(gossip, options.journalBytes(), disk).list(query))
+        .onSuccess(page -> NodeBus.answer(message, page))
+        .onFailure(problem -> NodeBus.fail(message, 0, "can't read the index: " + problem));
+  }
+
+  private void awaitDelivery(RoleQuestion.AskHeard asked, Message<BusRecord> message, long now) {
+    linger.awaitBriefly().onSuccess(isOver -> {
+      links.part(); // else a steady publisher would always have messages in flight
+      NodeBus.answer(message, isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(self, now));
+    });
+  }
+}
