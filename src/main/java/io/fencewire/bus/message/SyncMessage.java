@@ -35,7 +35,12 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param jvm another JVM of this node; empty for another node
    */
-  record ReplicaAddress(PeerId peer, String jvm) {}
+  record ReplicaAddress(PeerId peer, String jvm) {
+    /** Whether it is another JVM of this node. */
+    public boolean isOwnJvm() {
+      return !jvm.isEmpty();
+    }
+  }
 
   /** A batch that was published so many milliseconds ago. */
   record AgedBatch(Batch batch, long age) {}
@@ -119,7 +124,12 @@ public sealed interface SyncMessage extends BusRecord {
     /** A node with a directory. */
     FOLDER,
     /** A released node. It is polled by topic, and does not list its memory. */
-    RELEASED
+    RELEASED;
+
+    /** Whether its catalog names every topic that it stores. */
+    public boolean listsAllTopics() {
+      return this != RELEASED;
+    }
   }
 
   /**

@@ -11,7 +11,6 @@ import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
@@ -196,7 +195,7 @@ final class ManifestCollector {
     }
 
     private Future<Boolean> list(CatalogPage page) {
-      if (page.kind() == StoreKind.RELEASED || (store != 0 && page.store() != store)) {
+      if (!page.kind().listsAllTopics() || (store != 0 && page.store() != store)) {
         return Future.failedFuture("its store does not run");
       }
       store = page.store();

@@ -202,7 +202,7 @@ final class AckClient {
   private void queueWritten() {
     written.retainAll(ledger.uncopiedLogs());
     for (ReplicaState replica : written.isEmpty() ? List.<ReplicaState>of() : otherNodes()) {
-      PeerState peer = peers.get(replica.address.peer());
+      PeerState peer = peers.get(replica.peer());
       if (peer != null && peer.mayStore && peer.mayHaveFolder() && replica.isConnected()) {
         peer.due.addAll(written);
         inBackground.add(peer);
@@ -234,15 +234,15 @@ final class AckClient {
 
   private List<ReplicaState> otherNodes() {
     return replicas.all().stream()
-        .filter(one -> one.address.jvm().isEmpty() && one.primary == null && !one.isReplaced)
-        .filter(one -> !one.isUnsupported && one.kind != StoreKind.RELEASED)
+        .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isActive())
+        .filter(one -> !one.isUnsupported() && one.source().acknowledgesCopies())
         .toList();
   }
 
   private List<PeerState> connectedPeers() {
     return otherNodes().stream()
         .filter(ReplicaState::isConnected)
-        .map(one -> peer(one.address.peer()))
+        .map(one -> peer(one.peer()))
         .filter(one -> !one.isUnsupported)
         .toList();
   }
@@ -290,7 +290,7 @@ final class AckClient {
   /** The reachable nodes that may have a directory. */
   private List<ReplicaState> folders() {
     return otherNodes().stream()
-        .filter(one -> one.kind != StoreKind.MEMORY && !one.isDown())
+        .filter(one -> !one.source().isMemoryOnly() && !one.isDown())
         .toList();
   }
 
@@ -298,13 +298,13 @@ final class AckClient {
     Set<PeerId> candidates = new LinkedHashSet<>();
     int far = 0;
     for (ReplicaState replica : folders) {
-      PeerCopy copy = demand.log.copies.get(replica.address.peer());
+      PeerCopy copy = demand.log.copies.get(replica.peer());
       if (replica.isConnected() || (copy != null && copy.isRetained)) {
-        candidates.add(replica.address.peer());
+        candidates.add(replica.peer());
       } else if (clock.now() < demand.since() + FAR_MILLIS) {
         task.at(demand.since() + FAR_MILLIS);
       } else if (far++ < ReplicaSet.PARTNERS_MAX) {
-        candidates.add(replica.address.peer());
+        candidates.add(replica.peer());
       }
     }
     return candidates;
@@ -507,7 +507,7 @@ final class AckClient {
   /** Why the peers that could count have not given enough copies. */
   String diagnose(Quorum quorum, Collection<OwnLogCopies> logs) {
     Collection<PeerId> ids = quorum.replicas().isEmpty()
-        ? folders().stream().map(one -> one.address.peer()).toList()
+        ? folders().stream().map(one -> one.peer()).toList()
         : quorum.replicas();
     if (ids.isEmpty()) {
       return "no reachable node has a gossip.folder and acknowledges messages";

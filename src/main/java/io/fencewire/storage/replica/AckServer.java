@@ -186,7 +186,7 @@ final class AckServer {
     }
     long expired = store.floor(log);
     for (LogIndex.Listing listing : log.listings) {
-      if (listing.replica().address.peer().equals(query.log().author())) {
+      if (listing.replica().peer().equals(query.log().author())) {
         expired = Math.max(expired, listing.tooOld());
       }
     }

@@ -5,7 +5,6 @@ import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -27,9 +26,6 @@ final class CatalogFetcher {
 
   /** One replica without a connection is listed so often. */
   private static final long ROTATION_MILLIS = 15_000;
-
-  /** Released nodes send no notices. */
-  private static final long RELEASED_POLL_MILLIS = 15_000;
 
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -66,10 +62,10 @@ final class CatalogFetcher {
     boolean isNew = usedTopics.add(topic);
     for (ReplicaState replica : replicas.all()) {
       if (isTable) {
-        replica.mergedTopics.remove(topic);
+        replica.source().tableOpened(topic);
       }
-      if (isNew && replica.isTruncated) {
-        relist(replica);
+      if (isNew && replica.catalog().isTruncated()) {
+        replica.catalog().invalidated();
       }
     }
   }
@@ -77,8 +73,7 @@ final class CatalogFetcher {
   /** This edge node wants more topics, which no listing has covered. */
   void relistAll() {
     for (ReplicaState replica : replicas.all()) {
-      replica.lacksTopics = true;
-      relist(replica);
+      replica.catalog().widened();
     }
     task.soon();
   }
@@ -86,19 +81,10 @@ final class CatalogFetcher {
   /** The policy has changed, and may permit what it denied. */
   void relistDenied() {
     for (ReplicaState replica : replicas.all()) {
-      if (!replica.denied.isEmpty()) {
-        replica.denied.clear();
-        replica.lacksTopics = true;
-        relist(replica);
+      if (replica.policyChanged()) {
         task.soon();
       }
     }
-  }
-
-  private void relist(ReplicaState replica) {
-    replica.isListed = false;
-    replica.connectedTick = clock.tick();
-    replica.listAt = 0;
   }
 
   /** A topic's last cursor has closed. */
@@ -109,22 +95,22 @@ final class CatalogFetcher {
   /** A replica has changed. Gossip usually brings the change first, so the listing is delayed. */
   void noticed(ReplicaState replica) {
     long delay = Math.min(5_000, 1_000 + 100L * replicas.all().size());
-    replica.isStale = true;
-    replica.listAt = Math.min(replica.listAt, clock.now() + delay);
-    replica.secondaries.values().forEach(this::noticed); // a notice names no store
+    replica.catalog().noticed();
+    replica.catalog().requestedBy(clock.now() + delay);
+    replica.secondaries().forEach(this::noticed); // a notice names no store
     task.soon();
   }
 
   private void run() {
     rotate();
     long far = replicas.all().stream()
-        .filter(one -> one.isListing && !one.isConnected() && !one.isDown())
+        .filter(one -> one.catalog().isReading() && !one.isConnected() && !one.isDown())
         .count();
     for (ReplicaState replica : replicas.all()) {
-      if (replica.isListing || !replicas.mayAsk(replica)) {
+      if (replica.catalog().isReading() || !replicas.mayAsk(replica)) {
         continue;
       }
-      long at = Math.max(replica.listAt, replica.retryAt);
+      long at = Math.max(replica.catalog().dueAt(), replica.retryAt());
       if (at > clock.now()) {
         task.at(at);
       } else if (replica.isConnected() || replica.isDown() || far++ < FAR_LISTINGS_MAX) {
@@ -143,9 +129,9 @@ final class CatalogFetcher {
     if (clock.now() >= rotateAt) {
       rotateAt = clock.now() + ROTATION_MILLIS;
       far.stream()
-          .filter(one -> one.retryAt <= clock.now() && replicas.needsPoll(one))
-          .min(Comparator.comparingLong(one -> one.listingSince))
-          .ifPresent(one -> one.listAt = 0);
+          .filter(one -> one.retryAt() <= clock.now() && replicas.needsPoll(one))
+          .min(Comparator.comparingLong(one -> one.catalog().readSince()))
+          .ifPresent(one -> one.catalog().requested());
     }
     task.at(rotateAt);
   }
@@ -153,10 +139,9 @@ final class CatalogFetcher {
   /** One listing, from its first page to its last. */
   private final class CatalogRead {
     private final ReplicaState replica;
-    private final long tick = clock.tick();
+
     private final @Nullable TopicFilter filter = gossip.filter();
-    private final List<String> topics;
-    private final List<String> tableTopics;
+    private final CatalogSource.TopicPoll poll;
     private long epoch;
     private long since;
     private long firstSequence = -1;
@@ -165,36 +150,27 @@ final class CatalogFetcher {
 
     private CatalogRead(ReplicaState replica) {
       this.replica = replica;
-      epoch = replica.epoch;
-      since =
-          (replica.isTruncated && !replica.isListed) || replica.lacksTopics ? 0 : replica.sequence;
-      boolean mayBeReleased = !replica.isListed || replica.kind == StoreKind.RELEASED;
-      boolean isAll =
-          !replica.isListed || replica.dueTopics.isEmpty() || clock.now() >= replica.pollAt;
-      topics = mayBeReleased ? List.copyOf(isAll ? usedTopics : replica.dueTopics) : List.of();
-      tableTopics = topics.stream().filter(this::needsSnapshot).toList();
-      if (isAll) {
-        replica.pollAt = clock.now() + RELEASED_POLL_MILLIS + 100L * topics.size();
-      }
-      replica.mergedTopics.addAll(tableTopics);
-      replica.dueTopics.clear();
-      replica.isListing = true;
-      replica.listingSince = clock.now();
-      replica.listAt = Long.MAX_VALUE;
+      epoch = replica.catalog().epoch();
+      since = replica.catalog().readBegan();
+      poll = replica
+          .source()
+          .readBegan(!replica.catalog().isListed(), usedTopics, this::hasTable, clock.now());
     }
 
-    private boolean needsSnapshot(String name) {
+    private boolean hasTable(String name) {
       TopicIndex topic = store.findTopic(name);
-      return topic != null && !topic.tables().isEmpty() && !replica.mergedTopics.contains(name);
+      return topic != null && !topic.tables().isEmpty();
     }
 
     private void ask(long after) {
       long sentAt = clock.now();
       CatalogRequest request = new CatalogRequest(epoch, since, after, filter);
       port.send(
-          new SendRequest(replica.address, replica.store, request, topics, tableTopics), reply -> {
-            if (replica.isRemoved || replica.isReplaced) {
-              replica.isListing = false;
+          new SendRequest(
+              replica.address(), replica.store(), request, poll.topics(), poll.tableTopics()),
+          reply -> {
+            if (!replica.isActive()) {
+              replica.catalog().readAborted();
               replicas.changed();
             } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
               take(page, sentAt);
@@ -210,27 +186,25 @@ final class CatalogFetcher {
     }
 
     private void take(CatalogPage page, long sentAt) {
-      if (replica.primary != null && page.store() != replica.store) {
-        replica.primary.listAt = 0;
+      ReplicaState primary = replica.primary();
+      if (primary != null && page.store() != replica.store()) {
+        primary.catalog().requested();
         failed(new SyncFailure(FailureKind.TEMPORARY, "the store's JVM does not run"), sentAt);
         return;
       }
-      if (page.store() != replica.store && replica.kind == StoreKind.FOLDER) {
+      if (page.store() != replica.store() && replica.source().isPersistent()) {
         replicas.retireListings(replica);
       }
       if (page.epoch() != epoch || firstSequence < 0) {
         since = page.epoch() == epoch ? since : 0;
         epoch = page.epoch();
         firstSequence = page.sequence();
-        replica.isTruncated &= since > 0;
-        replica.sequence = since;
+        replica.catalog().pagesBegan(since);
       }
-      if (page.store() != replica.store && !replica.isConnected()) {
-        acks.checkStore(replica.address.peer());
+      if (page.store() != replica.store() && !replica.isConnected()) {
+        acks.checkStore(replica.peer());
       }
-      replica.store = page.store();
-      replica.kind = page.kind();
-      replica.isMirrored = page.isMirrored();
+      replica.pageArrived(page);
       rangesMax = replicas.rangesMax(replica);
       page.entries().forEach(this::take);
       if (page.next() == 0) {
@@ -240,8 +214,8 @@ final class CatalogFetcher {
         long ranges = page.entries().stream()
             .mapToLong(entry -> 1 + entry.ranges().size())
             .sum();
-        long allowed = replica.isTruncated ? 0 : 10 * ranges;
-        replica.score.waste(Math.max(0, clock.now() - sentAt - allowed), clock.now());
+        long allowed = replica.catalog().isTruncated() ? 0 : 10 * ranges;
+        replica.score().waste(Math.max(0, clock.now() - sentAt - allowed), clock.now());
         ask(page.next());
       }
       replicas.changed();
@@ -257,10 +231,8 @@ final class CatalogFetcher {
       LogIndex log = store.log(entry.topic(), entry.log(), entry.time());
       RangeSet ranges = new RangeSet();
       entry.ranges().forEach(range -> ranges.add(range.from(), range.to()));
-      RangeSet denied = entry.table() == null ? replica.denied.get(log.id) : null;
-      if (denied != null) {
-        denied.removeAll(denied.minus(ranges));
-        ranges.removeAll(denied);
+      if (entry.table() == null) {
+        replica.logListed(log.id, ranges);
       }
       log.list(new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0));
       log.holeTick = clock.tick();
@@ -268,13 +240,11 @@ final class CatalogFetcher {
       if (disk != null
           && store.isOwn(log)
           && entry.table() == null
-          && replica.kind != StoreKind.MEMORY) {
+          && !replica.source().isMemoryOnly()) {
         disk.markReplicated(log.id, ranges.copy());
       }
-      if (store.isOwn(log)
-          && replica.kind == StoreKind.FOLDER
-          && replica.address.jvm().isEmpty()) {
-        acks.sawStore(replica.address.peer());
+      if (store.isOwn(log) && replica.source().isPersistent() && !replica.isOwnJvm()) {
+        acks.sawStore(replica.peer());
       }
       pulls.check(log);
       store.touch(log);
@@ -283,14 +253,13 @@ final class CatalogFetcher {
     private boolean hasSpace(CatalogEntry entry, boolean isKnown) {
       boolean isUsed = usedTopics.contains(entry.topic());
       int factor = isUsed ? 2 : 1;
-      if (replica.listedRanges < factor * rangesMax
+      if (replica.catalog().ranges() < factor * rangesMax
           && (isKnown || store.unstoredLogs() < factor * UNSTORED_LOGS_MAX)) {
         return true;
       }
-      String cause =
-          "the catalog of " + replica.address.peer() + " exceeds the limits of the index";
-      if (!replica.isTruncated) {
-        replica.isTruncated = true;
+      String cause = "the catalog of " + replica.peer() + " exceeds the limits of the index";
+      if (!replica.catalog().isTruncated()) {
+        replica.catalog().truncated();
         port.report("read a replica's catalog", cause);
       }
       if (isUsed) {
@@ -300,43 +269,26 @@ final class CatalogFetcher {
     }
 
     private void finish(CatalogPage last) {
-      if (replica.epoch != epoch && replica.epoch != 0) {
+      if (replica.catalog().epoch() != epoch && replica.catalog().epoch() != 0) {
         replicas.dropListings(replica, epoch);
       }
-      if (replica.isDown()
-          ? replica.retryAt <= clock.now() && replicas.hasLinks()
-          : !replica.isListed) {
-        replica.up();
-      }
-      replica.epoch = epoch;
-      replica.sequence = firstSequence;
-      replica.listedTick = tick;
-      replica.isListed = tick > replica.connectedTick;
-      replica.lacksTopics &= !replica.isListed;
-      replica.isListing = false;
-      replica.isStale &= replica.listAt != Long.MAX_VALUE;
-      if (replica.primary == null && replica.address.jvm().isEmpty() && !replica.isDown()) {
+      replica.listingEnded(epoch, firstSequence, replicas.hasLinks());
+      if (replica.origin() == ReplicaState.Origin.NODE && !replica.isDown()) {
         replicas.setSecondaries(replica, last.siblings());
       }
-      if (last.kind() == StoreKind.RELEASED && replica.isConnected()) {
-        replica.listAt = Math.min(replica.listAt, replica.pollAt);
+      if (!replica.source().hasNotices() && replica.isConnected()) {
+        replica.catalog().requestedBy(replica.source().pollAt());
       } else if (last.sequence() != firstSequence) {
         noticed(replica);
       }
     }
 
     private void failed(SyncFailure failure, long sentAt) {
-      replica.isListing = false;
-      replica.isUnsupported = failure.kind() == FailureKind.UNSUPPORTED;
-      replica.dueTopics.addAll(topics);
-      tableTopics.forEach(replica.mergedTopics::remove);
-      replica.failed(failure.kind(), sentAt);
-      if (replica.wasUpWithin(ReplicaState.GRACE_MILLIS)) {
-        replica.listAt = 0;
-      }
+      replica.source().readFailed(poll);
+      replica.listingFailed(failure.kind(), sentAt);
       if (!replica.isDown()
-          && (failure.kind() == FailureKind.READ_ERROR || replica.score.isSuspect(clock.now()))) {
-        port.report("read a replica's catalog", replica.address.peer() + ": " + failure.cause());
+          && (failure.kind() == FailureKind.READ_ERROR || replica.score().isSuspect(clock.now()))) {
+        port.report("read a replica's catalog", replica.peer() + ": " + failure.cause());
       }
       replicas.changed();
     }

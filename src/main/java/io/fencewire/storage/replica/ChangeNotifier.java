@@ -4,7 +4,6 @@ import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
 import java.util.Collections;
@@ -53,9 +52,9 @@ final class ChangeNotifier {
   /** A peer may have listed only another JVM's store, and so does not watch this one. */
   private void notifyPeers() {
     replicas.all().stream()
-        .filter(one -> one.isConnected() && one.address.jvm().isEmpty())
-        .filter(one -> !one.isUnsupported && one.kind != StoreKind.RELEASED)
-        .forEach(one -> due.add(one.address));
+        .filter(one -> one.isConnected() && !one.isOwnJvm())
+        .filter(one -> !one.isUnsupported() && one.source().hasNotices())
+        .forEach(one -> due.add(one.address()));
     task.soon();
   }
 

@@ -209,14 +209,14 @@ final class LogIndex {
       Listing old = all.next();
       if (old.replica == listing.replica && Objects.equals(old.table, listing.table)) {
         tooOld = old.tooOld;
-        old.replica.listedRanges -= old.ranges.rangeCount();
+        old.replica.catalog().rangesChanged(-old.ranges.rangeCount());
         all.remove();
       } else if (old.ranges.last() == shared.last() && old.ranges.all().equals(shared.all())) {
         shared = old.ranges;
       }
     }
     if (!shared.isEmpty()) {
-      listing.replica.listedRanges += shared.rangeCount();
+      listing.replica.catalog().rangesChanged(shared.rangeCount());
       listings.add(new Listing(
           listing.replica, listing.epoch, listing.table, listing.revision, shared, tooOld));
     }

@@ -57,7 +57,7 @@ final class MirrorMonitor {
     Set<ReplicaState> peers = node.replicas().fullPeers().collect(Collectors.toSet());
     boolean isCompared = peers.isEmpty()
         ? node.replicas().hasLinks()
-        : peers.stream().anyMatch(one -> one.isListed || !one.isTrusted());
+        : peers.stream().anyMatch(one -> one.catalog().isListed() || !one.isTrusted());
     List<LogIndex> logs = isCompared ? node.store().logs() : List.of();
     Set<String> own = new TreeSet<>();
     Set<String> others = new TreeSet<>();

@@ -1,7 +1,6 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import java.util.ArrayDeque;
 import java.util.stream.Stream;
 
@@ -70,7 +69,7 @@ final class PullPipeline {
 
   /** One pull at a time fills a narrow link. */
   private boolean isPipelined() {
-    return replica.kind != StoreKind.RELEASED && serialPulls == 0 && window >= replyBytesMax / 8;
+    return replica.source().pipelinesPulls() && serialPulls == 0 && window >= replyBytesMax / 8;
   }
 
   private int replyBytes() {

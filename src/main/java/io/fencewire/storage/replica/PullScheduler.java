@@ -174,7 +174,7 @@ final class PullScheduler {
 
   /** The best source chooses first: reachable, trusted, connected, fast. */
   private void run() {
-    sources.keySet().removeIf(replica -> replica.isRemoved);
+    sources.keySet().removeIf(ReplicaState::isRemoved);
     sources.entrySet().stream()
         .filter(one -> one.getKey().isUnresponsive())
         .flatMap(one -> release(one.getValue()).stream())
@@ -187,8 +187,8 @@ final class PullScheduler {
         .toList();
     for (SourceQueue source : idle) {
       ReplicaState replica = source.replica;
-      if (replica.retryAt > clock.now()) {
-        task.at(replica.retryAt);
+      if (replica.retryAt() > clock.now()) {
+        task.at(replica.retryAt());
       } else if (!replica.isDown() && hasRoom(source.pipeline) && !pull(source, true)) {
         pull(source, false);
       }

@@ -85,7 +85,7 @@ final class PullServer {
   }
 
   private void finish(QueuedPull pull, SyncReply reply) {
-    if (reply instanceof PullReply given && pull.from.jvm().isEmpty()) {
+    if (reply instanceof PullReply given && !pull.from.isOwnJvm()) {
       rate.take(
           given.batches().stream().mapToLong(one -> one.batch().size()).sum(), clock.now() * MILLI);
     }

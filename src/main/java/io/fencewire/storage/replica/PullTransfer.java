@@ -9,7 +9,6 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TableName;
@@ -103,7 +102,7 @@ final class PullTransfer {
         && table == forTable
         && !asked.containsKey(log.id)
         && ranges.size() + wanted.size() <= SyncMessage.RANGES_MAX
-        && (replica.kind != StoreKind.RELEASED || topic.equals(log.topic.name));
+        && (!replica.source().isByTopic() || topic.equals(log.topic.name));
     if (!ranges.isEmpty() && !fits) {
       return false;
     }
@@ -222,7 +221,7 @@ final class PullTransfer {
         ageMax,
         table == null ? null : new TableName(topic, table.name()));
     port.send(
-        new SendRequest(replica.address, replica.store, request, List.of(topic), List.of()),
+        new SendRequest(replica.address(), replica.store(), request, List.of(topic), List.of()),
         answer -> {
           millis = clock.now() - sentAt;
           heldReply = () -> handle(request, answer, done);
@@ -255,17 +254,16 @@ final class PullTransfer {
       answers = reply.batches().size() + reply.absent().size() + reply.omitted().size();
       noteSizes(reply);
       noteMasks(reply);
-      new FetchedBatchValidator(
-              gossip, replica.address.peer(), reply.batches(), this::take, isWhole -> {
-                if (isWhole) {
-                  takeRanges(reply);
-                }
-                if (isWhole && isBounded && keepRest(reply) && requests < REQUESTS_MAX) {
-                  request(request.bytesMax(), done);
-                } else {
-                  done.run();
-                }
-              })
+      new FetchedBatchValidator(gossip, replica.peer(), reply.batches(), this::take, isWhole -> {
+            if (isWhole) {
+              takeRanges(reply);
+            }
+            if (isWhole && isBounded && keepRest(reply) && requests < REQUESTS_MAX) {
+              request(request.bytesMax(), done);
+            } else {
+              done.run();
+            }
+          })
           .start();
     } else {
       failed(
@@ -360,11 +358,10 @@ final class PullTransfer {
         || !batch.topic().equals(log.topic.name)
         || (bound != null && !bound.topic.name.equals(batch.topic()))) {
       unlist(new LogRange(log.id, 1, Math.max(batch.number(), log.lastKnown())));
-      replica.score.waste(ReplicaReputation.WASTE_MAX, clock.now());
+      replica.score().waste(ReplicaReputation.WASTE_MAX, clock.now());
       replica.failed(FailureKind.TEMPORARY, sentAt);
       port.report(
-          "fetch messages",
-          replica.address.peer() + " sent a batch with a wrong signature or topic");
+          "fetch messages", replica.peer() + " sent a batch with a wrong signature or topic");
       return false;
     }
     Authorizer.Verdict verdict = gossip.authorizer().judge(batch); // it may have changed since
@@ -383,7 +380,7 @@ final class PullTransfer {
       return false;
     }
     bytes += batch.size();
-    replica.score.delivered(log.id.author());
+    replica.score().delivered(log.id.author());
     if (validity == GossipView.Validity.REFUSED) {
       store.refuse(batch);
     } else if (table != null) {
@@ -406,18 +403,13 @@ final class PullTransfer {
     if (table != null) {
       table.deny(log, asked(log.id).listing, rangeOf(one));
     } else {
-      replica
-          .denied
-          .computeIfAbsent(log.id, none -> new RangeSet())
-          .add(one.batch().number());
+      replica.batchDenied(log.id, one.batch().number());
       unlist(rangeOf(one));
     }
   }
 
   private void takeRanges(PullReply reply) {
-    if (!replica.isDown()) {
-      replica.up();
-    }
+    replica.pullEnded();
     for (LogRange range : reply.absent()) {
       AskedLog known = asked(range.log());
       if (table == null || !table.rememberHole(known.log, known.listing, range)) {
@@ -428,7 +420,7 @@ final class PullTransfer {
     LogId first = ranges.get(0).log();
     if (reply.absent().stream().anyMatch(this::isFirst)
         && reply.batches().stream().noneMatch(one -> one.batch().log().equals(first))) {
-      replica.score.waste(Math.max(MISS_MILLIS, millis), clock.now());
+      replica.score().waste(Math.max(MISS_MILLIS, millis), clock.now());
     }
     TableCursor cursor = table;
     for (LogRange range : reply.omitted()) {
@@ -460,17 +452,17 @@ final class PullTransfer {
     TableCursor cursor = table;
     if (cursor != null && failure.kind() == FailureKind.NOT_SERVED) {
       asked.values().forEach(one -> cursor.markNotServed(one.log, one.listing));
-      replica.score.waste(Math.max(MISS_MILLIS, millis), clock.now());
+      replica.score().waste(Math.max(MISS_MILLIS, millis), clock.now());
       return;
     }
     replica.failed(failure.kind(), sentAt);
     if (replica.isDown()) {
-      replica.listAt = 0; // it has something that we lack, so it is tried again
-      if (!replica.score.hasDelivered(ranges.get(0).log().author())) {
-        replica.score.waste(millis + ReplicaState.GRACE_MILLIS / 3, clock.now());
+      replica.catalog().requested(); // it has something that we lack, so it is tried again
+      if (!replica.score().hasDelivered(ranges.get(0).log().author())) {
+        replica.score().waste(millis + ReplicaState.GRACE_MILLIS / 3, clock.now());
       }
     } else if (failure.kind() == FailureKind.READ_ERROR || !replica.isTrusted()) {
-      String cause = "peer " + replica.address.peer() + " lists messages, but " + failure.cause();
+      String cause = "peer " + replica.peer() + " lists messages, but " + failure.cause();
       port.report("fetch messages", cause);
       logs().stream().map(log -> log.topic).distinct().forEach(one -> one.report(cause));
     }

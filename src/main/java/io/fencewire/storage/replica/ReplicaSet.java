@@ -3,7 +3,6 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
@@ -34,9 +33,6 @@ final class ReplicaSet {
   private static final int RANGES_MIN = 8_192;
   private static final int RANGES_MAX = 524_288;
   private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
-
-  /** A peer that has disconnected is not dialled for its store sooner than this. */
-  private static final long REDIAL_MILLIS = 10_000;
 
   /** How long a node that has just started may need for its first peer. */
   static final long FIRST_PEER_MILLIS = 15_000;
@@ -98,16 +94,16 @@ final class ReplicaSet {
   }
 
   boolean hasResponsiveLinks() {
-    return all.stream().anyMatch(one -> one.links > one.unresponsiveLinks);
+    return all.stream().anyMatch(one -> one.isConnected() && !one.isUnresponsive());
   }
 
   void setResponsive(ReplicaAddress address, boolean isResponsive) {
-    obtain(address).unresponsiveLinks += isResponsive ? -1 : 1;
+    obtain(address).responsivenessChanged(isResponsive);
     changed();
   }
 
   boolean hasSiblings() {
-    return all.stream().anyMatch(one -> one.isConnected() && !one.address.jvm().isEmpty());
+    return all.stream().anyMatch(one -> one.isConnected() && one.isOwnJvm());
   }
 
   boolean isConnected(ReplicaAddress address) {
@@ -117,15 +113,13 @@ final class ReplicaSet {
 
   /** Whether this is an edge node with a peer that stores every topic. */
   boolean isMirrored() {
-    return gossip.filter() != null && fullPeers().anyMatch(one -> one.kind == StoreKind.FOLDER);
+    return gossip.filter() != null && fullPeers().anyMatch(one -> one.source().isPersistent());
   }
 
   /** The peers that carry every topic. */
   Stream<ReplicaState> fullPeers() {
     return all.stream()
-        .filter(one -> one.isConnected()
-            && one.address.jvm().isEmpty()
-            && gossip.filterOf(one.address.peer()) == null);
+        .filter(one -> one.isConnected() && !one.isOwnJvm() && gossip.filterOf(one.peer()) == null);
   }
 
   /**
@@ -133,9 +127,9 @@ final class ReplicaSet {
    * its messages through its peer, and a poll costs a handshake on its link.
    */
   boolean needsPoll(ReplicaState replica) {
-    return !replica.isListed
-        || clock.now() - replica.listingSince >= MIRRORED_POLL_MILLIS
-        || !(replica.isMirrored || isMirrored());
+    return !replica.catalog().isListed()
+        || clock.now() - replica.catalog().readSince() >= MIRRORED_POLL_MILLIS
+        || !(replica.isMirrored() || isMirrored());
   }
 
   /** Whether the first peers are still connecting. They may know more than the very first. */
@@ -161,25 +155,21 @@ final class ReplicaSet {
   /** Whether a request may be sent to it, once its backoff is over. */
   boolean mayAsk(ReplicaState replica) {
     return isActive
-        && !replica.isUnsupported
-        && !replica.isReplaced
-        && !replica.isRemoved
-        && !replica.isExpelled
-        && (replica.isConnected()
-            || (links > 0 && replica.isDurable() && replica.address.jvm().isEmpty()));
+        && replica.isUsable()
+        && (replica.isConnected() || (links > 0 && replica.isDurable() && !replica.isOwnJvm()));
   }
 
   /** Whether the first catalog of a reachable replica is still to come. */
   boolean hasUnlisted() {
     return all.stream()
-        .anyMatch(
-            one -> !one.isListed && !one.isDown() && one.isTrusted() && !one.isBehindMirror());
+        .anyMatch(one ->
+            !one.catalog().isListed() && !one.isDown() && one.isTrusted() && !one.isBehindMirror());
   }
 
   /** Whether a peer is connected whose memory only gossip can tell. */
   boolean hasGossipOnlyPeer() {
     return all.stream()
-        .anyMatch(one -> one.isConnected() && (!one.isTrusted() || one.kind == StoreKind.RELEASED));
+        .anyMatch(one -> one.isConnected() && (!one.isTrusted() || !one.source().listsMemory()));
   }
 
   void connected(ReplicaAddress address, boolean canSync) {
@@ -187,28 +177,21 @@ final class ReplicaSet {
     firstLinkAt = links == 0 ? clock.now() : firstLinkAt;
     lastLinkAt = clock.now();
     links++;
-    replica.links++;
-    replica.isUnsupported = !canSync;
-    replica.mergedTopics.clear();
-    if (!address.jvm().isEmpty()) { // a JVM that restarts has a new address
-      byAddress.values().stream()
-          .filter(one -> !one.address.jvm().isEmpty())
-          .forEach(one -> one.isReplaced = !one.isConnected());
+    replica.connected(canSync);
+    if (address.isOwnJvm()) { // a JVM that restarts has a new address
+      all.stream()
+          .filter(one -> one.isOwnJvm() && !one.isConnected())
+          .forEach(ReplicaState::retired);
     }
-    meet(replica);
+    changed();
   }
 
   void disconnected(ReplicaAddress address) {
-    ReplicaState replica = obtain(address);
     links--;
-    replica.links--;
-    if (!replica.isConnected()) {
-      replica.down();
-      replica.retryAt = clock.now() + REDIAL_MILLIS;
-    }
+    obtain(address).disconnected();
     if (links == 0) {
       aloneSince = Math.max(1, clock.now());
-      all.forEach(ReplicaState::down);
+      all.forEach(ReplicaState::lost);
     }
     trim();
     changed();
@@ -218,10 +201,9 @@ final class ReplicaSet {
   boolean updateExpelled() {
     boolean hasChanged = false;
     for (ReplicaState replica : all) {
-      boolean isExpelled =
-          replica.address.jvm().isEmpty() && gossip.isExpelled(replica.address.peer());
-      hasChanged |= isExpelled != replica.isExpelled;
-      replica.isExpelled = isExpelled;
+      boolean isExpelled = !replica.isOwnJvm() && gossip.isExpelled(replica.peer());
+      hasChanged |= isExpelled != replica.isExpelled();
+      replica.membershipChanged(isExpelled);
     }
     if (hasChanged) {
       changed();
@@ -246,15 +228,12 @@ final class ReplicaSet {
   void foundAuthor(PeerId peer, String revision) {
     authors.add(peer);
     ReplicaState replica = obtain(new ReplicaAddress(peer, ""));
-    boolean hasChanged = !revision.equals(replica.offerRevision);
-    replica.offerRevision = revision;
-    replica.isStale |= hasChanged && !replica.isConnected();
-    found(replica.address, hasChanged, false);
+    found(replica.address(), replica.offered(revision), false);
   }
 
   /** Whether an edge node has offered itself that only a search adds to a round. */
   boolean hasEdgeOffers() {
-    return hasIgnoredOffer || all.stream().anyMatch(one -> one.isFound && one.isBehindMirror());
+    return hasIgnoredOffer || all.stream().anyMatch(one -> one.isFound() && one.isBehindMirror());
   }
 
   /**
@@ -264,15 +243,14 @@ final class ReplicaSet {
    */
   ReplicaState found(ReplicaAddress address, boolean isDue, boolean isRedundant) {
     ReplicaState replica = obtain(address);
-    replica.isMirrored = isRedundant;
-    replica.isFound = true;
+    replica.found(isRedundant);
     boolean hasSlot = isDue
         || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
     if (links > 0 && !replica.isConnected() && hasSlot && (isDue || needsPoll(replica))) {
       if (replica.isDown()) {
-        meet(replica);
+        replica.met();
       }
-      replica.listAt = 0;
+      replica.catalog().requested();
     }
     trim();
     changed();
@@ -288,12 +266,10 @@ final class ReplicaSet {
       hasIgnoredOffer = true;
       return;
     }
-    ReplicaState replica = obtain(address);
-    replica.isFound = true;
-    replica.isMirrored = true;
+    obtain(address).found(true);
     long busy = all.stream()
-        .filter(
-            one -> one.isBehindMirror() && (one.isListing || (one.listAt == 0 && !one.isDown())))
+        .filter(one -> one.isBehindMirror()
+            && (one.catalog().isReading() || (one.catalog().isRequested() && !one.isDown())))
         .count();
     if (busy < REDUNDANT_MAX) {
       found(address, isSearched, true);
@@ -303,18 +279,12 @@ final class ReplicaSet {
     }
   }
 
-  private void meet(ReplicaState replica) {
-    replica.up();
-    replica.isListed = false;
-    replica.connectedTick = clock.tick();
-    replica.listAt = 0;
-    changed();
-  }
-
   /** The sender of a change notice. Another JVM of this node may hold its connection. */
   ReplicaState noticed(ReplicaAddress address) {
     ReplicaState replica = obtain(address);
-    replica.isFound |= !replica.isConnected() && hasSiblings();
+    if (!replica.isConnected() && hasSiblings()) {
+      replica.foundThroughSibling();
+    }
     trim();
     return replica;
   }
@@ -327,7 +297,7 @@ final class ReplicaSet {
   }
 
   private ReplicaState add(ReplicaState replica) {
-    byAddress.put(replica.address, replica);
+    byAddress.put(replica.address(), replica);
     all.add(replica);
     return replica;
   }
@@ -336,12 +306,7 @@ final class ReplicaSet {
    * Another store answers at a replica's address. What the old one listed keeps its grace period.
    */
   void retireListings(ReplicaState replica) {
-    ReplicaState old = new ReplicaState(replica.address, replica.score, clock);
-    old.up();
-    old.down();
-    old.isReplaced = true;
-    old.listedRanges = replica.listedRanges;
-    replica.listedRanges = 0;
+    ReplicaState old = replica.storeChanged();
     all.add(old);
     for (LogIndex log : store.logs()) {
       log.listings.replaceAll(one -> one.replica() != replica
@@ -355,55 +320,40 @@ final class ReplicaSet {
   /** The stores of this node's other JVMs. */
   List<Long> siblingStores() {
     return all.stream()
-        .filter(one -> one.isConnected() && !one.address.jvm().isEmpty() && one.store != 0)
-        .map(one -> one.store)
+        .filter(one -> one.isConnected() && one.isOwnJvm() && one.store() != 0)
+        .map(ReplicaState::store)
         .limit(CatalogPage.SIBLINGS_MAX)
         .toList();
   }
 
   /** A replica's catalog names the stores of its node's other JVMs. Each is a replica, too. */
   void setSecondaries(ReplicaState primary, List<Long> stores) {
-    for (ReplicaState old : List.copyOf(primary.secondaries.values())) {
-      if (!stores.contains(old.store)) {
-        detach(old);
+    for (ReplicaState old : primary.secondaries()) {
+      if (!stores.contains(old.store())) {
+        old.retired();
         trim();
       }
     }
     for (long number : stores) {
-      if (number != 0 && number != primary.store && !primary.isRemoved) {
-        ReplicaState secondary =
-            primary.secondaries.computeIfAbsent(number, none -> addSecondary(primary, number));
+      if (number != 0 && number != primary.store() && !primary.isRemoved()) {
+        ReplicaState secondary = primary.secondary(number);
+        if (secondary == null) {
+          secondary = primary.secondaryAdded(number);
+          all.add(secondary);
+        }
         if (secondary.isDown()) {
-          meet(secondary);
+          secondary.met();
+          changed();
         }
         trim();
       }
     }
   }
 
-  private ReplicaState addSecondary(ReplicaState primary, long number) {
-    ReplicaState secondary = new ReplicaState(primary.address, primary.score, clock);
-    secondary.primary = primary;
-    secondary.store = number;
-    secondary.isFound = true;
-    all.add(secondary);
-    return secondary;
-  }
-
-  /** It is asked no more. What it listed keeps its grace period. */
-  private static void detach(ReplicaState replica) {
-    if (replica.primary != null) {
-      replica.primary.secondaries.remove(replica.store);
-    }
-    replica.primary = null;
-    replica.isReplaced = true;
-    replica.down();
-  }
-
   private boolean isKeptAuthor(ReplicaState replica) {
-    return replica.primary == null
-        && !replica.isReplaced
-        && authors.contains(replica.address.peer());
+    return replica.origin() == ReplicaState.Origin.NODE
+        && replica.isActive()
+        && authors.contains(replica.peer());
   }
 
   /** Forgets the least useful replica beyond the limit. */
@@ -415,12 +365,10 @@ final class ReplicaSet {
           far,
           Comparator.comparing((ReplicaState one) -> one.wasUpWithin(ReplicaState.GRACE_MILLIS))
               .thenComparing(ReplicaState::isDurable)
-              .thenComparing(one -> one.listedRanges > 0));
-      List.copyOf(worst.secondaries.values()).forEach(ReplicaSet::detach);
-      detach(worst);
-      worst.isRemoved = true;
+              .thenComparing(one -> one.catalog().ranges() > 0));
+      worst.removed();
       all.remove(worst);
-      byAddress.remove(worst.address, worst);
+      byAddress.remove(worst.address(), worst);
       dropListings(worst, 0);
       trim(); // a disconnect adds all stores of a node
     }
@@ -428,7 +376,7 @@ final class ReplicaSet {
 
   /** Drops what a replica listed in any other epoch than this. */
   void dropListings(ReplicaState replica, long epoch) {
-    for (LogIndex log : replica.listedRanges > 0 ? store.logs() : List.<LogIndex>of()) {
+    for (LogIndex log : replica.catalog().ranges() > 0 ? store.logs() : List.<LogIndex>of()) {
       for (LogIndex.Listing listing : List.copyOf(log.listings)) {
         if (listing.replica() == replica && listing.epoch() != epoch) {
           log.list(listing.with(new RangeSet()));
@@ -442,8 +390,8 @@ final class ReplicaSet {
   /** How many ranges a replica may list. Many large catalogs don't crowd out a small one. */
   long rangesMax(ReplicaState replica) {
     long free =
-        TOTAL_RANGES_MAX - all.stream().mapToLong(one -> one.listedRanges).sum();
+        TOTAL_RANGES_MAX - all.stream().mapToLong(one -> one.catalog().ranges()).sum();
     int min = isKeptAuthor(replica) ? RANGES_MIN * FAR_MAX / AUTHORS_MAX : RANGES_MIN;
-    return Math.max(min, Math.min(RANGES_MAX, replica.listedRanges + free));
+    return Math.max(min, Math.min(RANGES_MAX, replica.catalog().ranges() + free));
   }
 }

@@ -1,121 +1,341 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Another store: whether it is reachable, how far its catalog was read, and whether it counts. */
+/**
+ * Another store, as a state machine: whether it is in use, and whether it is reachable. Only events
+ * change it. {@link CatalogProgress} has the state of its catalog.
+ */
 final class ReplicaState {
   /** For this long after a disconnect, what it listed holds back gaps and "caught up". */
   static final long GRACE_MILLIS = 30_000;
+
+  /** A peer that has disconnected is not dialled for its store sooner than this. */
+  private static final long REDIAL_MILLIS = 10_000;
 
   private static final int DENIED_LOGS_MAX = 4_096;
   private static final long BACKOFF_MIN = 250;
   private static final long BACKOFF_CONNECTED_MAX = 5_000;
   private static final long BACKOFF_MAX = 600_000;
 
-  final ReplicaAddress address;
-  final ReplicaReputation score;
+  /** Whether the store is in use. */
+  enum Lifecycle {
+    /** It may be asked. */
+    ACTIVE,
+    /** Another store has taken its place. What it listed keeps its grace period. */
+    REPLACED,
+    /** It is forgotten, with its listings. This state is final. */
+    REMOVED
+  }
+
+  /** Whose store it is. */
+  enum Origin {
+    /** The store that answers for another node. */
+    NODE,
+    /** That of another JVM of this node. */
+    OWN_JVM,
+    /** A secondary: a further JVM of another node. It shares the links of that node's primary. */
+    PEER_JVM
+  }
+
+  private final ReplicaAddress address;
+  private final Origin origin;
+  private final ReplicaReputation score;
   private final TaskScheduler clock;
-
-  /** Its number of gossip links. Without one it is reached on demand. */
-  int links;
-
-  int unresponsiveLinks;
-
-  /** The stores of its node's other JVMs, by their numbers. They share its links. */
-  final Map<Long, ReplicaState> secondaries = new LinkedHashMap<>();
-
-  /** Of a secondary: the store whose catalog names it. */
-  @Nullable
-  ReplicaState primary;
-
-  /** Null until it has answered. */
-  @Nullable
-  StoreKind kind;
-
-  /** Whether a search or an announcement has named it. */
-  boolean isFound;
-
-  boolean isUnsupported;
-  boolean isRemoved;
-
-  /** Whether the policy has removed its node. Nothing waits for it, or for what it has listed. */
-  boolean isExpelled;
-
-  /** Whether another store now answers at its address. */
-  boolean isReplaced;
-
-  long store;
-  long epoch;
-  long sequence;
-
-  /** The tick at which its last finished listing began; 0 if there is none. */
-  long listedTick;
-
-  /** Whether a listing has finished since it connected or was found. */
-  boolean isListed;
-
-  /** Whether it has changed since. */
-  boolean isStale;
-
-  /** Of an edge author: the revision of its last offer. */
-  String offerRevision = "";
-
-  /** Whether entries were dropped for lack of space. */
-  boolean isTruncated;
-
-  /** Whether this edge node has wanted more topics since its last listing began. */
-  boolean lacksTopics;
-
-  /**
-   * Whether it is an edge node with a peer that stores every topic. Until its catalog says so, one
-   * that a search has found redundant is taken as such.
-   */
-  boolean isMirrored;
-
-  /** How many of its ranges are in the index. */
-  long listedRanges;
-
-  boolean isListing;
-  long listingSince;
-  long connectedTick;
-
-  /** When to list it next. */
-  long listAt = Long.MAX_VALUE;
-
-  /** Of a released node: the topics to list next, and those whose snapshots were merged. */
-  final Set<String> dueTopics = new LinkedHashSet<>();
-
-  final Set<String> mergedTopics = new HashSet<>();
-
-  /** When all topics of a released node are listed next. */
-  long pollAt;
+  private final CatalogProgress catalog;
+  private final CatalogSource source = new CatalogSource();
+  private final Map<Long, ReplicaState> secondaries = new LinkedHashMap<>();
 
   /** What it has sent that the policy denies. That is not pulled again while it lists it. */
-  final Map<LogId, RangeSet> denied = new BoundedMap<>(DENIED_LOGS_MAX);
+  private final Map<LogId, RangeSet> denied = new BoundedMap<>(DENIED_LOGS_MAX);
 
-  /** No request is sent before this time. */
-  long retryAt;
+  private Lifecycle lifecycle = Lifecycle.ACTIVE;
+  private @Nullable ReplicaState primary;
+  private long store;
+  private String offerRevision = "";
 
-  private int failures;
+  // Reachability. Without a gossip link it is reached on demand.
+  private int links;
+  private int unresponsiveLinks;
   private boolean isDown = true;
   private long downAt = TaskScheduler.NEVER;
+  private int failures;
+  private long retryAt;
+
+  // Facts that are independent of each other.
+  private boolean isFound;
+  private boolean isMirrored;
+  private boolean isUnsupported;
+  private boolean isExpelled;
 
   ReplicaState(ReplicaAddress address, ReplicaReputation score, TaskScheduler clock) {
+    this(address, address.isOwnJvm() ? Origin.OWN_JVM : Origin.NODE, score, clock);
+  }
+
+  private ReplicaState(
+      ReplicaAddress address, Origin origin, ReplicaReputation score, TaskScheduler clock) {
     this.address = address;
+    this.origin = origin;
     this.score = score;
     this.clock = clock;
+    this.catalog = new CatalogProgress(clock);
+  }
+
+  // Events of links and lookups.
+
+  void connected(boolean canSync) {
+    links++;
+    lifecycle = lifecycle == Lifecycle.REPLACED ? Lifecycle.ACTIVE : lifecycle;
+    isUnsupported = !canSync;
+    source.connected();
+    met();
+  }
+
+  void disconnected() {
+    links--;
+    if (!isConnected()) {
+      lost();
+      retryAt = clock.now() + REDIAL_MILLIS;
+    }
+  }
+
+  void responsivenessChanged(boolean isResponsive) {
+    unresponsiveLinks += isResponsive ? -1 : 1;
+  }
+
+  /** It is within reach again, and may have anything. */
+  void met() {
+    up();
+    catalog.invalidated();
+  }
+
+  /** It is out of reach. Its grace period begins. */
+  void lost() {
+    if (!isDown) {
+      isDown = true;
+      downAt = clock.now();
+    }
+    secondaries.values().forEach(ReplicaState::lost);
+  }
+
+  /** A search or an announcement has named it. A redundant one is taken for a mirrored edge node. */
+  void found(boolean isRedundant) {
+    isFound = true;
+    isMirrored = isRedundant;
+  }
+
+  /** Its change notice has come over the connection of another JVM of this node. */
+  void foundThroughSibling() {
+    isFound = true;
+  }
+
+  /** An edge author has offered its logs. Returns whether the revision is new. */
+  boolean offered(String revision) {
+    boolean isNew = !revision.equals(offerRevision);
+    offerRevision = revision;
+    if (isNew && !isConnected()) {
+      catalog.noticed();
+    }
+    return isNew;
+  }
+
+  // Events of requests.
+
+  /** A round needs a new listing of these topics. */
+  void joinedRound(Collection<String> topics) {
+    catalog.requested();
+    if (!isUnsupported) {
+      source.requested(topics);
+    }
+  }
+
+  void pageArrived(CatalogPage page) {
+    store = page.store();
+    source.answered(page.kind());
+    isMirrored = page.isMirrored();
+  }
+
+  /** A last page has arrived. If the replica was lost meanwhile, it stays so. */
+  void listingEnded(long epoch, long sequence, boolean nodeHasLinks) {
+    if (isDown ? retryAt <= clock.now() && nodeHasLinks : !catalog.isListed()) {
+      up();
+    }
+    catalog.readEnded(epoch, sequence);
+  }
+
+  void listingFailed(FailureKind why, long sentAt) {
+    catalog.readAborted();
+    isUnsupported = why == FailureKind.UNSUPPORTED;
+    failed(why, sentAt);
+    if (wasUpWithin(GRACE_MILLIS)) {
+      catalog.requested();
+    }
+  }
+
+  /** A pull was answered. That ends the backoff, unless the replica was lost meanwhile. */
+  void pullEnded() {
+    if (!isDown) {
+      up();
+    }
+  }
+
+  /** A request that was sent at this time has failed. The next one waits for a backoff. */
+  void failed(FailureKind why, long sentAt) {
+    long backoff = Math.min(
+        isConnected() ? BACKOFF_CONNECTED_MAX : BACKOFF_MAX,
+        BACKOFF_MIN << Math.min(failures++, 12));
+    retryAt = Math.max(retryAt, clock.now() + backoff);
+    if (!isConnected() && (why == FailureKind.UNREACHABLE || failures > 2)) {
+      lost();
+    } else if (!isDown) {
+      score.waste(clock.now() - sentAt + backoff, clock.now());
+    }
+  }
+
+  private void up() {
+    isDown = false;
+    failures = 0;
+    retryAt = 0;
+  }
+
+  // Events of the policy.
+
+  void membershipChanged(boolean isNowExpelled) {
+    isExpelled = isNowExpelled;
+  }
+
+  void batchDenied(LogId log, long number) {
+    denied.computeIfAbsent(log, none -> new RangeSet()).add(number);
+  }
+
+  /** It lists these batches of a log. Takes the denied ones out of them. */
+  void logListed(LogId log, RangeSet ranges) {
+    RangeSet some = denied.get(log);
+    if (some != null) {
+      some.removeAll(some.minus(ranges));
+      ranges.removeAll(some);
+    }
+  }
+
+  /** The new policy may permit what was denied. Returns whether the catalog is read again. */
+  boolean policyChanged() {
+    if (denied.isEmpty()) {
+      return false;
+    }
+    denied.clear();
+    catalog.widened();
+    return true;
+  }
+
+  // Events of the lifecycle.
+
+  /** Its catalog names a further JVM's store. Returns that store's state. */
+  ReplicaState secondaryAdded(long number) {
+    ReplicaState secondary = new ReplicaState(address, Origin.PEER_JVM, score, clock);
+    secondary.primary = this;
+    secondary.store = number;
+    secondary.isFound = true;
+    secondaries.put(number, secondary);
+    return secondary;
+  }
+
+  /** Another store answers at its address. Returns a state for the listings of the old one. */
+  ReplicaState storeChanged() {
+    ReplicaState old = new ReplicaState(address, origin, score, clock);
+    old.up();
+    old.retired();
+    old.catalog.rangesChanged(catalog.ranges());
+    catalog.rangesChanged(-catalog.ranges());
+    return old;
+  }
+
+  /** It is asked no more. */
+  void retired() {
+    if (primary != null) {
+      primary.secondaries.remove(store);
+    }
+    primary = null;
+    lifecycle = lifecycle == Lifecycle.ACTIVE ? Lifecycle.REPLACED : lifecycle;
+    lost();
+  }
+
+  void removed() {
+    secondaries().forEach(ReplicaState::retired);
+    retired();
+    lifecycle = Lifecycle.REMOVED;
+  }
+
+  // Queries.
+
+  ReplicaAddress address() {
+    return address;
+  }
+
+  PeerId peer() {
+    return address.peer();
+  }
+
+  /** The id of the store that answered last; 0 if none has. */
+  long store() {
+    return store;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  boolean isOwnJvm() {
+    return origin == Origin.OWN_JVM;
+  }
+
+  Lifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  boolean isActive() {
+    return lifecycle == Lifecycle.ACTIVE;
+  }
+
+  boolean isRemoved() {
+    return lifecycle == Lifecycle.REMOVED;
+  }
+
+  CatalogProgress catalog() {
+    return catalog;
+  }
+
+  CatalogSource source() {
+    return source;
+  }
+
+  ReplicaReputation score() {
+    return score;
+  }
+
+  /** Of an active secondary: the store whose catalog names it. */
+  @Nullable
+  ReplicaState primary() {
+    return primary;
+  }
+
+  @Nullable
+  ReplicaState secondary(long number) {
+    return secondaries.get(number);
+  }
+
+  List<ReplicaState> secondaries() {
+    return List.copyOf(secondaries.values());
   }
 
   boolean isConnected() {
@@ -127,11 +347,6 @@ final class ReplicaState {
     return primary == null ? links > 0 && unresponsiveLinks == links : primary.isUnresponsive();
   }
 
-  /** Whether it is no peer, and its messages normally come through its own peer's folder. */
-  boolean isBehindMirror() {
-    return isMirrored && !isConnected();
-  }
-
   boolean isDown() {
     return isDown;
   }
@@ -141,9 +356,38 @@ final class ReplicaState {
     return !isDown || clock.now() - downAt < millis;
   }
 
+  /** No request is sent before this time. */
+  long retryAt() {
+    return retryAt;
+  }
+
+  boolean isFound() {
+    return isFound;
+  }
+
+  /** Whether it is an edge node with a peer that stores every topic. */
+  boolean isMirrored() {
+    return isMirrored;
+  }
+
+  /** Whether it is no peer, and its messages normally come through its own peer's directory. */
+  boolean isBehindMirror() {
+    return isMirrored && !isConnected();
+  }
+
+  /** Whether its node has no store to ask. */
+  boolean isUnsupported() {
+    return isUnsupported;
+  }
+
+  /** Whether the policy has removed its node. Nothing waits for it, or for what it has listed. */
+  boolean isExpelled() {
+    return isExpelled;
+  }
+
   /** Whether it is worth reaching without a connection. */
   boolean isDurable() {
-    return isFound || kind == StoreKind.FOLDER || (kind == StoreKind.RELEASED && listedRanges > 0);
+    return isFound || source.isPersistent() || (!source.listsMemory() && catalog.ranges() > 0);
   }
 
   /** Whether cursors wait for what it lists of this author. */
@@ -153,40 +397,13 @@ final class ReplicaState {
         && (!score.isSuspect(clock.now()) || score.hasDelivered(author));
   }
 
+  /** Whether requests to it make sense. */
+  boolean isUsable() {
+    return isActive() && !isUnsupported && !isExpelled;
+  }
+
   /** Whether rounds wait for its catalog. */
   boolean isTrusted() {
-    return !isUnsupported
-        && !isRemoved
-        && !isReplaced
-        && !isExpelled
-        && !score.isSuspect(clock.now());
-  }
-
-  /** It has connected or answered. */
-  void up() {
-    isDown = false;
-    failures = 0;
-    retryAt = 0;
-  }
-
-  void down() {
-    if (!isDown) {
-      isDown = true;
-      downAt = clock.now();
-    }
-    secondaries.values().forEach(ReplicaState::down);
-  }
-
-  /** A request that was sent at this time has failed. The next one waits for a backoff. */
-  void failed(FailureKind why, long sentAt) {
-    long backoff = Math.min(
-        isConnected() ? BACKOFF_CONNECTED_MAX : BACKOFF_MAX,
-        BACKOFF_MIN << Math.min(failures++, 12));
-    retryAt = Math.max(retryAt, clock.now() + backoff);
-    if (!isConnected() && (why == FailureKind.UNREACHABLE || failures > 2)) {
-      down();
-    } else if (!isDown) {
-      score.waste(clock.now() - sentAt + backoff, clock.now());
-    }
+    return isUsable() && !score.isSuspect(clock.now());
   }
 }

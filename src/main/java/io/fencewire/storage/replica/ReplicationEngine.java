@@ -1,6 +1,5 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -8,7 +7,6 @@ import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
-import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.AskDeliverableEnds;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
@@ -240,7 +238,7 @@ public final class ReplicationEngine {
     boolean hadLinks = replicas.hasLinks();
     replicas.connected(address, canSync);
     rounds.linksChanged(hadLinks);
-    if (canSync && address.jvm().isEmpty()) {
+    if (canSync && !address.isOwnJvm()) {
       copies.client().connected(address.peer());
     }
   }
@@ -271,7 +269,7 @@ public final class ReplicationEngine {
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {
-      merge(snapshot, reply);
+      new LegacySnapshotMerger(context).merge(snapshot, reply);
     } else if (message instanceof AskOffsets ask) {
       ReplayStart.at(
           context,
@@ -293,7 +291,7 @@ public final class ReplicationEngine {
 
   private void serve(
       ReplicaAddress from, SyncMessage.SyncRequest request, Consumer<SyncReply> reply) {
-    if (from.jvm().isEmpty()
+    if (!from.isOwnJvm()
         && (request instanceof CatalogRequest || request instanceof ChangeNotice)) {
       copies.client().sawStore(from.peer());
     }
@@ -306,7 +304,7 @@ public final class ReplicationEngine {
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof CatalogRequest list) {
-      needsReplicas |= !from.jvm().isEmpty();
+      needsReplicas |= from.isOwnJvm();
       updateActive();
       Predicate<LogIndex> isWanted = logFilter(from.peer(), list.topics());
       CatalogPage page = catalog.page(list, isWanted);
@@ -324,40 +322,6 @@ public final class ReplicationEngine {
   private static Predicate<LogIndex> logFilter(PeerId peer, @Nullable TopicFilter topics) {
     return log ->
         topics == null || topics.matches(log.topic.name) || log.id.author().equals(peer);
-  }
-
-  /** A released node's table has no name. Its batches are merged, and cover nothing else. */
-  private void merge(MergeSnapshot snapshot, Consumer<SyncMessage> reply) {
-    TopicIndex topic = store.findTopic(snapshot.topic());
-    List<TableCursor> tables = topic == null ? List.of() : topic.tables();
-    if (!tables.stream().allMatch(StoreCursor::hasCredit)) {
-      clock.task(() -> merge(snapshot, reply)).after(100);
-      return;
-    }
-    List<AgedBatch> batches = snapshot.batches().stream()
-        .filter(batch -> batch.topic().equals(snapshot.topic()) && !tables.isEmpty())
-        .map(batch -> new AgedBatch(batch, 0))
-        .toList();
-    new FetchedBatchValidator(
-            gossip,
-            snapshot.from(),
-            batches,
-            (one, validity) -> {
-              Batch batch = one.batch();
-              if (validity == GossipView.Validity.ACCEPTED) {
-                LogIndex log = store.log(batch.topic(), batch.log(), batch.time());
-                log.topic.tables().forEach(table -> table.merge(log, batch, FromSnapshot.WHOLE));
-                store.touch(log);
-              }
-              return validity == GossipView.Validity.ACCEPTED
-                  || validity == GossipView.Validity.REFUSED;
-            },
-            isWhole -> reply.accept(
-                isWhole
-                    ? new NoticeReceipt()
-                    : new SyncFailure(
-                        FailureKind.TEMPORARY, "a wrong signature, or the validator timed out")))
-        .start();
   }
 
   // Cursors.

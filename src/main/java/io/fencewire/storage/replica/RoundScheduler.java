@@ -3,7 +3,6 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
@@ -175,7 +174,7 @@ final class RoundScheduler {
 
   /** Released nodes are found by topic. That takes long, so it is awaited only if there are any. */
   private List<String> unsearched(SyncRound round) {
-    return replicas.all().stream().anyMatch(one -> one.kind == StoreKind.RELEASED && !one.isDown())
+    return replicas.all().stream().anyMatch(one -> one.source().isByTopic() && !one.isDown())
         ? round.topics.stream().filter(topic -> !searchedTopics.contains(topic)).toList()
         : List.of();
   }

@@ -1,6 +1,5 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.peer.SyncStatus;
 import java.util.Collection;
 
@@ -29,8 +28,11 @@ final class StatusMonitor {
     boolean isComparing =
         replicas.isActive() && (!node.rounds().hasSearched() || replicas.hasUnlisted());
     long count = replicas.all().stream()
-        .filter(one -> one.isListed && !one.isDown() && one.isTrusted() && !one.isTruncated)
-        .filter(one -> one.kind != StoreKind.MEMORY && one.isDurable() && !one.isUnresponsive())
+        .filter(one -> one.catalog().isListed()
+            && !one.isDown()
+            && one.isTrusted()
+            && !one.catalog().isTruncated())
+        .filter(one -> !one.source().isMemoryOnly() && one.isDurable() && !one.isUnresponsive())
         .count();
     return new SyncStatus(
         isComparing ? SyncStatus.State.SYNCING : SyncStatus.State.IN_SYNC,

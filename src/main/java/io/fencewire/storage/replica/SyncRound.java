@@ -1,6 +1,5 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -86,35 +85,30 @@ final class SyncRound {
     listingTick = tick;
     int far = members.size();
     for (ReplicaState replica : replicas) {
-      if (purpose == Purpose.START && replica.isStale && !replica.isDown()) {
+      if (purpose == Purpose.START && replica.catalog().isStale() && !replica.isDown()) {
         members.add(replica);
       }
       if (replica.isBehindMirror()) {
         continue; // only the search before a gap adds some
       }
-      boolean isUnknown = !replica.isListed || replica.kind == StoreKind.RELEASED;
+      boolean isUnknown = !replica.catalog().isListed() || !replica.source().hasNotices();
       boolean isPartner = replica.isDown()
-          ? replica.listedTick == 0 && replica.wasUpWithin(UNANSWERED_MILLIS)
+          ? !replica.catalog().wasEverListed() && replica.wasUpWithin(UNANSWERED_MILLIS)
           : isUnknown || (purpose == Purpose.HOLE && far++ < ReplicaSet.PARTNERS_MAX);
       if (replica.isConnected() || (isPartner && purpose != Purpose.LOCAL)) {
         members.add(replica);
       }
     }
-    for (ReplicaState member : members) {
-      member.listAt = 0;
-      if (!member.isUnsupported) {
-        member.dueTopics.addAll(topics);
-      }
-    }
+    members.forEach(member -> member.joinedRound(topics));
   }
 
   /** Finishes it if no member holds it any more. */
   boolean tryFinish(boolean hasLinks, long now) {
     members.addAll(members.stream()
-        .flatMap(member -> member.secondaries.values().stream())
-        .filter(one -> !one.isListed)
+        .flatMap(member -> member.secondaries().stream())
+        .filter(one -> !one.catalog().isListed())
         .toList());
-    members.removeIf(member -> member.listedTick > listingTick);
+    members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
     if (members.stream().anyMatch(member -> holds(member, hasLinks, now))) {
       return false;
     }
@@ -131,19 +125,19 @@ final class SyncRound {
       return false;
     }
     if (member.isDown()) {
-      boolean mayHaveNews = purpose == Purpose.HOLE || member.listedTick == 0;
+      boolean mayHaveNews = purpose == Purpose.HOLE || !member.catalog().wasEverListed();
       return mayHaveNews
           && (member.isDurable() || !hasLinks)
           && member.wasUpWithin(UNANSWERED_MILLIS);
     }
     if (purpose == Purpose.HOLE
-        || !member.isListed
-        || member.kind == StoreKind.RELEASED
-        || !member.isListing) {
+        || !member.catalog().isListed()
+        || !member.source().hasNotices()
+        || !member.catalog().isReading()) {
       return true;
     }
-    long waited = now - member.listingSince;
-    return member.isStale
+    long waited = now - member.catalog().readSince();
+    return member.catalog().isStale()
         ? purpose != Purpose.RUN_ORDER || waited < RUN_ORDER_MILLIS
         : waited < IN_SYNC_MILLIS;
   }

@@ -302,9 +302,9 @@ final class TableCursor extends StoreCursor {
     for (LogIndex.Listing listing : log.listings) {
       ReplicaState replica = listing.replica();
       if (replica.isDown()
-          && !replica.isReplaced
-          && !replica.isExpelled
-          && replica.score.hasDelivered(log.id.author())
+          && replica.isActive()
+          && !replica.isExpelled()
+          && replica.score().hasDelivered(log.id.author())
           && (listing.table() == null || !tableRanges(log, listing, covered, 1).isEmpty())
           && listing.ranges().all().entrySet().stream()
               .anyMatch(run -> covered.nextAbsent(run.getKey()) <= run.getValue())) {
@@ -409,7 +409,7 @@ final class TableCursor extends StoreCursor {
         || known.epoch() != listing.epoch()
         || known.revision() != listing.revision()) {
       known = listing.with(new RangeSet());
-      all.keySet().removeIf(replica -> replica.isRemoved);
+      all.keySet().removeIf(ReplicaState::isRemoved);
       all.put(listing.replica(), known);
     }
     return known.ranges();

@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
@@ -10,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,8 +90,7 @@ class ChangeNotifierTest {
   private void connect(ReplicaAddress address, StoreKind kind) {
     replicas.connected(address, true);
     ReplicaState replica = replicas.noticed(address);
-    replica.store = 7;
-    replica.kind = kind;
+    replica.pageArrived(new CatalogPage(7, 1, 0, 0, kind, List.of()));
     clock.run();
   }
 

@@ -1,0 +1,156 @@
+package io.fencewire.storage.replica;
+
+/** How far one replica's catalog was read, and when it is read next. Only events change it. */
+final class CatalogProgress {
+  private static final long NOW = 0;
+  private static final long NOT_DUE = Long.MAX_VALUE;
+
+  /** What the index has of the catalog. */
+  enum State {
+    /** No read has begun and finished since the replica connected or was found. */
+    UNKNOWN,
+    /** This node wants more than earlier reads asked for. The next one starts over. */
+    INSUFFICIENT,
+    /** A read has finished. Later ones ask only for changes. */
+    LISTED
+  }
+
+  private final TaskScheduler clock;
+  private State state = State.UNKNOWN;
+  private boolean isStale;
+  private boolean isTruncated;
+  private long dueAt = NOT_DUE;
+  private long epoch;
+  private long sequence;
+  private long ranges;
+  private long readSince;
+
+  // Ticks: of the last invalidation, of the read in flight, of the last finished read. 0 for none.
+  private long invalidatedTick;
+  private long readTick;
+  private long listedTick;
+
+  CatalogProgress(TaskScheduler clock) {
+    this.clock = clock;
+  }
+
+  // Events.
+
+  /** A read is needed as soon as the replica may be asked. */
+  void requested() {
+    dueAt = NOW;
+  }
+
+  void requestedBy(long time) {
+    dueAt = Math.min(dueAt, time);
+  }
+
+  /** The replica has reported a change. */
+  void noticed() {
+    isStale = true;
+  }
+
+  /** Changes may have been missed. A read that is in flight does not count. */
+  void invalidated() {
+    state = state == State.LISTED ? State.UNKNOWN : state;
+    invalidatedTick = clock.tick();
+    requested();
+  }
+
+  /** This node wants more topics, or its policy may permit what it denied. */
+  void widened() {
+    state = State.INSUFFICIENT;
+    invalidated();
+  }
+
+  /** Returns the sequence number after which to ask for changes. */
+  long readBegan() {
+    readTick = clock.tick();
+    readSince = clock.now();
+    dueAt = NOT_DUE;
+    return state == State.INSUFFICIENT || (state == State.UNKNOWN && isTruncated) ? 0 : sequence;
+  }
+
+  /** The pages have what changed after this sequence number. After 0, that is everything. */
+  void pagesBegan(long since) {
+    isTruncated &= since > 0;
+    sequence = since;
+  }
+
+  /** An entry was dropped for lack of space. */
+  void truncated() {
+    isTruncated = true;
+  }
+
+  void readEnded(long readEpoch, long readSequence) {
+    epoch = readEpoch;
+    sequence = readSequence;
+    state = readTick > invalidatedTick ? State.LISTED : state;
+    isStale &= dueAt != NOT_DUE;
+    listedTick = readTick;
+    readTick = 0;
+  }
+
+  void readAborted() {
+    readTick = 0;
+  }
+
+  /** The index has gained so many of its ranges, or lost them. */
+  void rangesChanged(long difference) {
+    ranges += difference;
+  }
+
+  // Queries.
+
+  State state() {
+    return state;
+  }
+
+  boolean isListed() {
+    return state == State.LISTED;
+  }
+
+  boolean wasEverListed() {
+    return listedTick > 0;
+  }
+
+  /** Whether a read has begun after this tick, and has finished. */
+  boolean wasListedAfter(long tick) {
+    return listedTick > tick;
+  }
+
+  /** Whether a reported change is not read yet. */
+  boolean isStale() {
+    return isStale;
+  }
+
+  boolean isTruncated() {
+    return isTruncated;
+  }
+
+  boolean isReading() {
+    return readTick > 0;
+  }
+
+  boolean isRequested() {
+    return dueAt == NOW;
+  }
+
+  long dueAt() {
+    return dueAt;
+  }
+
+  /** When the last read began. */
+  long readSince() {
+    return readSince;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  /** How many of its ranges are in the index. */
+  long ranges() {
+    return ranges;
+  }
+}
