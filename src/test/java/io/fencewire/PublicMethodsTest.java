@@ -17,7 +17,9 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerQuestion;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -90,10 +92,12 @@ class PublicMethodsTest {
             network
                 .topic("work", Codec.of(body -> Buffer.buffer(), body -> body))
                 .answeredBy(Codec.of(body -> Buffer.buffer(), body -> body)),
+            new PeerRequestOptions(),
             new Asking(),
             new OwnerOptions(),
             network.membership(),
             From.beginning(),
+            new ReaderOptions(),
             new Reading(),
             new PublishOptions(),
             new PeerId[] {peer.identity()},

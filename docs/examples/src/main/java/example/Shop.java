@@ -8,7 +8,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Topic;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -63,8 +63,9 @@ public final class Shop {
     ReaderAdmin billing = node.network().reader("orders", "billing");
     if (args[1].equals("books")) {
       Path book = Path.of(args[0] + ".book");
-      Reading how =
-          new Reading().setMaxAttempts(3).setBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
+      ReaderOptions how = new ReaderOptions()
+          .setMaxAttempts(3)
+          .setBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
       orders.read("billing", how, order -> book(book, order.body())).await();
     }
     System.out.println("open");

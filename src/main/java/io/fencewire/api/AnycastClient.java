@@ -54,7 +54,7 @@ record AnycastClient(
   /** How long a request waits for a route to a restarting worker. The lookup continues. */
   private static final long RESTART_REACH_NANOS = 300_000_000L;
 
-  Future<Buffer> ask(String topic, Buffer body, Asking how) {
+  Future<Buffer> ask(String topic, Buffer body, PeerRequestOptions how) {
     RequestClient.check(topic, how.timeout());
     PermissionCheck.require(bus, Right.REQUEST, topic);
     PeerException tooLarge = RequestClient.tooLarge(body);
@@ -158,7 +158,7 @@ record AnycastClient(
   private final class AnycastRequest {
     private final Service service;
     private final Bytes body;
-    private final Asking how;
+    private final PeerRequestOptions how;
     private final JobCaller caller;
     private final long call = RuntimeEnvironment.of(vertx).random().nextLong();
     private final long since = nanoTime.getAsLong();
@@ -169,7 +169,7 @@ record AnycastClient(
     private int gone;
     private @Nullable PeerException worst;
 
-    private AnycastRequest(String topic, Bytes body, Asking how) {
+    private AnycastRequest(String topic, Bytes body, PeerRequestOptions how) {
       this.service = new Service(topic, false);
       this.body = body;
       this.how = how.copy();
@@ -239,7 +239,7 @@ record AnycastClient(
     private void send(Choice chosen, PeerId peer) {
       tries++;
       open.add(peer);
-      long timer = how.isRepeatable()
+      long timer = how.isIdempotent()
           ? vertx.setTimer(Math.max(1, chosen.slowMillis()), slow -> hedge())
           : -1;
       long soon = nanoTime.getAsLong() + RESTART_REACH_NANOS;
@@ -271,7 +271,7 @@ record AnycastClient(
       gone += failure == Failure.PEER_GONE ? 1 : 0;
       boolean mayRepeat = switch (failure) {
         case NO_HANDLER, NOT_CONNECTED, NOT_SENT, BUSY, UNSUPPORTED -> true;
-        case PEER_GONE -> how.isRepeatable() && gone < GONE_MAX;
+        case PEER_GONE -> how.isIdempotent() && gone < GONE_MAX;
         case REFUSED, TOO_LARGE, TIMEOUT -> false;
       };
       if (!mayRepeat) {

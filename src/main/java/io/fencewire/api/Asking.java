@@ -4,56 +4,28 @@ import io.fencewire.peer.PeerId;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Options of a load-balanced request, which any node that handles the topic may answer. */
-public final class Asking {
-  private Duration timeout = PeerNetwork.REQUEST_TIMEOUT;
-  private boolean repeatable;
-  private Consumer<PeerId> tried = peer -> {};
+/** The old name of {@link PeerRequestOptions}; use that in new code. */
+public final class Asking extends PeerRequestOptions {
+  // A subclass, so that no call of an overload is ambiguous, not even with null.
 
-  /** Creates the defaults: a timeout of 5 s, and no retry once a node may have processed it. */
+  /** Creates the defaults. */
   public Asking() {}
 
-  /**
-   * Sets the timeout, at most an hour. It covers all nodes that are tried. With more than 5 s, the
-   * request also stays queued that long while all nodes are busy.
-   */
+  /** The old name of {@link #setTimeout}. */
   public Asking setPatience(Duration timeout) {
-    this.timeout = PeerNetwork.given(timeout, "timeout");
+    setTimeout(timeout);
     return this;
   }
 
-  /**
-   * Declares the request idempotent: several nodes may process it. It is then retried on another
-   * node if the connection closes, and hedged if the first node takes much longer than usual.
-   */
-  public Asking setRepeatable(boolean isHarmless) {
-    repeatable = isHarmless;
+  /** The old name of {@link #setIdempotent}. */
+  public Asking setRepeatable(boolean idempotent) {
+    setIdempotent(idempotent);
     return this;
   }
 
-  /** Sets a listener that is called with each node that the request is sent to. */
+  @Override
   public Asking setTried(Consumer<PeerId> listener) {
-    tried = PeerNetwork.given(listener, "listener");
+    super.setTried(listener);
     return this;
-  }
-
-  Asking copy() {
-    return new Asking().setPatience(timeout).setRepeatable(repeatable).setTried(tried);
-  }
-
-  Duration timeout() {
-    return timeout;
-  }
-
-  boolean isPatient() {
-    return timeout.compareTo(PeerNetwork.REQUEST_TIMEOUT) > 0;
-  }
-
-  boolean isRepeatable() {
-    return repeatable;
-  }
-
-  Consumer<PeerId> tried() {
-    return tried;
   }
 }

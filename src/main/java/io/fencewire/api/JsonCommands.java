@@ -182,7 +182,7 @@ public final class JsonCommands {
           .deleteReader(topic, reader)
           .map(done -> new JsonObject().put("topic", topic).put("as", reader));
     }
-    return network.forget(topic).map(done -> new JsonObject().put("topic", topic));
+    return network.purge(topic).map(done -> new JsonObject().put("topic", topic));
   }
 
   /** Sends a request to the named peer, or else to any node that handles the topic. */
@@ -196,7 +196,7 @@ public final class JsonCommands {
     request.end();
     Future<Buffer> answer = peer == null
         ? network.request(
-            topic, body, new Asking().setPatience(timeout).setRepeatable(isRepeatable))
+            topic, body, new PeerRequestOptions().setTimeout(timeout).setIdempotent(isRepeatable))
         : network.request(peer, topic, body, timeout);
     return answer.map(given -> JsonMapper.withBody(new JsonObject(), given.getBytes()));
   }

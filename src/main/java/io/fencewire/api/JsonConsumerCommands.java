@@ -56,7 +56,7 @@ final class JsonConsumerCommands {
   /** Starts a reader. One that runs is restarted, so that unacknowledged messages come again. */
   Future<JsonObject> start(JsonCommandParser request, JsonObject command, String client) {
     Name name = new Name(request.text("topic", JsonCommands::topic), request.text("as"));
-    Reading how = JsonReaderCommands.options(request, command);
+    ReaderOptions how = JsonReaderCommands.options(request, command);
     request.end();
     JsonReader reader = byName.computeIfAbsent(name, this::create);
     reader.clients.add(client);

@@ -33,8 +33,8 @@ final class JsonReaderCommands {
   }
 
   /** The options of the command {@code continue}. */
-  static Reading options(JsonCommandParser request, JsonObject json) {
-    Reading how = new Reading()
+  static ReaderOptions options(JsonCommandParser request, JsonObject json) {
+    ReaderOptions how = new ReaderOptions()
         .setFromNow(request.flag("fromNow"))
         .setDeliverLate(request.flag("deliverLate"))
         .setMaxAttempts(
@@ -66,7 +66,7 @@ final class JsonReaderCommands {
       QuantityParser.durationWarning(text).ifPresent(why -> {
         throw new IllegalArgumentException(why);
       });
-      Reading.millis(duration, "duration");
+      ReaderOptions.millis(duration, "duration");
       return duration;
     });
   }

@@ -51,7 +51,7 @@ public final class PeerNetwork {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   /** Deleting a topic rewrites every file that has it. */
-  private static final long FORGET_MILLIS = 60_000;
+  private static final long PURGE_MILLIS = 60_000;
 
   static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
 
@@ -185,7 +185,7 @@ public final class PeerNetwork {
    * Starts a durable consumer (a named reader), with at-least-once delivery. The node stores its
    * offsets, so it resumes after a restart or a crash. A message is acknowledged when the handler's
    * future succeeds. A failed message is redelivered after a backoff, and blocks only its own
-   * author's later messages. {@link Reading} can limit the attempts; see {@link #reader} for dead
+   * author's later messages. {@link ReaderOptions} can limit the attempts; see {@link #reader} for dead
    * letters.
    *
    * <p>If several applications of the node use one name, one is active and the others are standbys.
@@ -196,13 +196,22 @@ public final class PeerNetwork {
    */
   public Future<Subscription> read(
       String topic, String name, Function<Message<Buffer>, Future<Void>> handler) {
-    return read(topic, name, new Reading(), handler);
+    return read(topic, name, new ReaderOptions(), handler);
   }
 
   /** Starts a durable consumer with options: start position, attempts, backoff and timeout. */
   public Future<Subscription> read(
-      String topic, String name, Reading how, Function<Message<Buffer>, Future<Void>> handler) {
+      String topic,
+      String name,
+      ReaderOptions how,
+      Function<Message<Buffer>, Future<Void>> handler) {
     return read(topic, name, BYTES, (author, problem) -> {}, how, handler);
+  }
+
+  /** The same, for the old name of {@link ReaderOptions}. */
+  public Future<Subscription> read(
+      String topic, String name, Reading how, Function<Message<Buffer>, Future<Void>> handler) {
+    return read(topic, name, (ReaderOptions) how, handler);
   }
 
   <T> Future<Subscription> read(
@@ -210,7 +219,7 @@ public final class PeerNetwork {
       String name,
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
-      Reading how,
+      ReaderOptions how,
       Function<Message<T>, Future<Void>> handler) {
     return register(topic, () -> readers.read(topic, name, codec, unreadable, how, handler));
   }
@@ -289,18 +298,23 @@ public final class PeerNetwork {
    * Purges a topic: deletes its messages from {@code gossip.folder}, memory and tables, in all JVMs
    * of this node. Other nodes keep theirs.
    */
-  public Future<Void> forget(String topic) {
+  public Future<Void> purge(String topic) {
     return bus.call(() -> {
       TopicMessage.check(topic);
       return Future.all(bus.members().stream()
               .map(jvm -> bus.ask(
                   new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
                   new Forget(topic),
-                  FORGET_MILLIS,
+                  PURGE_MILLIS,
                   Taken.class))
               .toList())
           .mapEmpty();
     });
+  }
+
+  /** The old name of {@link #purge}. */
+  public Future<Void> forget(String topic) {
+    return purge(topic);
   }
 
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
@@ -365,19 +379,24 @@ public final class PeerNetwork {
 
   /** Sends a request to any node that handles the topic, with a timeout of 5 s. */
   public Future<Buffer> request(String topic, Buffer body) {
-    return request(topic, body, new Asking());
+    return request(topic, body, new PeerRequestOptions());
   }
 
   /**
    * Sends a load-balanced request to any node that handles the topic, including this one. If a node
    * has certainly not processed it, it is retried on the next. Fails with a {@link PeerException},
    * like a request to one peer. If no node handles the topic, or all are busy, it fails within 2 s;
-   * see {@link Asking#setPatience} for a longer wait.
+   * see {@link PeerRequestOptions#setTimeout} for a longer wait.
    *
    * @param body at most 128 KiB, like the reply
    */
-  public Future<Buffer> request(String topic, Buffer body, Asking how) {
+  public Future<Buffer> request(String topic, Buffer body, PeerRequestOptions how) {
     return bus.call(() -> anyNode.ask(topic, given(body, "body"), given(how, "request options")));
+  }
+
+  /** The same, for the old name of {@link PeerRequestOptions}. */
+  public Future<Buffer> request(String topic, Buffer body, Asking how) {
+    return request(topic, body, (PeerRequestOptions) how);
   }
 
   /**

@@ -71,7 +71,7 @@ public final class ReaderAdmin {
     return count(ReaderCommand.SeekToStart::new).mapEmpty();
   }
 
-  /** Moves the reader past all that is published until now, as {@link Reading#setFromNow} does. */
+  /** Moves the reader past all that is published until now, as {@link ReaderOptions#setFromNow} does. */
   public Future<Void> seekToEnd() {
     return count(ReaderCommand.SeekToEnd::new).mapEmpty();
   }

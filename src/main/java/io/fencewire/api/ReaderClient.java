@@ -39,7 +39,7 @@ final class ReaderClient {
       String name,
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
-      Reading how,
+      ReaderOptions how,
       Function<Message<T>, Future<Void>> handler) {
     return bus.call(() -> {
       check(topic, name);

@@ -1,7 +1,7 @@
 package io.fencewire.api;
 
 /**
- * The settings of a {@link Reading} for messages that fail or are late.
+ * The settings of a {@link ReaderOptions} for messages that fail or are late.
  *
  * @param timeoutMillis 0 for none
  */

@@ -87,13 +87,19 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#read(String, String, Function)}. */
   public Future<Subscription> read(String reader, Function<Message<T>, Future<Void>> handler) {
-    return read(reader, new Reading(), handler);
+    return read(reader, new ReaderOptions(), handler);
   }
 
-  /** Like {@link PeerNetwork#read(String, String, Reading, Function)}. */
+  /** Like {@link PeerNetwork#read(String, String, ReaderOptions, Function)}. */
+  public Future<Subscription> read(
+      String reader, ReaderOptions how, Function<Message<T>, Future<Void>> handler) {
+    return network.read(name, reader, codec, this::report, how, handler);
+  }
+
+  /** The same, for the old name of {@link ReaderOptions}. */
   public Future<Subscription> read(
       String reader, Reading how, Function<Message<T>, Future<Void>> handler) {
-    return network.read(name, reader, codec, this::report, how, handler);
+    return read(reader, (ReaderOptions) how, handler);
   }
 
   /** Like {@link PeerNetwork#reader}. */

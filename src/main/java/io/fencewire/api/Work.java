@@ -48,12 +48,17 @@ public final class Work<Q, A> {
 
   /** Like {@link PeerNetwork#request(String, Buffer)}. */
   public Future<A> request(Q body) {
-    return request(body, new Asking());
+    return request(body, new PeerRequestOptions());
   }
 
-  /** Like {@link PeerNetwork#request(String, Buffer, Asking)}. */
-  public Future<A> request(Q body, Asking how) {
+  /** Like {@link PeerNetwork#request(String, Buffer, PeerRequestOptions)}. */
+  public Future<A> request(Q body, PeerRequestOptions how) {
     return network.call(
         () -> network.request(topic, question.encode(body), how).map(answer::decode));
+  }
+
+  /** The same, for the old name of {@link PeerRequestOptions}. */
+  public Future<A> request(Q body, Asking how) {
+    return request(body, (PeerRequestOptions) how);
   }
 }

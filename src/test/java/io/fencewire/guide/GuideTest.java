@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
-import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.Judgement;
@@ -220,10 +220,10 @@ class GuideTest {
         .onSuccess(small -> System.out.println(small));
 
     prints("a large");
-    Asking asking = new Asking()
-        .setRepeatable(true) // two workers may do the same job
-        .setPatience(Duration.ofMinutes(1));
-    network.request("resize", Buffer.buffer("another photo"), asking);
+    PeerRequestOptions how = new PeerRequestOptions()
+        .setIdempotent(true) // two workers may do the same job
+        .setTimeout(Duration.ofMinutes(1));
+    network.request("resize", Buffer.buffer("another photo"), how);
   }
 
   private static Buffer shrink(Buffer photo) {

@@ -7,7 +7,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderAdmin;
-import io.fencewire.api.Reading;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -39,7 +39,7 @@ class ReadersPageTest {
   void anOrderIsGivenUpRetriedAndReadAgain() {
     await(network.publish("orders", Buffer.buffer("tea")));
 
-    Reading how = new Reading()
+    ReaderOptions how = new ReaderOptions()
         .setMaxAttempts(5)
         .setBackoff(Duration.ofMillis(100), Duration.ofSeconds(10))
         .setHandlerTimeout(Duration.ofSeconds(30));

@@ -202,13 +202,13 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnycastClient Asking AssignmentGuard Blocks ChangeListeners Codec CopyClient DeadLetter"
+          "AnycastClient Asking PeerRequestOptions AssignmentGuard Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
-              + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration Reading RequestClient"
+              + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " TableProgress TableReplica TableSubscription Topic UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),

@@ -2,9 +2,9 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fencewire.api.Asking;
 import io.fencewire.api.DialException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.MemberOptions;
@@ -172,8 +172,8 @@ public final class RequestCommand implements Callable<Integer> {
       return askByRunningNode(null, wanted, request);
     }
     mustNotNameRunningNode();
-    Asking asking = new Asking().setPatience(admin.timeout());
-    return fromHere(bootstrap, (own, there) -> own.request(wanted, request, asking));
+    PeerRequestOptions how = new PeerRequestOptions().setTimeout(admin.timeout());
+    return fromHere(bootstrap, (own, there) -> own.request(wanted, request, how));
   }
 
   private MembershipOptions membership() {

@@ -1,0 +1,115 @@
+package io.fencewire.api;
+
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.SyncStatus;
+import io.vertx.core.Handler;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
+public sealed class ReaderOptions permits Reading {
+  private static final Duration DURATION_MAX = Duration.ofDays(365);
+
+  private boolean isFromNow;
+  private boolean retriesLate;
+  private int maxAttempts = RetryPolicy.UNLIMITED;
+  private long backoffMillis = 1_000;
+  private long maxBackoffMillis = 300_000;
+  private long timeoutMillis;
+  private @Nullable Handler<Gap> gaps;
+  private @Nullable Handler<SyncStatus> statusHandler;
+
+  /** Creates the defaults. */
+  public ReaderOptions() {}
+
+  /** Whether a new consumer skips the history. It has no effect once the name has offsets. */
+  public ReaderOptions setFromNow(boolean fromNow) {
+    isFromNow = fromNow;
+    return this;
+  }
+
+  /**
+   * Sets the handler for gaps: messages that will not be delivered. Called in the author's order.
+   */
+  public ReaderOptions setGapHandler(Handler<Gap> handler) {
+    gaps = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  /** Sets a handler for the consumer's sync status. Called at the start, and with each change. */
+  public ReaderOptions setStatusHandler(Handler<SyncStatus> handler) {
+    statusHandler = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  /**
+   * After this many failed attempts a message becomes a {@link DeadLetter}, and the consumer
+   * continues. By default there is no limit. The count restarts when the consumer does.
+   */
+  public ReaderOptions setMaxAttempts(int attempts) {
+    if (attempts < 1) {
+      throw new IllegalArgumentException("maxAttempts must be at least 1, not " + attempts);
+    }
+    maxAttempts = attempts;
+    return this;
+  }
+
+  /** The delay after the first failed attempt. It doubles up to the maximum. The defaults are 1 s and 5 min. */
+  public ReaderOptions setBackoff(Duration first, Duration max) {
+    long firstMillis = millis(first, "backoff");
+    long maxMillis = millis(max, "maximum backoff");
+    if (maxMillis < firstMillis) {
+      throw new IllegalArgumentException(
+          "the maximum backoff must be at least the first one, " + first + ", not " + max);
+    }
+    backoffMillis = firstMillis;
+    maxBackoffMillis = maxMillis;
+    return this;
+  }
+
+  /**
+   * An attempt fails if the future that the handler has returned is not complete after this time.
+   * The handler is not interrupted, and its late success does not count. By default there is no timeout.
+   */
+  public ReaderOptions setHandlerTimeout(Duration timeout) {
+    timeoutMillis = millis(timeout, "handler timeout");
+    return this;
+  }
+
+  /**
+   * Whether the handler gets messages that arrive after their gap was reported, out of order. By
+   * default they stay {@link DeadLetter}s until they are retried.
+   */
+  public ReaderOptions setDeliverLate(boolean deliverLate) {
+    retriesLate = deliverLate;
+    return this;
+  }
+
+  static long millis(Duration duration, String what) {
+    if (PeerNetwork.given(duration, what).compareTo(Duration.ofMillis(1)) < 0
+        || duration.compareTo(DURATION_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "the " + what + " must be 1 ms to 365 days, not " + duration);
+    }
+    return duration.toMillis();
+  }
+
+  RetryPolicy retryPolicy() {
+    return new RetryPolicy(
+        maxAttempts, backoffMillis, maxBackoffMillis, timeoutMillis, retriesLate);
+  }
+
+  @Nullable
+  Handler<SyncStatus> statusHandler() {
+    return statusHandler;
+  }
+
+  boolean isFromNow() {
+    return isFromNow;
+  }
+
+  @Nullable
+  Handler<Gap> gaps() {
+    return gaps;
+  }
+}
