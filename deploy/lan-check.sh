@@ -61,7 +61,7 @@ for i in {1..8}; do
   ((i > 1)) || bootstrap=
   cat >"n$i.json" <<END
 {"node": "n$i", "key": "n$i.key", "listen": {"host": "${any:-$net$i}"},
- "peers": {"bootstrap": [$bootstrap], "book": "n$i-peers.json"},
+ "peers": {"bootstrap": [$bootstrap], "addressBook": "n$i-peers.json"},
  "admin": {"enabled": true, "port": 418$i, "tokenFile": "n$i.token"}}
 END
   ip netns exec "${machine[i]}" java "${small[@]}" -jar "$jar" -conf "n$i.json" >"n$i.log" 2>&1 &

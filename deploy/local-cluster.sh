@@ -49,7 +49,7 @@ end() {
 start() {
   local name=$1 log=$dir/$1.log
   : >"$log"
-  FENCEWIRE_ROLES=$2 FENCEWIRE_LISTEN_PORT=$3 FENCEWIRE_PEERS_BOOK=$dir/$name-book.json \
+  FENCEWIRE_COMPONENTS=$2 FENCEWIRE_LISTEN_PORT=$3 FENCEWIRE_PEERS_ADDRESS_BOOK=$dir/$name-book.json \
     java "${options[@]}" -jar "$jar" -cluster -cluster-host 127.0.0.1 >>"$log" 2>&1 &
   names+=("$name")
   pids+=($!)
@@ -98,6 +98,7 @@ fi
 [[ -f $jar ]] || usage "--jar = $jar is wrong: there is no such file; mvn -DskipTests package makes it"
 
 mkdir -p "$dir"
+unset FENCEWIRE_ROLES FENCEWIRE_PEERS_BOOK # old names of what start sets; they would conflict
 export FENCEWIRE_NODE=${FENCEWIRE_NODE:-alpha} FENCEWIRE_KEY=${FENCEWIRE_KEY:-$dir/node.key}
 [[ -f $FENCEWIRE_KEY ]] || java -jar "$jar" keygen --out "$FENCEWIRE_KEY" >/dev/null
 

@@ -110,7 +110,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "a reader of {{ $labels.node }} has missed messages"
-      # Nodes without gossip.folder are left out: a network may have no replica at all.
+      # Nodes without storage.directory are left out: a network may have no replica at all.
       - alert: FencewireMessagesWithoutCopy
         expr: |
           max by (node) (last_over_time(fencewire_gossip_unreplicated_age_seconds[3m])) > 900

@@ -5,7 +5,7 @@
 #     | workers [JOBS]]
 # pairs: each node asks each other ten times, by its identity alone; then again in a network in which
 #   each node dials two peers, so that some pairs have none in common.
-# quiet: nobody asks, for ten minutes; then the same with reach.ask = off. No message that looks for a
+# quiet: nobody asks, for ten minutes; then the same with discovery.scope = off. No message that looks for a
 #   way may be sent, and no more bytes than with that.
 # losses: nodes that nobody can dial send 10,000 requests to one another, while the nodes between them
 #   are killed, closed and disconnected. Each request ends in time, and its failure is true.

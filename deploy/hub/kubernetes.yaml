@@ -73,5 +73,5 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        # 1.5 times gossip.keep: index files and tables come on top of the messages.
+        # 1.5 times storage.maxBytes: index files and tables come on top of the messages.
         resources: { requests: { storage: 12Gi } }

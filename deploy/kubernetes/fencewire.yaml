@@ -26,7 +26,7 @@ data:
       "network": { "name": "fencewire" },
       "listen": { "host": "0.0.0.0", "port": 4130 },
       "admin": { "enabled": false, "tokenFile": "/var/lib/fencewire/admin.token" },
-      "peers": { "bootstrap": [], "book": "/var/lib/fencewire/book.json" }
+      "peers": { "bootstrap": [], "addressBook": "/var/lib/fencewire/book.json" }
     }
   # The same as deploy/bus.json.
   bus.json: |
@@ -234,7 +234,7 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 64Mi } } # with gossip.folder: 2Gi, for the default gossip.keep
+        resources: { requests: { storage: 64Mi } } # with storage.directory: 2Gi, for the default storage.maxBytes
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

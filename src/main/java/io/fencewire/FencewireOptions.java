@@ -31,14 +31,14 @@ public final class FencewireOptions {
     keys = new JsonObject()
         .put("node", drawn)
         .put("listen", new JsonObject().put("port", 0))
-        .put("peers", new JsonObject().put("book", ""));
+        .put("peers", new JsonObject().put("book", "")); // the old name: toJson is released
     settings = NodeSettings.read(keys);
   }
 
   /** Creates the default options, overridden by these configuration keys. */
   public FencewireOptions(JsonObject configuration) {
     this();
-    take(keys.copy().mergeIn(given(configuration, "configuration"), true));
+    take(NodeSettings.merge(keys, given(configuration, "configuration")));
   }
 
   /** Creates a copy. */
@@ -101,8 +101,13 @@ public final class FencewireOptions {
     return set("key", path);
   }
 
+  /** Sets the directory in which messages are persisted. Without one they are in memory only. */
+  public FencewireOptions setStorageDirectory(@Nullable String path) {
+    return set("storage.directory", path);
+  }
+
   /**
-   * Sets any configuration key, such as {@code peers.dialled}, or a group of keys. Here and in the
+   * Sets any configuration key, such as {@code peers.outbound}, or a group of keys. Here and in the
    * other setters, null means the configuration's default.
    */
   public FencewireOptions set(String key, @Nullable Object value) {
@@ -112,13 +117,13 @@ public final class FencewireOptions {
       int start = key.lastIndexOf('.', dot - 1) + 1;
       wish = new JsonObject().put(key.substring(start, dot), wish);
     }
-    take(keys.copy().mergeIn(wish, true));
+    take(NodeSettings.merge(keys, wish));
     return this;
   }
 
   /**
    * Returns the keys that were set, as a JSON configuration. If no name was set, it has the name
-   * that the first node gets.
+   * that the first node gets. A renamed key has the name by which it was last set.
    */
   public JsonObject toJson() {
     return keys.copy();

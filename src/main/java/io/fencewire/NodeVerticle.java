@@ -148,7 +148,7 @@ public final class NodeVerticle extends VerticleBase {
     this.mayRename = config.isNameDrawn();
   }
 
-  /** Wraps the disk of {@code gossip.folder}, to inject faults. Call it before the start. */
+  /** Wraps the disk of {@code storage.directory}, to inject faults. Call it before the start. */
   void wrapDisk(UnaryOperator<StorageDirectory> wrapper) {
     diskWrapper = wrapper;
   }
@@ -252,7 +252,7 @@ public final class NodeVerticle extends VerticleBase {
         }
         if (!hasKeyFile && given.journal().folder() != null) {
           LOG.warn(
-              "{}: gossip.folder is set, but no key file. After each restart, removals wait for the old identity as a silent replica",
+              "{}: storage.directory is set, but no key file. After each restart, removals wait for the old identity as a silent replica",
               given.node());
         }
         membership = store;
@@ -323,7 +323,8 @@ public final class NodeVerticle extends VerticleBase {
     }
     return diskThreads
         .<@Nullable Void>executeBlocking(this::closeFiles)
-        .onFailure(problem -> LOG.warn("Failed to release the key file or gossip.folder", problem))
+        .onFailure(
+            problem -> LOG.warn("Failed to release the key file or storage.directory", problem))
         .otherwiseEmpty();
   }
 
@@ -381,10 +382,11 @@ public final class NodeVerticle extends VerticleBase {
                 config,
                 journalContext(chosen.gossip(), known));
           } catch (IOException problem) {
-            throw new ConfigurationException("gossip.folder = " + config.folder() + " is wrong: "
-                + (problem instanceof FileSystemException
-                    ? problem.toString()
-                    : problem.getMessage()));
+            throw new ConfigurationException(
+                "storage.directory = " + config.folder() + " is wrong: "
+                    + (problem instanceof FileSystemException
+                        ? problem.toString()
+                        : problem.getMessage()));
           }
           return config;
         });

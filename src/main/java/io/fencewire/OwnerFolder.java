@@ -322,10 +322,10 @@ final class OwnerFolder {
         .setInvitation(
             new Invitation(network, issuerSeed, PolicyVersion.NONE, List.of(), Bytes.EMPTY)
                 .encode(Invitation.Kind.INVITATION))
-        .set("peers.dialled", 0)
+        .set("peers.outbound", 0)
         .set("peers.inbound", 0)
-        .set("gossip.carry", "wanted")
-        .set("reach.pass", 0)
+        .set("gossip.edge", true)
+        .set("relay.rateLimit", 0)
         .set("server.handshake", "15s");
     return Fencewire.start(vertx, config)
         .compose(node -> Future.succeededFuture()

@@ -103,7 +103,7 @@ public final class BadStarts {
             List.of("-conf", "{\"roles\":[\"server\"]}"),
             Map.of(),
             Map.of(),
-            "roles = [server] is wrong: without -cluster no other JVM can run"));
+            "components = [server] is wrong: without -cluster no other JVM can run"));
   }
 
   private static Start clustered(String file, String message, String... args) {

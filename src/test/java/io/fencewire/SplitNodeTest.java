@@ -119,7 +119,7 @@ class SplitNodeTest {
     NodeVerticle part = node("part", 4, Set.of(Role.SERVER));
     assertThatThrownBy(() -> await(outside.deployVerticle(part)))
         .hasRootCauseInstanceOf(ConfigurationException.class)
-        .hasMessageContaining("roles = [server] is wrong");
+        .hasMessageContaining("components = [server] is wrong");
   }
 
   private static boolean measured(PeerNetwork network) {

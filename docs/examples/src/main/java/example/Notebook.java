@@ -20,7 +20,7 @@ public final class Notebook {
         .setNetwork("notebook")
         .setKeyFile(args[0] + ".key")
         .setListen("0.0.0.0", 0) // so that other machines can reach it
-        .set("gossip.folder", args[0]);
+        .setStorageDirectory(args[0]);
     if (args.length > 1) {
       options.setBootstrap(args[1]);
     }

@@ -38,7 +38,7 @@ public final class Shop {
     FencewireOptions options = new FencewireOptions()
         .setNetwork("shops")
         .setKeyFile(args[0] + ".key")
-        .set("gossip.folder", args[0]);
+        .setStorageDirectory(args[0]);
     Vertx vertx = Vertx.vertx();
     try {
       run(Fencewire.start(vertx, options).await(), args);

@@ -106,7 +106,7 @@ public final class PeerNetwork {
 
   /**
    * Publishes a message to all subscribers of a topic. Completes when this node has the message;
-   * with {@code gossip.folder}, after its fsync. A disk error is a {@link NotStoredException}.
+   * with {@code storage.directory}, after its fsync. A disk error is a {@link NotStoredException}.
    *
    * <p>No other node need have the message yet. It is lost if this process exits without a folder,
    * or if this disk is lost, before a peer has it. {@link #publish(String, Buffer, PublishOptions)}
@@ -144,7 +144,7 @@ public final class PeerNetwork {
 
   /**
    * Waits for the copies of all that this node has published, in all its JVMs. That includes
-   * earlier runs in {@code gossip.folder}.
+   * earlier runs in {@code storage.directory}.
    *
    * @return fails with a {@link NotReplicatedException} at the timeout, or if a message was evicted
    *     without a copy
@@ -174,7 +174,7 @@ public final class PeerNetwork {
   }
 
   /**
-   * Like {@link #subscribe}, but starts with history: from memory, from {@code gossip.folder}, and
+   * Like {@link #subscribe}, but starts with history: from memory, from {@code storage.directory}, and
    * from the folders of other nodes.
    */
   public MessageStream<Buffer> replay(String topic, From from) {
@@ -295,7 +295,7 @@ public final class PeerNetwork {
   }
 
   /**
-   * Purges a topic: deletes its messages from {@code gossip.folder}, memory and tables, in all JVMs
+   * Purges a topic: deletes its messages from {@code storage.directory}, memory and tables, in all JVMs
    * of this node. Other nodes keep theirs.
    */
   public Future<Void> purge(String topic) {
@@ -330,7 +330,7 @@ public final class PeerNetwork {
   /**
    * Registers a topic's validator. It checks messages before they are delivered or forwarded,
    * including this node's own. The messages of one batch are accepted or dropped together. If the
-   * validator fails, they are ignored. If it takes longer than {@code gossip.validate}, they are a
+   * validator fails, they are ignored. If it takes longer than {@code gossip.validationTimeout}, they are a
    * gap for live subscribers, and are retried for replays, durable consumers and tables.
    *
    * @return fails with an {@link IllegalStateException} if the topic already has a validator

@@ -33,11 +33,11 @@ final class NetworkKeys {
 
   private static final Pattern HEX = Pattern.compile("([0-9a-fA-F]{2})+");
 
-  static final OptionKey<NetworkProfile> PROFILE = OptionKey.of(
-      "network.profile",
+  static final OptionKey<NetworkProfile> PROTOCOL = OptionKey.of(
+      "network.protocol",
       choice(NetworkProfile.class),
-      NetworkProfile.PRIVATE,
-      "the kind of network: a private one, or one of snarkOS nodes");
+      NetworkProfile.FENCEWIRE,
+      "the network's protocol: Fencewire's own, or that of an Aleo network");
   static final OptionKey<String> NAME = OptionKey.of(
       "network.name",
       text("a string of 1 to 255 characters", ".{1,255}"),
@@ -78,7 +78,7 @@ final class NetworkKeys {
   static final OptionKey<Integer> MESSAGE_VERSION = new OptionKey<>(
       "network.messageVersion",
       integer(AleoNetwork.VERSION, AleoNetwork.VERSION_NEXT),
-      all -> announced(all.get(PROFILE)),
+      all -> announced(all.get(PROTOCOL)),
       "what snarkOS announces there",
       "the message version announced to snarkOS peers");
 
@@ -103,7 +103,7 @@ final class NetworkKeys {
 
   static List<OptionKey<?>> all() {
     return List.of(
-        PROFILE, NAME, INVITATION, FOLDER, GENESIS, NODE_TYPE, HANDSHAKE, MESSAGE_VERSION);
+        PROTOCOL, NAME, INVITATION, FOLDER, GENESIS, NODE_TYPE, HANDSHAKE, MESSAGE_VERSION);
   }
 
   /** How the node joins a private network. */
@@ -123,15 +123,15 @@ final class NetworkKeys {
 
   /** Whether the peers are snarkOS's. */
   static boolean isAleo(NodeSettings all) {
-    return all.get(PROFILE).isAleo();
+    return all.get(PROTOCOL).isAleo();
   }
 
   /** These options for the network that is meant. */
   static ServerOptions in(NodeSettings all, ServerOptions server) {
-    NetworkProfile chosen = all.get(PROFILE);
+    NetworkProfile chosen = all.get(PROTOCOL);
     if (!chosen.isAleo()) {
-      mustBeLeftOut(all, GENESIS, "", "only network.profile = aleo-devnet has it");
-      String why = "it has no effect unless network.profile is one of snarkOS's networks";
+      mustBeLeftOut(all, GENESIS, "", "only network.protocol = aleo-devnet has it");
+      String why = "it has no effect unless network.protocol is one of snarkOS's networks";
       mustBeLeftOut(all, NODE_TYPE, NodeKind.CLIENT, why);
       mustBeLeftOut(all, HANDSHAKE, HandshakeKind.CHALLENGE, why);
       mustBeLeftOut(all, MESSAGE_VERSION, announced(chosen), why);
@@ -140,7 +140,7 @@ final class NetworkKeys {
           OptionKeys.isEdge(all) ? network.asEdge() : network, NodeType.CLIENT);
     }
     mustBeLeftOut(
-        all, OptionKeys.GOSSIP_CARRY, Carry.ALL, "the nodes of an Aleo network send every topic");
+        all, OptionKeys.GOSSIP_EDGE, Carry.ALL, "the nodes of an Aleo network send every topic");
     mustSuit(all, server, chosen);
     NodeType type = all.get(NODE_TYPE).type;
     AleoNetwork network = network(all, chosen);
@@ -164,19 +164,19 @@ final class NetworkKeys {
   }
 
   private static void mustSuit(NodeSettings all, ServerOptions server, NetworkProfile chosen) {
-    mustBeLeftOut(all, NAME, NAME_DEFAULT, "it has no effect with network.profile = " + chosen);
+    mustBeLeftOut(all, NAME, NAME_DEFAULT, "it has no effect with network.protocol = " + chosen);
     if (server.transport() == Transport.TLS) {
       throw all.wrong(
           OptionKeys.LISTEN_TRANSPORT,
           "tls",
-          "with network.profile = " + chosen
+          "with network.protocol = " + chosen
               + " it must be plain, because snarkOS peers do not support TLS");
     }
     if (server.loops() > 1) {
       throw all.wrong(
           OptionKeys.SERVER_LOOPS,
           server.loops(),
-          "with network.profile = " + chosen
+          "with network.protocol = " + chosen
               + " it must be 1, so that all dials of an address are counted in one place");
     }
   }
@@ -185,7 +185,7 @@ final class NetworkKeys {
     String genesis = all.get(GENESIS);
     if (chosen != NetworkProfile.ALEO_DEVNET) {
       mustBeLeftOut(
-          all, GENESIS, "", "only network.profile = aleo-devnet has it, " + chosen + " is known");
+          all, GENESIS, "", "only network.protocol = aleo-devnet has it, " + chosen + " is known");
       return Objects.requireNonNull(chosen.network(), "only a devnet is unknown");
     }
     try {
@@ -237,7 +237,7 @@ final class NetworkKeys {
   private static <T> void mustBeLeftOut(
       NodeSettings all, OptionKey<T> key, T otherwise, String why) {
     if (!all.get(key).equals(otherwise)) {
-      throw all.wrong(key, all.get(key), why);
+      throw all.wrong(key, why);
     }
   }
 }

@@ -7,10 +7,10 @@ import io.fencewire.protocol.identity.aleo.AleoKeyFormat;
 import io.fencewire.protocol.identity.aleo.AleoNetwork;
 import org.jspecify.annotations.Nullable;
 
-/** The kind of network that a node joins: a private one, or one of snarkOS. */
+/** The protocol of a node's network: Fencewire's own, or that of an Aleo network. */
 public enum NetworkProfile {
   /** A Fencewire network, identified by its name. */
-  PRIVATE,
+  FENCEWIRE,
   ALEO_MAINNET,
   ALEO_TESTNET,
   ALEO_CANARY,
@@ -21,7 +21,7 @@ public enum NetworkProfile {
   @Nullable
   AleoNetwork network() {
     return switch (this) {
-      case PRIVATE, ALEO_DEVNET -> null;
+      case FENCEWIRE, ALEO_DEVNET -> null;
       case ALEO_MAINNET -> AleoNetwork.MAINNET;
       case ALEO_TESTNET -> AleoNetwork.TESTNET;
       case ALEO_CANARY -> AleoNetwork.CANARY;
@@ -30,7 +30,7 @@ public enum NetworkProfile {
 
   /** Whether its nodes are snarkOS's. */
   public boolean isAleo() {
-    return this != PRIVATE;
+    return this != FENCEWIRE;
   }
 
   /** The keys of its nodes. */
@@ -42,5 +42,10 @@ public enum NetworkProfile {
   @Override
   public String toString() {
     return EnumNames.of(this).replace('_', '-');
+  }
+
+  /** Its value under the old name of the key. Flags accept that too. */
+  public String oldName() {
+    return isAleo() ? toString() : "private";
   }
 }

@@ -134,8 +134,8 @@ public record NodeOptions(
   public void rolesMustSuit(boolean clustered) {
     if (!clustered && !roles.equals(Role.ALL)) {
       throw new ConfigurationException(
-          "roles = " + roles.stream().map(Role::word).toList()
-              + " is wrong: without -cluster no other JVM can run the remaining roles; leave "
+          "components = " + roles.stream().map(Role::word).toList()
+              + " is wrong: without -cluster no other JVM can run the remaining components; leave "
               + "it out, or start with -cluster");
     }
   }
@@ -146,7 +146,7 @@ public record NodeOptions(
     ServerOptions server = server(all);
     return new NodeOptions(
         all.get(OptionKeys.NODE),
-        all.get(OptionKeys.ROLES),
+        all.get(OptionKeys.COMPONENTS),
         Path.of(all.get(OptionKeys.KEY)),
         server,
         new HeartbeatOptions(
@@ -154,23 +154,23 @@ public record NodeOptions(
         gossip(all, server),
         refresh(all, server),
         new ReachOptions(
-            all.get(OptionKeys.REACH_ASK),
-            all.get(OptionKeys.REACH_PASS),
-            all.get(OptionKeys.REACH_CARD)),
+            all.get(OptionKeys.DISCOVERY_SCOPE),
+            all.get(OptionKeys.RELAY_RATE_LIMIT),
+            all.get(OptionKeys.DISCOVERY_ADVERTISE)),
         journal(all),
         all.get(OptionKeys.WORK_DRAIN),
         NetworkKeys.member(all));
   }
 
   private static JournalOptions journal(NodeSettings all) {
-    String folder = all.get(OptionKeys.GOSSIP_FOLDER);
-    Duration keepFor = all.get(OptionKeys.GOSSIP_KEEP_FOR);
+    String folder = all.get(OptionKeys.STORAGE_DIRECTORY);
+    Duration keepFor = all.get(OptionKeys.STORAGE_MAX_AGE);
     return new JournalOptions(
         folder.isEmpty() ? null : Path.of(folder),
-        all.get(OptionKeys.GOSSIP_KEEP),
+        all.get(OptionKeys.STORAGE_MAX_BYTES),
         keepFor.isZero() ? null : keepFor,
-        all.get(OptionKeys.GOSSIP_GIVE),
-        all.get(OptionKeys.GOSSIP_TABLES),
+        all.get(OptionKeys.REPLICATION_RATE_LIMIT),
+        all.get(OptionKeys.TABLES_MAX_BYTES),
         all.get(OptionKeys.GOSSIP_REQUIRE_DISK),
         StorageKeys.rules(all));
   }
@@ -189,8 +189,8 @@ public record NodeOptions(
    */
   public NodeOptions in(PrivateNetwork network, List<DialTarget> addresses) {
     if (!gossip.signs()) {
-      throw new ConfigurationException("network.profile is wrong: a member of network " + network
-          + " needs the profile private");
+      throw new ConfigurationException("network.protocol is wrong: a member of network " + network
+          + " needs the protocol fencewire");
     }
     if (server.transport() != Transport.TLS) {
       throw new ConfigurationException("listen.transport = plain is wrong: a member of network "
@@ -245,17 +245,16 @@ public record NodeOptions(
     ListenAddress listen =
         new ListenAddress(all.get(OptionKeys.LISTEN_HOST), all.get(OptionKeys.LISTEN_PORT));
     ServerOptions defaults = ServerOptions.at(listen);
-    String listed = all.get(OptionKeys.PEERS_LISTED);
+    String listed = all.get(OptionKeys.PEERS_ALLOWLIST);
     ServerOptions server = defaults
         .withTransport(all.get(OptionKeys.LISTEN_TRANSPORT))
         .withAccess(access(all), listed.isEmpty() ? null : Path.of(listed))
         .withInbound(all.get(OptionKeys.PEERS_INBOUND))
         .withTimes(Times.of(
-            time -> all.get(OptionKeys.SERVER_TIMES.get(time.ordinal())),
-            time -> all.isGiven(OptionKeys.SERVER_TIMES.get(time.ordinal()))))
+            time -> all.get(OptionKeys.of(time)), time -> all.isGiven(OptionKeys.of(time))))
         .withQueues(queues(all, defaults.queues().controlBytes()))
         .withAdmission(new ServerOptions.AdmissionLimits(
-            all.get(OptionKeys.SERVER_PENDING),
+            all.get(OptionKeys.SERVER_MAX_HANDSHAKES),
             all.get(OptionKeys.SERVER_ATTEMPTS),
             all.get(OptionKeys.SERVER_ATTEMPTS_WINDOW)))
         .withLoops(all.get(OptionKeys.SERVER_LOOPS))
@@ -286,7 +285,7 @@ public record NodeOptions(
   private static ServerOptions.Queues queues(NodeSettings all, int controlBytes) {
     return new ServerOptions.Queues(
         all.get(OptionKeys.SERVER_QUEUE),
-        all.get(OptionKeys.SERVER_QUEUES),
+        all.get(OptionKeys.SERVER_TOTAL_QUEUE_BYTES),
         controlBytes,
         all.get(OptionKeys.SERVER_INBOUND_MESSAGES),
         all.get(OptionKeys.SERVER_INBOUND_BYTES));
@@ -294,19 +293,19 @@ public record NodeOptions(
 
   private static GossipOptions gossip(NodeSettings all, ServerOptions server) {
     return new GossipOptions(
-        all.get(OptionKeys.GOSSIP_JOURNAL),
-        all.get(OptionKeys.GOSSIP_VALIDATE),
+        all.get(OptionKeys.CACHE_MAX_BYTES),
+        all.get(OptionKeys.GOSSIP_VALIDATION_TIMEOUT),
         server.profile().protocol() == ProtocolFamily.ALEO ? ItemFormat.ALEO : ItemFormat.PRIVATE,
         server.profile().genesis().slice(0, 32), // what comes behind it may differ
         all.get(OptionKeys.GOSSIP_LINGER),
-        all.get(OptionKeys.GOSSIP_CARRY));
+        all.get(OptionKeys.GOSSIP_EDGE));
   }
 
   private static RefreshOptions refresh(NodeSettings all, ServerOptions server) {
-    String book = all.get(OptionKeys.PEERS_BOOK);
+    String book = all.get(OptionKeys.PEERS_ADDRESS_BOOK);
     RefreshOptions refresh = new RefreshOptions(
-        all.get(OptionKeys.PEERS_DIALLED),
-        all.get(OptionKeys.REFRESH_INTERVAL),
+        all.get(OptionKeys.PEERS_OUTBOUND),
+        all.get(OptionKeys.PEERS_ROTATION_INTERVAL),
         all.get(OptionKeys.PEERS_BOOTSTRAP),
         all.get(OptionKeys.PEERS_TRUSTED),
         book.isEmpty() ? null : Path.of(book),

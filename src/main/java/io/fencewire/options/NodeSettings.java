@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Parsing is strict. An unknown key, a wrong type or a value out of range throws an {@link
  * IllegalArgumentException} that names the key (or environment variable), the value and the
- * expected form.
+ * expected form. A source may use either name of a renamed key, or both with equal values.
  */
 public final class NodeSettings {
   /** The origin of a value that was not given. */
@@ -41,8 +42,23 @@ public final class NodeSettings {
 
   private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://.*");
 
-  private final Map<String, Object> given = new HashMap<>();
-  private final Map<String, String> variables = new HashMap<>();
+  /**
+   * A value as the user wrote it.
+   *
+   * @param key the key, under the name that was used
+   * @param variable where it came from; null for the configuration
+   */
+  private record Input(OptionKey<?> key, @Nullable String variable, Object raw) {
+    String label() {
+      return variable == null ? key.name() : variable;
+    }
+
+    boolean hasSourceOf(Input other) {
+      return (variable == null) == (other.variable == null);
+    }
+  }
+
+  private final Map<String, Input> given = new HashMap<>();
   private final Map<String, Object> values = new LinkedHashMap<>();
 
   private NodeSettings() {}
@@ -61,21 +77,55 @@ public final class NodeSettings {
     return settings;
   }
 
+  /** A copy of a configuration in which these overrides win, whichever name of a key each uses. */
+  public static JsonObject merge(JsonObject base, JsonObject overrides) {
+    JsonObject merged = base.copy();
+    for (OptionKey<?> key : OptionKeys.all()) {
+      if (KeyAliases.isRenamed(key)) {
+        String old = KeyAliases.old(key).name();
+        if (group(overrides, old).containsKey(field(old))) {
+          group(merged, key.name()).remove(field(key.name()));
+        }
+        if (group(overrides, key.name()).containsKey(field(key.name()))) {
+          group(merged, old).remove(field(old));
+        }
+      }
+    }
+    return merged.mergeIn(overrides, true);
+  }
+
+  /** The object that holds this key's field, or an empty one. */
+  private static JsonObject group(JsonObject json, String name) {
+    int dot = name.indexOf('.');
+    if (dot < 0) {
+      return json;
+    }
+    return json.getValue(name.substring(0, dot)) instanceof JsonObject inner
+        ? group(inner, name.substring(dot + 1))
+        : new JsonObject();
+  }
+
+  private static String field(String name) {
+    return name.substring(name.lastIndexOf('.') + 1);
+  }
+
   /** One line for each value that is valid, but may not mean what its author thinks. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>();
 
     for (OptionKey<?> key : OptionKeys.all()) {
-      if (given.get(key.name()) instanceof String text) {
-        String setting = variables.getOrDefault(key.name(), key.name()) + " = "
-            + InvisibleCharacters.shown(text);
+      Input input = given.get(key.name());
+      if (input == null) {
+        continue;
+      }
+      if (input.raw instanceof String text) {
+        String setting = input.label() + " = " + InvisibleCharacters.shown(text);
         key.kind().warning().apply(text).ifPresent(why -> lines.add(setting + ": " + why));
-      } else if (given.get(key.name()) instanceof JsonArray
-          || given.get(key.name()) instanceof JsonObject) {
+      } else if (input.raw instanceof JsonArray || input.raw instanceof JsonObject) {
         key.kind()
             .warning()
-            .apply(String.valueOf(given.get(key.name())))
-            .ifPresent(why -> lines.add(key.name() + ": " + why));
+            .apply(String.valueOf(input.raw))
+            .ifPresent(why -> lines.add(input.label() + ": " + why));
       }
     }
     return lines;
@@ -125,7 +175,8 @@ public final class NodeSettings {
   <T> T get(OptionKey<T> key) {
     Object known = values.get(key.name());
     if (known == null) {
-      known = read(key);
+      Input input = given.get(key.name());
+      known = input == null ? key.otherwise().apply(this) : parse(input);
       values.put(key.name(), known);
     }
     return (T) known;
@@ -136,24 +187,42 @@ public final class NodeSettings {
     return given.containsKey(key.name());
   }
 
-  /** All values, with secrets masked. */
+  /** Which name of a renamed key is printed. */
+  public enum Names {
+    /** The one that scripts for the first three releases parse. */
+    OLD,
+    /** The one in the manual. */
+    NEW;
+
+    private <T> OptionKey<T> of(OptionKey<T> key) {
+      return this == OLD ? KeyAliases.old(key) : key;
+    }
+  }
+
+  /** All values under their old names, with secrets masked. */
   public JsonObject toJson() {
-    return toJson(key -> shown(key));
+    return toJson(Names.OLD);
+  }
+
+  /** All values, with secrets masked. */
+  public JsonObject toJson(Names names) {
+    return toJson(names, key -> shown(key, names));
   }
 
   /** All values but the timeouts that follow the link, so that reading them gives these settings. */
   public JsonObject toConfiguration() {
-    JsonObject json = toJson(key -> written(key));
+    JsonObject json = toJson(Names.NEW, key -> written(key, Names.NEW));
     OptionKeys.SERVER_TIMES.stream()
         .filter(key -> !isGiven(key))
-        .forEach(
-            key -> json.getJsonObject("server").remove(key.name().substring("server.".length())));
+        .forEach(key -> group(json, key.name()).remove(field(key.name())));
     return json;
   }
 
   /** All values, each with where it came from. */
-  public JsonObject toJsonWithOrigins() {
-    return toJson(key -> new JsonObject().put("value", shown(key)).put("from", origin(key.name())));
+  public JsonObject toJsonWithOrigins(Names names) {
+    return toJson(
+        names,
+        key -> new JsonObject().put("value", shown(key, names)).put("from", origin(key.name())));
   }
 
   /**
@@ -164,20 +233,41 @@ public final class NodeSettings {
   public String explain(String name) {
     OptionKey<?> key = keys(name).orElseThrow(() -> {
       String group =
-          fields(name + ".").isEmpty() ? name.substring(0, name.lastIndexOf('.') + 1) : name + ".";
-      return wrong(name, null, "there is no such key; known are " + group + fields(group));
+          isGroup(name + ".") ? name + "." : name.substring(0, name.lastIndexOf('.') + 1);
+      return wrong(
+          name,
+          null,
+          "there is no such key; known are " + (fields(group).isEmpty() ? "" : group)
+              + known(group));
     });
-    return String.join(
+    Names names = key.name().equals(name) ? Names.NEW : Names.OLD;
+    OptionKey<?> asked = names.of(key);
+    String text = String.join(
         System.lineSeparator(),
-        key.name() + ": " + key.meaning(),
-        "  takes     " + key.kind().form(),
-        "  default   " + (key.standard().isEmpty() ? "\"\"" : key.standard()),
-        "  variable  " + key.variable(),
-        "  here      " + shown(key) + ", from " + origin(name));
+        name + ": " + key.meaning(),
+        "  takes     " + asked.kind().form(),
+        "  default   " + (asked.standard().isEmpty() ? "\"\"" : asked.standard()),
+        "  variable  " + asked.variable(),
+        "  here      " + shown(key, names) + ", from " + origin(key.name()));
+    return names == Names.NEW ? text : text + System.lineSeparator() + "  new name  " + key.name();
   }
 
+  /** The key that has this name, or had it. */
   private static Optional<OptionKey<?>> keys(String name) {
-    return OptionKeys.all().stream().filter(key -> key.name().equals(name)).findAny();
+    return OptionKeys.all().stream()
+        .filter(key -> key.name().equals(name) || KeyAliases.old(key).name().equals(name))
+        .findAny();
+  }
+
+  /** Replaces the value of an earlier source. Within one source, a key's two names must agree. */
+  private void put(OptionKey<?> key, Input input) {
+    Input other = given.put(key.name(), input);
+    if (other != null && other.hasSourceOf(input) && !parse(other).equals(parse(input))) {
+      throw wrong(
+          input.label(),
+          input.raw,
+          other.label() + " is another name of this key, and has a different value; set only one");
+    }
   }
 
   private void take(JsonObject json, String group) {
@@ -186,12 +276,13 @@ public final class NodeSettings {
       Object value = json.getValue(field);
       if (!field.contains(".") && keys(path).isPresent()) {
         if (value != null) {
-          given.put(path, value);
+          OptionKey<?> key = keys(path).orElseThrow();
+          put(key, new Input(key.name().equals(path) ? key : KeyAliases.old(key), null, value));
         }
       } else if (keys(path).isPresent()) {
         throw wrong(path, value, nested(field) + " would be right");
-      } else if (fields(path + ".").isEmpty() || field.contains(".")) {
-        throw wrong(path, value, "there is no such key; known are " + fields(group));
+      } else if (!isGroup(path + ".") || field.contains(".")) {
+        throw wrong(path, value, "there is no such key; known are " + known(group));
       } else if (value instanceof JsonObject object) {
         take(object, path + ".");
       } else if (value != null) {
@@ -212,7 +303,8 @@ public final class NodeSettings {
       return;
     }
     OptionKey<?> key = OptionKeys.all().stream()
-        .filter(candidate -> candidate.variable().equals(variable))
+        .filter(candidate -> candidate.variable().equals(variable)
+            || KeyAliases.old(candidate).variable().equals(variable))
         .findAny()
         .orElseThrow(() -> wrong(variable, text, "there is no key of this name"));
     // An invitation is ASCII: what was lost around it, such as curly quotes, does not count.
@@ -223,8 +315,9 @@ public final class NodeSettings {
     if (isInvitation(key) && text.isBlank()) {
       throw wrong(variable, text, "set it to an invitation; for an open network, unset it");
     }
-    given.put(key.name(), text);
-    variables.put(key.name(), variable);
+    put(
+        key,
+        new Input(key.variable().equals(variable) ? key : KeyAliases.old(key), variable, text));
   }
 
   /** By name: the first call of a record's {@code equals} generates dozens of classes. */
@@ -232,51 +325,58 @@ public final class NodeSettings {
     return key.name().equals(NetworkKeys.INVITATION.name());
   }
 
-  private <T> T read(OptionKey<T> key) {
-    Object raw = given.get(key.name());
-    if (raw == null) {
-      return key.otherwise().apply(this);
-    }
+  private static Object parse(Input input) {
+    OptionKey<?> key = input.key;
+    Object raw = input.raw;
     if (!isInvitation(key) && InvitationMasker.isIn(String.valueOf(raw))) {
       // As a name or a path it would be logged.
       throw wrong(
-          key, raw, "this is a secret; an invitation belongs in " + NetworkKeys.INVITATION.name());
+          input.label(),
+          raw,
+          "this is a secret; an invitation belongs in " + NetworkKeys.INVITATION.name());
     }
-    OptionType<T> kind = key.kind();
+    OptionType<?> kind = key.kind();
     try {
       Object value = raw instanceof String text ? kind.fromText().apply(text) : raw;
       return kind.read().apply(value);
     } catch (OptionType.WrongItem | QuantityParser.FormatException cause) {
-      throw wrong(key, raw, kind.form() + "; " + cause.getMessage());
+      throw wrong(input.label(), raw, kind.form() + "; " + cause.getMessage());
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw wrong(key, raw, kind.form());
+      throw wrong(input.label(), raw, kind.form());
     }
   }
 
-  /** The exception for an invalid value. It names the variable if the value came from one. */
+  /** The exception for an invalid value. It names the key or variable as the user did. */
   IllegalArgumentException wrong(OptionKey<?> key, Object value, String right) {
-    return wrong(variables.getOrDefault(key.name(), key.name()), value, right);
+    Input input = given.get(key.name());
+    return wrong(input == null ? key.name() : input.label(), value, right);
   }
 
-  private Object shown(OptionKey<?> key) {
+  /** The same for the whole value of a key that is given. */
+  IllegalArgumentException wrong(OptionKey<?> key, String right) {
+    return wrong(key, Objects.requireNonNull(given.get(key.name())).raw, right);
+  }
+
+  private Object shown(OptionKey<?> key, Names names) {
     return isInvitation(key) && !get(NetworkKeys.INVITATION).isEmpty()
         ? InvitationMasker.MASK
-        : written(key);
+        : written(key, names);
   }
 
-  private <T> Object written(OptionKey<T> key) {
-    return key.kind().write().apply(get(key));
+  private <T> Object written(OptionKey<T> key, Names names) {
+    return names.of(key).kind().write().apply(get(key));
   }
 
   private String origin(String name) {
-    return variables.getOrDefault(name, given.containsKey(name) ? CONFIGURATION : DEFAULT);
+    Input input = given.get(name);
+    return input == null ? DEFAULT : Objects.requireNonNullElse(input.variable, CONFIGURATION);
   }
 
-  private static JsonObject toJson(Function<OptionKey<?>, Object> entry) {
+  private static JsonObject toJson(Names names, Function<OptionKey<?>, Object> entry) {
     JsonObject json = new JsonObject();
     for (OptionKey<?> key : OptionKeys.all()) {
       JsonObject group = json;
-      String[] path = key.name().split("\\.");
+      String[] path = names.of(key).name().split("\\.");
       for (int i = 0; i < path.length - 1; i++) {
         JsonObject inner = group.getJsonObject(path[i], new JsonObject());
         group.put(path[i], inner);
@@ -285,6 +385,21 @@ public final class NodeSettings {
       group.put(path[path.length - 1], entry.apply(key));
     }
     return json;
+  }
+
+  private static boolean isGroup(String group) {
+    return !known(group).isEmpty();
+  }
+
+  /** A group's fields. For a group that has only old keys, their new names. */
+  private static Set<String> known(String group) {
+    Set<String> fields = fields(group);
+    return !fields.isEmpty()
+        ? fields
+        : OptionKeys.all().stream()
+            .filter(key -> KeyAliases.old(key).name().startsWith(group))
+            .map(OptionKey::name)
+            .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The names of a group's keys and subgroups. */

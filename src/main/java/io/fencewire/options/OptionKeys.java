@@ -56,12 +56,12 @@ final class OptionKeys {
       text("1 to 64 letters, digits, - or _", "[A-Za-z0-9_-]{1,64}"),
       "node",
       "the node's name, the first part of its addresses on the event bus");
-  static final OptionKey<Set<Role>> ROLES = add(new OptionKey<>(
-      "roles",
+  static final OptionKey<Set<Role>> COMPONENTS = add(new OptionKey<>(
+      "components",
       choices(Role.class),
       all -> Role.ALL,
       "all",
-      "the roles that this JVM runs; without -cluster it must run all of them"));
+      "the components that this JVM runs; without -cluster it must run all of them"));
   static final OptionKey<String> KEY = key(
       "key", file(), "fencewire.key", "the node's private key file; generated on the first start");
   static final OptionKey<String> LISTEN_HOST =
@@ -79,8 +79,8 @@ final class OptionKeys {
       Transport.PLAIN,
       "whether connections use TLS 1.3 or plain TCP");
 
-  static final OptionKey<Integer> PEERS_DIALLED = add(new OptionKey<>(
-      "peers.dialled",
+  static final OptionKey<Integer> PEERS_OUTBOUND = add(new OptionKey<>(
+      "peers.outbound",
       integer(0, 1_000),
       all -> NetworkKeys.isAleo(all) ? 6 : isEdge(all) ? 3 : REFRESH.dialled(),
       REFRESH.dialled() + "; 6 in Aleo networks; 3 on an edge node",
@@ -101,15 +101,15 @@ final class OptionKeys {
       "peers.admit",
       choice(Admit.class),
       Admit.ANYONE,
-      "whether any identity may connect, or only those in peers.listed");
-  static final OptionKey<String> PEERS_LISTED = add(new OptionKey<>(
-      "peers.listed",
+      "whether any identity may connect, or only those in peers.allowlist");
+  static final OptionKey<String> PEERS_ALLOWLIST = add(new OptionKey<>(
+      "peers.allowlist",
       fileOrNone(),
       all -> "",
       "none",
       "a file of identities that may connect, one per line; reloaded when it changes"));
-  static final OptionKey<String> PEERS_BOOK = key(
-      "peers.book",
+  static final OptionKey<String> PEERS_ADDRESS_BOOK = key(
+      "peers.addressBook",
       fileOrNone(),
       "fencewire-book.json",
       "the address book file; an empty string for memory only");
@@ -124,83 +124,83 @@ final class OptionKeys {
       share(),
       HeartbeatOptions.DEFAULT.jitter(),
       "the fraction of the interval by which a ping may be early or late");
-  static final OptionKey<Duration> REFRESH_INTERVAL = key(
-      "refresh.interval",
+  static final OptionKey<Duration> PEERS_ROTATION_INTERVAL = key(
+      "peers.rotationInterval",
       duration(),
       REFRESH.interval(),
       Duration.ofSeconds(25),
       "how often one outbound peer is rotated out");
 
-  static final OptionKey<Integer> GOSSIP_JOURNAL = add(new OptionKey<>(
-      "gossip.journal",
+  static final OptionKey<Integer> CACHE_MAX_BYTES = add(new OptionKey<>(
+      "cache.maxBytes",
       size(1024 * 1024),
       all -> (int) Math.min(GossipOptions.JOURNAL_BYTES, Runtime.getRuntime().maxMemory() / 8),
       "64MiB; an eighth of the heap if that is less",
       "the size of the in-memory message cache for slow or reconnecting peers and "
           + "subscribers"));
-  static final OptionKey<Duration> GOSSIP_VALIDATE =
-      key("gossip.validate", duration(), GossipOptions.VALIDATE, "the timeout of a validator");
+  static final OptionKey<Duration> GOSSIP_VALIDATION_TIMEOUT = key(
+      "gossip.validationTimeout", duration(), GossipOptions.VALIDATE, "the timeout of a validator");
   static final OptionKey<Duration> GOSSIP_LINGER = key(
       "gossip.linger",
       durationOrZero(),
       GossipOptions.LINGER,
       "how long a closing node waits until a peer has received its messages");
 
-  static final OptionKey<Carry> GOSSIP_CARRY = key(
-      "gossip.carry",
-      choice(Carry.class),
+  static final OptionKey<Carry> GOSSIP_EDGE = key(
+      "gossip.edge",
+      flag(Carry.WANTED, Carry.ALL),
       Carry.ALL,
-      "whether the node receives all topics, or only those that it wants: an edge node");
+      "whether this is an edge node, which receives only the topics that it uses");
 
-  static final OptionKey<String> GOSSIP_FOLDER = add(new OptionKey<>(
-      "gossip.folder",
+  static final OptionKey<String> STORAGE_DIRECTORY = add(new OptionKey<>(
+      "storage.directory",
       fileOrNone(),
       all -> "",
       "none",
       "the directory in which messages are persisted; an empty string for memory only"));
-  static final OptionKey<Long> GOSSIP_KEEP = key(
-      "gossip.keep",
+  static final OptionKey<Long> STORAGE_MAX_BYTES = key(
+      "storage.maxBytes",
       largeSize(JournalOptions.KEEP_MIN),
       JournalOptions.NONE.keepBytes(),
-      "retention by size: the limit of gossip.folder; the oldest messages are evicted");
-  static final OptionKey<Duration> GOSSIP_KEEP_FOR = add(new OptionKey<>(
-      "gossip.keepFor",
+      "retention by size: the limit of storage.directory; the oldest messages are evicted");
+  static final OptionKey<Duration> STORAGE_MAX_AGE = add(new OptionKey<>(
+      "storage.maxAge",
       durationOrNone(),
       all -> Duration.ZERO,
       "none",
-      "retention by age: the maximum age of messages in gossip.folder; an empty "
+      "retention by age: the maximum age of messages in storage.directory; an empty "
           + "string for no limit"));
   static final OptionKey<Boolean> GOSSIP_REQUIRE_DISK = key(
       "gossip.requireDisk",
       flag(),
       true,
-      "whether publish fails if the message could not be persisted in gossip.folder");
-  static final OptionKey<Integer> GOSSIP_GIVE = key(
-      "gossip.give",
+      "whether publish fails if the message could not be persisted in storage.directory");
+  static final OptionKey<Integer> REPLICATION_RATE_LIMIT = key(
+      "replication.rateLimit",
       size(1024),
       Math.toIntExact(JournalOptions.NONE.givePerSecond()),
       "the rate limit, in bytes per second, for serving stored messages to other nodes");
 
-  static final OptionKey<Integer> GOSSIP_TABLES = key(
-      "gossip.tables",
+  static final OptionKey<Integer> TABLES_MAX_BYTES = key(
+      "tables.maxBytes",
       size(1024 * 1024),
       Math.toIntExact(JournalOptions.NONE.tableBytes()),
       "the size limit of a last-value table; beyond it the table is incomplete");
 
-  static final OptionKey<Ask> REACH_ASK = key(
-      "reach.ask",
+  static final OptionKey<Ask> DISCOVERY_SCOPE = key(
+      "discovery.scope",
       choice(Ask.class),
       ReachOptions.DEFAULT.ask(),
       "whom the node asks for a route to a peer that it is not connected to; nobody"
           + " in Aleo networks");
-  static final OptionKey<Integer> REACH_PASS = key(
-      "reach.pass",
+  static final OptionKey<Integer> RELAY_RATE_LIMIT = key(
+      "relay.rateLimit",
       size(0),
       Math.toIntExact(ReachOptions.DEFAULT.passBytes()),
       "the rate limit, in bytes per second, for relaying between other nodes; 0 "
           + "turns it off, as in Aleo networks");
-  static final OptionKey<Tells> REACH_CARD = key(
-      "reach.card",
+  static final OptionKey<Tells> DISCOVERY_ADVERTISE = key(
+      "discovery.advertise",
       choice(Tells.class),
       ReachOptions.DEFAULT.card(),
       "what the node's signed peer record reveals to the network: its relays, or "
@@ -226,8 +226,8 @@ final class OptionKeys {
       size(),
       SERVER.queues().outboundBytes(),
       "the size limit of one peer's outbound queue; sends beyond it are refused");
-  static final OptionKey<Integer> SERVER_QUEUES = key(
-      "server.queues",
+  static final OptionKey<Integer> SERVER_TOTAL_QUEUE_BYTES = key(
+      "server.totalQueueBytes",
       size(),
       SERVER.queues().totalBytes(),
       "the size limit of all outbound queues together");
@@ -242,8 +242,8 @@ final class OptionKeys {
       size(16 * 1024),
       SERVER.queues().inboundBytes(),
       "the same limit as server.inboundMessages, in bytes");
-  static final OptionKey<Integer> SERVER_PENDING = key(
-      "server.pending",
+  static final OptionKey<Integer> SERVER_MAX_HANDSHAKES = key(
+      "server.maxHandshakes",
       integer(1, 10_000),
       SERVER.admission().pendingMax(),
       "the maximum number of concurrent handshakes; a new one evicts the oldest");
@@ -267,8 +267,12 @@ final class OptionKeys {
 
   private OptionKeys() {}
 
+  static OptionKey<Duration> of(Time time) {
+    return SERVER_TIMES.get(time.ordinal());
+  }
+
   static boolean isEdge(NodeSettings all) {
-    return all.get(GOSSIP_CARRY) == Carry.WANTED;
+    return all.get(GOSSIP_EDGE) == Carry.WANTED;
   }
 
   /** All of them, in the order in which they are printed. */
@@ -296,7 +300,13 @@ final class OptionKeys {
   }
 
   private static OptionKey<Duration> key(Time time) {
-    String name = "server." + EnumNames.of(time);
+    String name = switch (time) {
+      case DIAL -> "server.connectTimeout";
+      case SILENCE -> "server.idleTimeout";
+      case STALL -> "server.writeTimeout";
+      case FLUSH -> "server.closeTimeout";
+      case HANDSHAKE, PREPARE, PROBE, SNAPSHOT -> "server." + EnumNames.of(time);
+    };
     if (time != Time.SILENCE) {
       return key(name, duration(), time.usual(), time.meaning());
     }

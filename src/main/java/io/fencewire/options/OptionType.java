@@ -103,9 +103,14 @@ record OptionType<T>(
 
   /** An enum constant, by its lower-case name. */
   static <E extends Enum<E>> OptionType<E> choice(Class<E> type) {
+    return choice(type, OptionType::word);
+  }
+
+  /** An enum constant, by the name that this function gives it. */
+  static <E extends Enum<E>> OptionType<E> choice(Class<E> type, Function<E, String> name) {
     Map<String, E> words = new LinkedHashMap<>();
     for (E constant : type.getEnumConstants()) {
-      words.put(word(constant), constant);
+      words.put(name.apply(constant), constant);
     }
     return ofText(
         "one of " + words.keySet(),
@@ -116,7 +121,7 @@ record OptionType<T>(
           }
           return constant;
         },
-        OptionType::word);
+        name::apply);
   }
 
   /** One or more distinct enum constants, by name. */
@@ -146,6 +151,16 @@ record OptionType<T>(
         },
         value -> typed(value, Boolean.class),
         value -> value);
+  }
+
+  /** A boolean that selects one of two values. */
+  static <T> OptionType<T> flag(T ifTrue, T ifFalse) {
+    OptionType<Boolean> flag = flag();
+    return new OptionType<>(
+        flag.form,
+        flag.fromText,
+        value -> flag.read.apply(value) ? ifTrue : ifFalse,
+        ifTrue::equals);
   }
 
   /** A whole number from {@code min} to {@code max}. */

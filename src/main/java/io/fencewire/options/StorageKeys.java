@@ -44,8 +44,8 @@ final class StorageKeys {
       "retention limits, by size and age, for a topic or a prefix; no other topic "
           + "evicts its messages");
 
-  static final OptionKey<List<ConfiguredTableSpec>> LATEST = OptionKey.of(
-      "gossip.latest",
+  static final OptionKey<List<ConfiguredTableSpec>> TABLES = OptionKey.of(
+      "tables.definitions",
       RuleList.kind(
           "a list such as [{\"topic\": \"prices\", \"key\": \"sku\", \"removed\": \"deleted\"}]",
           TABLES_MAX,
@@ -59,17 +59,18 @@ final class StorageKeys {
   private StorageKeys() {}
 
   static List<OptionKey<?>> all() {
-    return List.of(RETENTION, LATEST);
+    return List.of(RETENTION, TABLES);
   }
 
   /** The rules, once they are checked against the other keys. */
   static StorageRules rules(NodeSettings all) {
     List<RetentionRule> retention = all.get(RETENTION);
     List<String> topics = retention.stream().map(RetentionRule::topic).toList();
-    if (!retention.isEmpty() && all.get(OptionKeys.GOSSIP_FOLDER).isEmpty()) {
-      throw all.wrong(RETENTION, topics, "it needs gossip.folder, where the messages are stored");
+    if (!retention.isEmpty() && all.get(OptionKeys.STORAGE_DIRECTORY).isEmpty()) {
+      throw all.wrong(
+          RETENTION, topics, "it needs storage.directory, where the messages are stored");
     }
-    long keep = all.get(OptionKeys.GOSSIP_KEEP);
+    long keep = all.get(OptionKeys.STORAGE_MAX_BYTES);
     long sum = retention.stream()
         .mapToLong(RetentionRule::keepBytes)
         .reduce(0, (one, other) -> one + other < 0 ? Long.MAX_VALUE : one + other);
@@ -77,12 +78,12 @@ final class StorageKeys {
       throw all.wrong(
           RETENTION,
           topics,
-          "the rules keep " + QuantityFormatter.text(sum) + " together, but gossip.keep is "
+          "the rules keep " + QuantityFormatter.text(sum) + " together, but storage.maxBytes is "
               + QuantityFormatter.text(keep) + " and must leave "
               + QuantityFormatter.text(JournalOptions.KEEP_MIN)
               + " for other topics");
     }
-    return new StorageRules(retention, all.get(LATEST));
+    return new StorageRules(retention, all.get(TABLES));
   }
 
   private static RetentionRule readRetention(RuleList.Entry entry, List<RetentionRule> earlier) {

@@ -32,8 +32,8 @@ public enum CloseReason {
   SUPERSEDED(65, 18, "the same peer reconnected while this connection was silent"),
   REQUESTED(66, 4, "an application or an operator asked for it"),
   BANNED(67, 16, "its peer is banned"),
-  SILENT(68, 4, "nothing was received for longer than server.silence"),
-  STALLED(69, 4, "a write made no progress for longer than server.stall"),
+  SILENT(68, 4, "nothing was received for longer than server.idleTimeout"),
+  STALLED(69, 4, "a write made no progress for longer than server.writeTimeout"),
   EVICTED(70, 12, "it was evicted to free a slot for another peer"),
   FLOODING(74, 4, "its peer exceeded the rate limit for a whole minute"),
 
@@ -52,10 +52,10 @@ public enum CloseReason {
    * It was the oldest pending handshake when another began, or the queue of the handshake threads
    * was full.
    */
-  PENDING_FULL(-1, 12, "too many handshakes were pending, see server.pending"),
+  PENDING_FULL(-1, 12, "too many handshakes were pending, see server.maxHandshakes"),
   TOO_MANY_ATTEMPTS(-1, 12, "too many attempts came from its IP address, see server.attempts"),
   DIAL_FAILED(-1, 4, "the dial failed"),
-  DIAL_TIMEOUT(-1, 4, "the dial took longer than server.dial");
+  DIAL_TIMEOUT(-1, 4, "the dial took longer than server.connectTimeout");
 
   private final int extensionCode;
   private final int plainCode;

@@ -47,7 +47,7 @@ final class AddressBookFile {
   Loaded load() {
     if (Files.isDirectory(path)) {
       throw new IllegalArgumentException(
-          "peers.book must name a file, and " + path + " is a directory");
+          "peers.addressBook must name a file, and " + path + " is a directory");
     }
     if (!Files.exists(path)) {
       return new Loaded(List.of(), "");
@@ -69,7 +69,7 @@ final class AddressBookFile {
     } catch (FileSystemException named) {
       throw named;
     } catch (IOException e) { // a full disk does not say where
-      throw new IOException(path + " (peers.book) can't be written: " + e.getMessage(), e);
+      throw new IOException(path + " (peers.addressBook) can't be written: " + e.getMessage(), e);
     }
   }
 

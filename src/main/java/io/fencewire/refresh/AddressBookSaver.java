@@ -92,7 +92,7 @@ final class AddressBookSaver {
           writeFailures++;
           if (!failing) {
             LOG.warn(
-                "Failed to save the address book, retrying; peers.book can name"
+                "Failed to save the address book, retrying; peers.addressBook can name"
                     + " another file: {}",
                 failure.toString());
           }

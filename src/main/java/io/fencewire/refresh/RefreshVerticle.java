@@ -287,7 +287,7 @@ public final class RefreshVerticle extends VerticleBase {
     if (selector.lacksFullNode(nanoTime.getAsLong())) {
       LOG.warn(
           "{}: all peers of this edge node are edge nodes, so it may miss messages; add a node"
-              + " with gossip.carry = all to peers.bootstrap or peers.trusted",
+              + " with gossip.edge = false to peers.bootstrap or peers.trusted",
           node);
     }
   }

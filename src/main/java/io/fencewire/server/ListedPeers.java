@@ -105,7 +105,7 @@ public final class ListedPeers {
   }
 
   private static IOException wrong(Path file, String what) {
-    return new IOException("peers.listed = " + file + " is wrong: " + what);
+    return new IOException("peers.allowlist = " + file + " is wrong: " + what);
   }
 
   private void watch() {

@@ -49,9 +49,9 @@ public record ServerOptions(
   public ServerOptions {
     int loops = run.loops;
     mustSuffice("peers.inbound", inboundMax == 0 ? loops : inboundMax, loops);
-    mustSuffice("server.pending", entry.limits.pendingMax, loops);
+    mustSuffice("server.maxHandshakes", entry.limits.pendingMax, loops);
     mustSuffice("server.attempts", entry.limits.attemptsMax, loops);
-    mustSuffice("server.queues", queues.totalBytes, loops);
+    mustSuffice("server.totalQueueBytes", queues.totalBytes, loops);
   }
 
   /** The defaults, listening at this address, over plain TCP. */
@@ -255,8 +255,8 @@ public record ServerOptions(
       if (access.listedOnly() != (listed != null)) {
         throw new IllegalArgumentException(
             access.listedOnly()
-                ? "peers.admit = listed needs peers.listed, the file with the list"
-                : "peers.listed = " + listed + " has no effect unless peers.admit = listed");
+                ? "peers.admit = listed needs peers.allowlist, the file with the list"
+                : "peers.allowlist = " + listed + " has no effect unless peers.admit = listed");
       }
     }
   }
@@ -279,7 +279,7 @@ public record ServerOptions(
    */
   public record AdmissionLimits(int pendingMax, int attemptsMax, Duration attemptsWindow) {}
 
-  /** Something that takes a limited time; each has a key, such as {@code server.dial}. */
+  /** Something that takes a limited time; each has a key, such as {@code server.connectTimeout}. */
   public enum Time {
     DIAL(Times::dial, Duration.ofSeconds(3), "connect timeout, from a dial to an open socket"),
     HANDSHAKE(
@@ -303,7 +303,7 @@ public record ServerOptions(
     STALL(
         Times::stall,
         Duration.ofSeconds(10),
-        "a connection that can send nothing for this long is closed; unless set, server.silence"
+        "a connection that can send nothing for this long is closed; unless set, server.idleTimeout"
             + " applies if that is longer"),
     FLUSH(
         Times::flush,

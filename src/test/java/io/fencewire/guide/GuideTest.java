@@ -132,8 +132,9 @@ class GuideTest {
   @Test
   void messagesAreKept() {
     FencewireOptions options =
-        new FencewireOptions().setKeyFile("shop.key").set("gossip.folder", "messages");
-    assertThat(options.toJson().getJsonObject("gossip").getString("folder")).isEqualTo("messages");
+        new FencewireOptions().setKeyFile("shop.key").setStorageDirectory("messages");
+    assertThat(options.toJson().getJsonObject("storage").getString("directory"))
+        .isEqualTo("messages");
 
     await(network.publish("prices", Buffer.buffer("42")));
     network
@@ -161,7 +162,7 @@ class GuideTest {
   @Test
   void aPublisherWaitsForACopy(@TempDir Path messages) {
     Node replica = await(
-        Fencewire.start(vertx, new FencewireOptions().set("gossip.folder", messages.toString())));
+        Fencewire.start(vertx, new FencewireOptions().setStorageDirectory(messages.toString())));
     await(network.connect(replica.address()));
     PeerId hub = replica.identity();
 
@@ -306,9 +307,10 @@ class GuideTest {
     FencewireOptions options = new FencewireOptions()
         .set("peers.admit", "listed")
         .set(
-            "peers.listed", "friends.txt"); // one identity a line; it is read again when it changes
+            "peers.allowlist",
+            "friends.txt"); // one identity a line; it is read again when it changes
 
-    assertThat(options.toJson().getJsonObject("peers").getString("listed"))
+    assertThat(options.toJson().getJsonObject("peers").getString("allowlist"))
         .isEqualTo("friends.txt");
   }
 

@@ -63,7 +63,7 @@ class NetworkOptionsTest {
     assertThat(version("{'profile':'aleo-devnet','genesis':'" + block + "'}")).isEqualTo(34);
     assertThat(version("{}")).isEqualTo(17);
     assertRefused("{'profile':'aleo-testnet','messageVersion':35}", "33 to 34");
-    assertRefused("{'messageVersion':34}", "it has no effect unless network.profile is one of");
+    assertRefused("{'messageVersion':34}", "it has no effect unless network.protocol is one of");
   }
 
   private static long version(String network) {
@@ -103,7 +103,7 @@ class NetworkOptionsTest {
         .isEqualTo(Transport.PLAIN);
     assertThatThrownBy(() -> NodeOptions.fromJson(
             json("{'listen':{'transport':'tls'},'network':{'profile':'aleo-testnet'}}")))
-        .hasMessage("listen.transport = tls is wrong: with network.profile = aleo-testnet it must"
+        .hasMessage("listen.transport = tls is wrong: with network.protocol = aleo-testnet it must"
             + " be plain, because snarkOS peers do not support TLS");
   }
 
@@ -112,7 +112,7 @@ class NetworkOptionsTest {
     assertThatThrownBy(() -> NodeOptions.fromJson(
             json("{'server':{'loops':2},'network':{'profile':'aleo-testnet'}}")))
         .hasMessageStartingWith(
-            "server.loops = 2 is wrong: with network.profile = aleo-testnet it");
+            "server.loops = 2 is wrong: with network.protocol = aleo-testnet it");
   }
 
   @ParameterizedTest
@@ -120,9 +120,9 @@ class NetworkOptionsTest {
       delimiter = '|',
       value = {
         "{'profile':'aleo'}                       | network.profile = aleo is wrong: one of [private, aleo-mainnet, aleo-testnet, aleo-canary, aleo-devnet]",
-        "{'profile':'aleo-testnet','name':'mine'} | network.name = mine is wrong: it has no effect with network.profile = aleo-testnet",
-        "{'profile':'aleo-testnet','genesis':'x'} | network.genesis = x is wrong: only network.profile = aleo-devnet has it, aleo-testnet is known",
-        "{'genesis':'x'}                          | network.genesis = x is wrong: only network.profile = aleo-devnet has it",
+        "{'profile':'aleo-testnet','name':'mine'} | network.name = mine is wrong: it has no effect with network.protocol = aleo-testnet",
+        "{'profile':'aleo-testnet','genesis':'x'} | network.genesis = x is wrong: only network.protocol = aleo-devnet has it, aleo-testnet is known",
+        "{'genesis':'x'}                          | network.genesis = x is wrong: only network.protocol = aleo-devnet has it",
         "{'nodeType':'prover'}                    | network.nodeType = prover is wrong: it has no effect unless",
         "{'profile':'aleo-mainnet','nodeType':'validator'} | network.nodeType = validator is wrong: one of [client, prover]",
         "{'profile':'aleo-devnet'}                | network.genesis = \"\" is wrong: give a file with the devnet's genesis block, or its first 345 bytes in hexadecimal: none was given",

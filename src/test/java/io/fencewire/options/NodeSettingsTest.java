@@ -26,8 +26,8 @@ class NodeSettingsTest {
         Map.of("FENCEWIRE_PEERS_INBOUND", "40", "HOME", "/"));
 
     assertThat(settings.get(OptionKeys.PEERS_INBOUND)).isEqualTo(40);
-    assertThat(settings.get(OptionKeys.PEERS_DIALLED)).isEqualTo(2);
-    JsonObject peers = settings.toJsonWithOrigins().getJsonObject("peers");
+    assertThat(settings.get(OptionKeys.PEERS_OUTBOUND)).isEqualTo(2);
+    JsonObject peers = settings.toJsonWithOrigins(NodeSettings.Names.OLD).getJsonObject("peers");
     assertThat(peers.getJsonObject("inbound").getString("from"))
         .isEqualTo("FENCEWIRE_PEERS_INBOUND");
     assertThat(peers.getJsonObject("dialled").getString("from")).isEqualTo("configuration");
@@ -43,14 +43,14 @@ class NodeSettingsTest {
             "FENCEWIRE_PEERS_TRUSTED", "127.0.0.1:1, [::1]:2,",
             "FENCEWIRE_HEARTBEAT_JITTER", "0.3",
             "FENCEWIRE_SERVER_ATTEMPTS_WINDOW", "1m",
-            "FENCEWIRE_GOSSIP_JOURNAL", "1MiB"));
+            "FENCEWIRE_CACHE_MAX_BYTES", "1MiB"));
 
     assertThat(settings.get(OptionKeys.NODE)).isEqualTo("alpha");
     assertThat(settings.get(OptionKeys.PEERS_TRUSTED))
         .containsExactly(TrustedPeer.parse("127.0.0.1:1"), TrustedPeer.parse("[::1]:2"));
     assertThat(settings.get(OptionKeys.HEARTBEAT_JITTER)).isEqualTo(0.3);
     assertThat(settings.get(OptionKeys.SERVER_ATTEMPTS_WINDOW)).hasMinutes(1);
-    assertThat(settings.get(OptionKeys.GOSSIP_JOURNAL)).isEqualTo(1 << 20);
+    assertThat(settings.get(OptionKeys.CACHE_MAX_BYTES)).isEqualTo(1 << 20);
   }
 
   /** As shells, Docker's files of variables, and templates write them. */
@@ -127,17 +127,18 @@ class NodeSettingsTest {
   void aKeyIsExplainedWithItsRangeHere() {
     NodeSettings settings = NodeSettings.read(new JsonObject("{\"peers\":{\"dialled\":5}}"));
 
-    assertThat(settings.explain("peers.dialled").lines())
+    assertThat(settings.explain("peers.outbound").lines())
         .containsExactly(
-            "peers.dialled: the target number of outbound peers",
+            "peers.outbound: the target number of outbound peers",
             "  takes     a whole number from 0 to 1000",
             "  default   8; 6 in Aleo networks; 3 on an edge node",
-            "  variable  FENCEWIRE_PEERS_DIALLED",
+            "  variable  FENCEWIRE_PEERS_OUTBOUND",
             "  here      5, from configuration");
     assertThatThrownBy(() -> settings.explain("peers.maxx"))
         .hasMessageStartingWith(
-            "peers.maxx is wrong: there is no such key; known are peers.[admit, ");
-    assertThatThrownBy(() -> settings.explain("peers")).hasMessageContaining("peers.[admit, ");
+            "peers.maxx is wrong: there is no such key; known are peers.[addressBook, ");
+    assertThatThrownBy(() -> settings.explain("peers"))
+        .hasMessageContaining("peers.[addressBook, ");
     assertThatThrownBy(() -> settings.explain("pears")).hasMessageContaining("known are [admin, ");
   }
 

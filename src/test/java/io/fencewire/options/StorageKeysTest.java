@@ -35,17 +35,17 @@ class StorageKeysTest {
     NodeSettings variables = NodeSettings.read(
         new JsonObject(),
         Map.of(
-            "FENCEWIRE_GOSSIP_FOLDER", "messages",
+            "FENCEWIRE_STORAGE_DIRECTORY", "messages",
             "FENCEWIRE_GOSSIP_RETENTION", retention,
-            "FENCEWIRE_GOSSIP_LATEST", latest));
+            "FENCEWIRE_TABLES_DEFINITIONS", latest));
     JsonObject file = new JsonObject("{\"gossip\": {\"folder\": \"m\", \"retention\": " + retention
         + ", \"latest\": " + latest + "}}");
     FencewireOptions program = new FencewireOptions()
         .set(
             "gossip.retention",
             List.of(Map.of("topic", "orders.*", "keep", 2 << 20, "keepFor", "30d")))
-        .set("gossip.latest", latest)
-        .set("gossip.folder", "messages");
+        .set("tables.definitions", latest)
+        .set("storage.directory", "messages");
 
     assertThat(List.of(variables.toJson(), file, program.toJson()))
         .extracting(one -> NodeOptions.fromJson(one).journal().rules())
@@ -80,8 +80,8 @@ class StorageKeysTest {
         "retention | [{'topic':'a.b','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps .a.b",
         "retention | [{'topic':'*','keep':'1MiB'},{'topic':'a*','keep':'1MiB'}] | overlaps",
         "retention | [{'topic':'*.eu','keep':'1MiB'}] | may only end the topic",
-        "retention | [{'topic':'a','keep':'1GiB'}] | keep 1GiB together, but gossip.keep is 1GiB",
-        "retention | [{'topic':'a','keep':9e18},{'topic':'b','keep':9e18}] | but gossip.keep is",
+        "retention | [{'topic':'a','keep':'1GiB'}] | keep 1GiB together, but storage.maxBytes is 1GiB",
+        "retention | [{'topic':'a','keep':9e18},{'topic':'b','keep':9e18}] | but storage.maxBytes is",
         "retention | [{'topic':'a','keep':'1MiB','keepfor':'1d'}] | no field .keepfor.; known are .*keepFor",
         "retention | [{'topic':'a','keepFor':'1d'}] | keep is missing",
         "retention | [{'topic':'a','keep':'1G'}] | keep = .1G. is wrong.*GiB",
@@ -109,7 +109,7 @@ class StorageKeysTest {
     Map<String, String> variable =
         Map.of("FENCEWIRE_GOSSIP_RETENTION", json("{'topic': 'a', 'keep': '1MiB'}"));
     assertThatThrownBy(() -> NodeOptions.of(NodeSettings.read(new JsonObject(), variable)))
-        .hasMessageContainingAll("FENCEWIRE_GOSSIP_RETENTION", "needs gossip.folder");
+        .hasMessageContainingAll("FENCEWIRE_GOSSIP_RETENTION", "needs storage.directory");
     JsonArray many = new JsonArray(IntStream.rangeClosed(0, StorageKeys.RULES_MAX)
         .mapToObj(i -> JsonObject.of("topic", "t" + i, "keep", "1MiB"))
         .toList());

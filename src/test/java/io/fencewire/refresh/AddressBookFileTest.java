@@ -105,7 +105,7 @@ class AddressBookFileTest {
     try {
       assertThatThrownBy(() -> file.save(ENTRIES))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining(path + " (peers.book) can't be written");
+          .hasMessageContaining(path + " (peers.addressBook) can't be written");
     } finally {
       Thread.interrupted();
     }
@@ -263,7 +263,7 @@ class AddressBookFileTest {
     AddressBookFile wrong = new AddressBookFile(directory);
     assertThatThrownBy(wrong::load)
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("peers.book must name a file, and " + directory + " is a directory");
+        .hasMessage("peers.addressBook must name a file, and " + directory + " is a directory");
     assertThat(directory).isDirectory();
   }
 

@@ -138,9 +138,9 @@ class AccessRulesTest {
     AccessRules listed = new AccessRules(true, false, Map.of());
 
     assertThatThrownBy(() -> options.withAccess(listed, null))
-        .hasMessageContaining("peers.admit = listed needs peers.listed");
+        .hasMessageContaining("peers.admit = listed needs peers.allowlist");
     assertThatThrownBy(() -> options.withAccess(AccessRules.ANYONE, Path.of("peers.txt")))
-        .hasMessageContaining("peers.listed = peers.txt has no effect");
+        .hasMessageContaining("peers.allowlist = peers.txt has no effect");
   }
 
   private ToyServer strict(AccessRules access) {

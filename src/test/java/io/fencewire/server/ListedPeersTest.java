@@ -100,7 +100,7 @@ class ListedPeersTest {
   @Test
   void aServerWhoseListIsMissingDoesNotStart() {
     assertThat(catchThrowable(() -> await(vertx.deployVerticle(server()))))
-        .hasMessageContaining("peers.listed = ")
+        .hasMessageContaining("peers.allowlist = ")
         .hasMessageEndingWith(" is wrong: there is no such file");
   }
 

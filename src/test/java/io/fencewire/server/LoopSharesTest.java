@@ -77,9 +77,9 @@ class LoopSharesTest {
     assertThatThrownBy(() -> USUAL
             .withAdmission(new AdmissionLimits(1, 10, Duration.ofSeconds(1)))
             .withLoops(2))
-        .hasMessageContaining("server.pending = 1");
+        .hasMessageContaining("server.maxHandshakes = 1");
     assertThatThrownBy(() -> USUAL.withQueues(new Queues(1, 1, 1, 1, 1)).withLoops(2))
-        .hasMessageContaining("server.queues = 1");
+        .hasMessageContaining("server.totalQueueBytes = 1");
   }
 
   private static ServerOptions draw(Random random) {

@@ -70,9 +70,9 @@ final class Member {
         .setName(name)
         .setKeyFile(key.toString())
         .set("heartbeat.interval", "500ms")
-        .set("server.silence", "3s");
+        .set("server.idleTimeout", "3s");
     if (keepsMessages) {
-      options.set("gossip.folder", key + ".messages");
+      options.setStorageDirectory(key + ".messages");
     }
     if (invitation != null) {
       options.setInvitation(invitation);

@@ -46,8 +46,10 @@ final class ArgumentConverters {
         .registerConverter(
             NetworkProfile.class,
             or(
-                "is not a network profile; one of " + Arrays.toString(networks) + " is expected",
-                text -> constant(networks, text)))
+                "is not a network protocol; one of " + Arrays.toString(networks) + " is expected",
+                text -> text.equals(NetworkProfile.FENCEWIRE.oldName())
+                    ? NetworkProfile.FENCEWIRE
+                    : constant(networks, text)))
         .registerConverter(DialTarget.class, ArgumentConverters::target)
         .registerConverter(Invitation.class, ArgumentConverters::invitation);
   }

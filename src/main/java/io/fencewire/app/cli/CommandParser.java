@@ -53,7 +53,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footer = {
       "",
       "Every configuration key is also an environment variable: peers.inbound is",
-      "FENCEWIRE_PEERS_INBOUND, and overrides -conf. 'fencewire config' lists all keys.",
+      "FENCEWIRE_PEERS_INBOUND, and overrides -conf.",
+      "'fencewire config --new-names' lists all keys.",
       "",
       "Exit codes: 0 success, 1 failure, 2 usage error, 130 or 143 ended by a signal."
     },

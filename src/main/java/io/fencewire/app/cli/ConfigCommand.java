@@ -5,6 +5,7 @@ import io.fencewire.app.launcher.JsonArgument;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
+import io.fencewire.options.NodeSettings.Names;
 import io.fencewire.server.ListedPeers;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -37,6 +38,12 @@ public final class ConfigCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "A JSON file or a JSON object, as when starting a node.")
   private @Nullable String conf;
+
+  @Option(
+      names = "--new-names",
+      description =
+          "Print renamed keys as the manual names them. Default: their old names, for scripts.")
+  private boolean newNames;
 
   @ArgGroup
   private @Nullable Instead instead;
@@ -90,14 +97,15 @@ public final class ConfigCommand implements Callable<Integer> {
     }
   }
 
-  private static String text(NodeSettings settings, Instead instead) {
+  private String text(NodeSettings settings, Instead instead) {
     if (instead.explain != null) {
       return settings.explain(instead.explain);
     }
     if (instead.validate) {
       return "";
     }
-    JsonObject json = instead.verbose ? settings.toJsonWithOrigins() : settings.toJson();
+    Names names = newNames ? Names.NEW : Names.OLD;
+    JsonObject json = instead.verbose ? settings.toJsonWithOrigins(names) : settings.toJson(names);
     return json.encodePrettily();
   }
 }

@@ -48,9 +48,10 @@ final class CrawlCommandOptions {
 
   @Option(
       names = "--network",
-      paramLabel = "PROFILE",
-      description = "The network.profile of the network, such as aleo-mainnet. Default: private.")
-  private NetworkProfile network = NetworkProfile.PRIVATE;
+      paramLabel = "PROTOCOL",
+      description =
+          "The network.protocol of the network, such as aleo-mainnet. Default: fencewire.")
+  private NetworkProfile network = NetworkProfile.FENCEWIRE;
 
   @Option(
       names = "--network-name",
@@ -147,7 +148,7 @@ final class CrawlCommandOptions {
   }
 
   private JsonObject network() {
-    JsonObject keys = new JsonObject().put("profile", network.toString());
+    JsonObject keys = new JsonObject().put("protocol", network.toString());
     if (name != null) {
       keys.put("name", name);
     }

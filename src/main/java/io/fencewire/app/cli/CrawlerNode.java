@@ -73,7 +73,7 @@ public final class CrawlerNode {
     if (transport != null) {
       listen.put("transport", EnumNames.of(transport));
     }
-    JsonObject peers = new JsonObject().put("inbound", 0).put("dialled", 0).put("book", "");
+    JsonObject peers = new JsonObject().put("inbound", 0).put("outbound", 0).put("addressBook", "");
     return NodeOptions.fromJson(new JsonObject()
         .put("node", NODE)
         .put("network", network)

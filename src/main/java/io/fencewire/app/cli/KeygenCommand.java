@@ -34,11 +34,11 @@ public final class KeygenCommand implements Callable<Integer> {
 
   @Option(
       names = "--network",
-      paramLabel = "PROFILE",
-      defaultValue = "private",
-      description = "The network.profile that the key is for. An Aleo profile generates the key "
+      paramLabel = "PROTOCOL",
+      defaultValue = "private", // as released: the old name of fencewire
+      description = "The network.protocol that the key is for. An Aleo protocol generates the key "
           + "of a new Aleo account.")
-  private NetworkProfile network = NetworkProfile.PRIVATE;
+  private NetworkProfile network = NetworkProfile.FENCEWIRE;
 
   @Override
   public Integer call() throws IOException {

@@ -231,7 +231,7 @@ public final class RequestCommand implements Callable<Integer> {
   private Buffer fromHere(
       @Nullable DialTarget target, BiFunction<PeerNetwork, PeerId, Future<Buffer>> question)
       throws IOException {
-    JsonObject network = new JsonObject().put("profile", "private").put("name", name);
+    JsonObject network = new JsonObject().put("protocol", "fencewire").put("name", name);
     ServerOptions options = CrawlerNode.options(network, transport).server();
     SigningIdentity identity = TemporaryNode.identity(key, Ed25519Identity.KEY_FORM);
     MembershipOptions membership = membership();

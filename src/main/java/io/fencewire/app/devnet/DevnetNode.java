@@ -69,9 +69,9 @@ final class DevnetNode {
       String name, DevnetOptions options, boolean hidden, List<ListenAddress> bootstrap) {
     JsonObject peers = new JsonObject()
         .put("bootstrap", new JsonArray(bootstrap.stream().map(String::valueOf).toList()))
-        .put("book", "");
+        .put("addressBook", "");
     if (options.isSmall()) {
-      peers.put("dialled", DevnetOptions.SMALL_DIALLED);
+      peers.put("outbound", DevnetOptions.SMALL_DIALLED);
     }
     if (hidden) {
       peers.put("inbound", 0);

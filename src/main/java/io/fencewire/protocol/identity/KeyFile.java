@@ -285,7 +285,7 @@ public final class KeyFile {
       if (line.startsWith(kind.getKey()) && !form.mark().equals(kind.getKey())) {
         throw refused("holds the key of " + kind.getValue() + ", and here it must be one of "
             + KINDS.get(form.mark()) + ": name another file with 'key', or another network with"
-            + " 'network.profile'");
+            + " 'network.protocol'");
       }
     }
   }

@@ -81,7 +81,7 @@ public final class StartCounter {
     }
     LOG.warn(
         "Failed to save the start number, so the clock orders this node's messages across restarts;"
-            + " make the directory of the key or of peers.book writable: {}",
+            + " make the directory of the key or of peers.addressBook writable: {}",
         problems);
   }
 

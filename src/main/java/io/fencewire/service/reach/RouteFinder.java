@@ -318,7 +318,7 @@ final class RouteFinder {
       return Future.succeededFuture(new Reached(
           false,
           ask == Ask.OFF
-              ? "reach.ask is off"
+              ? "discovery.scope is off"
               : peer.equals(self)
                   ? "it is this node"
                   : "the limit of " + LOOKUPS_MAX + " concurrent route lookups is reached"));

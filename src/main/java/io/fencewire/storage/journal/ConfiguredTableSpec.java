@@ -1,7 +1,7 @@
 package io.fencewire.storage.journal;
 
 /**
- * One entry of {@code gossip.latest}.
+ * One entry of {@code tables.definitions}.
  *
  * @param name the name under which applications open the table; empty for the unnamed one
  * @param key the JSON field with a message's key

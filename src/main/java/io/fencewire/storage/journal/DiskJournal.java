@@ -60,7 +60,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   public static DiskJournal open(JournalOptions options, long memory, LongSupplier wallMillis)
       throws IOException {
     StorageDirectory folder = StorageDirectory.folder(
-        Objects.requireNonNull(options.folder(), "gossip.folder is not set"));
+        Objects.requireNonNull(options.folder(), "storage.directory is not set"));
     return open(folder, options, JournalContext.standalone(memory, wallMillis));
   }
 
@@ -106,7 +106,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     long free = disk.freeBytes();
     if (options.keepBytes() - bytes() > free) {
       LOG.warn(
-          "{}: gossip.keep is {} MiB, but the volume has space for {} MiB. Lower it, or the disk"
+          "{}: storage.maxBytes is {} MiB, but the volume has space for {} MiB. Lower it, or the disk"
               + " will be full before old messages are evicted",
           disk,
           options.keepBytes() >> 20,

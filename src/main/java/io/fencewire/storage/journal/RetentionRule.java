@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic a topic, or a prefix followed by {@code *}
  * @param keepBytes the space that is reserved for the matching topics, and their limit
- * @param keepFor their highest age; zero for any age, null for {@code gossip.keepFor}
+ * @param keepFor their highest age; zero for any age, null for {@code storage.maxAge}
  */
 public record RetentionRule(
     String topic, long keepBytes, @Nullable Duration keepFor) {

@@ -90,7 +90,7 @@ final class SegmentStore {
     }
     if (retention.start(index.segments())) {
       LOG.warn(
-          "{}: the downtime exceeds gossip.keepFor or a rule's keepFor. Expired messages"
+          "{}: the downtime exceeds storage.maxAge or a rule's keepFor. Expired messages"
               + " are not delivered. The clock may be wrong, so they are deleted only later",
           disk);
     }
@@ -98,7 +98,7 @@ final class SegmentStore {
     if (foreign > 0) {
       LOG.warn(
           "{}: {} batches belong to another network and are not delivered. Check network.name, or"
-              + " give each network its own gossip.folder",
+              + " give each network its own storage.directory",
           disk,
           foreign);
     }

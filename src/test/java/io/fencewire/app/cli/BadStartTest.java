@@ -64,8 +64,8 @@ class BadStartTest {
       delimiter = '|',
       value = {
         "PEERS_INBOUND   | x         | a whole number from 0 to 10000",
-        "NETWORK_GENESIS | abcd      | only network.profile = aleo-devnet has it",
-        "LISTEN_TRANSPORT| tls       | with network.profile = aleo-testnet it must be plain",
+        "NETWORK_GENESIS | abcd      | only network.protocol = aleo-devnet has it",
+        "LISTEN_TRANSPORT| tls       | with network.protocol = aleo-testnet it must be plain",
         "PEERS_TRUSTED   | 127.0.0.1:2 | with peers.trustedOnly each entry needs the identity",
         "ADMIN_HOST      | 192.0.2.1 | the admin port has no authentication",
       })
@@ -145,7 +145,7 @@ class BadStartTest {
     assertThat(err.toString()).isEmpty();
     assertThat(code).isZero();
     Launch launch = launched.get(0);
-    assertThat(launch.conf().getJsonObject("peers").getInteger("dialled")).isEqualTo(2);
+    assertThat(launch.conf().getJsonObject("peers").getInteger("outbound")).isEqualTo(2);
     assertThat(launch.conf().getJsonObject("peers").getInteger("inbound")).isEqualTo(31);
     assertThat(launch.node().server().inboundMax()).isEqualTo(31);
     assertThat(launch.options().getInteger("eventLoopPoolSize")).isEqualTo(2);

@@ -168,7 +168,7 @@ class CommandParserTest {
 
     assertThat(execute("keygen", "--network", "aleo", "--out", key.toString())).isEqualTo(2);
     assertThat(err.toString())
-        .contains("'aleo' is not a network profile; one of [private, aleo-mainnet,");
+        .contains("'aleo' is not a network protocol; one of [fencewire, aleo-mainnet,");
   }
 
   @Test
@@ -179,6 +179,16 @@ class CommandParserTest {
 
     assertThat(execute("config", "--conf", printed)).isZero();
     assertThat(out.toString()).isEqualTo(printed).contains("\"inbound\" : 7");
+  }
+
+  @Test
+  void configPrintsTheNewNamesOnlyOnRequest() {
+    assertThat(execute("config")).isZero();
+    assertThat(out.toString()).contains("dialled").doesNotContain("outbound");
+    out.getBuffer().setLength(0);
+
+    assertThat(execute("config", "--new-names", "--verbose")).isZero();
+    assertThat(out.toString()).contains("outbound").doesNotContain("dialled");
   }
 
   @Test

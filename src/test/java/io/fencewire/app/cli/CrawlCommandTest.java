@@ -154,7 +154,7 @@ class CrawlCommandTest {
         "--limit 3                           | Missing required argument(s): --crawl",
         "--crawl nowhere                     | 'nowhere' has no port",
         "--crawl 127.0.0.1:0                 | port 0 can't be dialled",
-        "--crawl a:1 --network mainnet       | one of [private, aleo-mainnet",
+        "--crawl a:1 --network mainnet       | one of [fencewire, aleo-mainnet",
         "--crawl a:1 --network aleo-devnet   | network.genesis",
         "--crawl a:1 --network aleo-canary --network-name x      | network.name = x is wrong",
         "--crawl a:1 --network aleo-canary --transport tls       | listen.transport = tls is wrong",

@@ -62,7 +62,7 @@ class AleoKeyFileTest {
     assertThatIOException()
         .isThrownBy(() -> KeyFile.loadOrCreate(path, Ed25519Identity.KEY_FORM, random))
         .withMessageContaining("the key of an Aleo account, and here it must be one of a private")
-        .withMessageContaining("'network.profile'");
+        .withMessageContaining("'network.protocol'");
   }
 
   @Test
