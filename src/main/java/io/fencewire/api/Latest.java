@@ -1,6 +1,5 @@
 package io.fencewire.api;
 
-import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.TableService;
@@ -23,6 +22,11 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.table.LastValueMap;
+import io.fencewire.storage.table.LastValueMap.Version;
+import io.fencewire.storage.table.StaleValueCheck;
+import io.fencewire.storage.table.TablePolicyFilter;
+import io.fencewire.storage.table.TableReplica;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -682,7 +686,9 @@ public final class Latest<T> {
 
   /** The batches that neither a log nor another node's table has supplied. They apply if they turn up. */
   public synchronized List<BatchRange> uncovered() {
-    return replica.progress().uncovered();
+    return replica.progress().uncovered().stream()
+        .map(hole -> new BatchRange(hole.log(), hole.from(), hole.to()))
+        .toList();
   }
 
   /**

@@ -120,7 +120,8 @@ final class HouseRules {
       room("server.net", "protocol.identity peer"),
       room("server.exchange", "bus.message peer protocol.wire"),
       room("bus", "bus.message peer policy protocol.wire"),
-      room("api", "bus bus.message peer policy protocol.wire"),
+      room("api", "bus bus.message peer policy protocol.wire storage.table"),
+      room("storage.table", "bus bus.message peer policy protocol.wire"),
       // Roles meet on the bus and nowhere else.
       room(
           "server",
@@ -210,8 +211,9 @@ final class HouseRules {
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
-              + " TableProgress TableReplica TableSubscription Topic UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions TablePolicyFilter"),
+              + " TableSubscription Topic UndeployHook"
+              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions"),
+      room("storage.table", "TablePolicyFilter TableProgress TableReplica"),
       room(
           "bus",
           "DiskExecutor FutureLoops ShortWriteExecutor"

@@ -1,6 +1,5 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
-import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;
@@ -17,6 +16,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.table.LastValueMap.Version;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * is stale if a dropped tombstone may beat its value. What other tables claim can make a key stale;
  * only a signed removal or a rebuild removes one.
  */
-final class TableReplica {
+public final class TableReplica {
   private final Comparator<Version> rule;
   private final TableProgress progress = new TableProgress();
   private final Set<String> stale = new LinkedHashSet<>();
@@ -48,25 +48,25 @@ final class TableReplica {
   private long imports;
   private long newestTime = Long.MIN_VALUE;
 
-  TableReplica(long bytesMax, Comparator<Version> rule) {
+  public TableReplica(long bytesMax, Comparator<Version> rule) {
     this.bytesMax = bytesMax;
     this.rule = rule;
     this.table = new LastValueMap(bytesMax, rule, horizon::drop);
   }
 
-  LastValueMap table() {
+  public LastValueMap table() {
     return table;
   }
 
-  TableProgress progress() {
+  public TableProgress progress() {
     return progress;
   }
 
-  Set<String> staleKeys() {
+  public Set<String> staleKeys() {
     return Collections.unmodifiableSet(stale);
   }
 
-  boolean isStale() {
+  public boolean isStale() {
     return !stale.isEmpty();
   }
 
@@ -76,7 +76,7 @@ final class TableReplica {
    * @param versions the messages of its batch that have a key
    * @return the keys whose values have changed
    */
-  List<String> take(Delivery.Part part, List<Version> versions, long wall) {
+  public List<String> take(Delivery.Part part, List<Version> versions, long wall) {
     if (part.event() instanceof RangesCovered covered) {
       cover(covered, wall);
     } else if (part.event() instanceof RangeRefused invalid) {
@@ -190,14 +190,14 @@ final class TableReplica {
   }
 
   /** Messages that were ahead of their time count now; returns the keys that have changed. */
-  Collection<String> wake(long wall) {
+  public Collection<String> wake(long wall) {
     Collection<String> changed = table.wake(wall);
     changed.forEach(stale::remove);
     return changed;
   }
 
   /** Starts to check the keys that are stale now. */
-  StaleValueCheck audit() {
+  public StaleValueCheck audit() {
     BatchSet settled = progress.settled();
     List<LogRange> ignored = settled.without(horizon.ranges());
     return new StaleValueCheck(
@@ -209,7 +209,7 @@ final class TableReplica {
   }
 
   /** Takes a part from an audit's cursor, and applies its removals to the stale keys. */
-  List<String> recheck(
+  public List<String> recheck(
       StaleValueCheck audit, Delivery.Part part, List<Version> versions, long wall) {
     audit.take(part);
     List<String> changed = new ArrayList<>();
@@ -227,7 +227,7 @@ final class TableReplica {
    * @param isRebuild whether to remove the keys that another table has dropped
    * @return the removed keys
    */
-  List<String> finish(StaleValueCheck audit, boolean isRebuild) {
+  public List<String> finish(StaleValueCheck audit, boolean isRebuild) {
     if (audit.imports() == imports) {
       unchanged(audit.confirmed()).forEach(stale::remove);
     }
@@ -245,15 +245,14 @@ final class TableReplica {
   }
 
   /** Answers another node's pull. */
-  SyncReply read(PullRequest request) {
+  public SyncReply read(PullRequest request) {
     return isStale()
         ? new SyncFailure(FailureKind.NOT_SERVED, "the table has stale keys")
         : TableReplyBuilder.read(table, progress.known(), horizon.time(), request);
   }
 
   /** For a released node, which knows no masks: an old value in a batch could bring a key back. */
-  @Nullable
-  List<Batch> snapshot() {
+  public @Nullable List<Batch> snapshot() {
     return isStale()
         ? null
         : held().stream()
@@ -377,13 +376,13 @@ final class TableReplica {
   }
 
   /** The topic was deleted. */
-  void forget() {
+  public void forget() {
     progress.forget();
     clear();
   }
 
   /** Drops all values, and wants their batches again. */
-  void clear() {
+  public void clear() {
     progress.clear();
     stale.clear();
     horizon = new TombstoneHorizon();

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When space runs out, tombstones are evicted, oldest first. Then new keys are refused. A value
  * pins its whole signed batch, so an update may free nothing: updates may use twice the space.
  */
-final class LastValueMap {
+public final class LastValueMap {
   /** The tolerated clock skew. A message that is further ahead is deferred. */
   static final long AHEAD_MILLIS = 600_000;
 
@@ -65,16 +65,16 @@ final class LastValueMap {
   private long refusals;
 
   /** One message for one key. */
-  record Version(String key, boolean isRemoved, Batch batch, int index) {
+  public record Version(String key, boolean isRemoved, Batch batch, int index) {
     PeerId author() {
       return batch.log().author();
     }
 
-    long number() {
+    public long number() {
       return batch.first() + index;
     }
 
-    byte[] body() {
+    public byte[] body() {
       return batch.message(index);
     }
 
@@ -108,7 +108,7 @@ final class LastValueMap {
   }
 
   /** The later time, and then the identity. */
-  static final Comparator<Version> LATER =
+  public static final Comparator<Version> LATER =
       Comparator.comparingLong((Version one) -> one.batch.time()).thenComparing(Version::author);
 
   /**
@@ -129,7 +129,7 @@ final class LastValueMap {
   }
 
   /** The current time: the later of the local clock and the median of the authors' clocks. */
-  long now(long wall) {
+  public long now(long wall) {
     long[] all = LongStream.concat(
             clocks.values().stream().mapToLong(Long::longValue), LongStream.of(wall))
         .filter(clock -> clock >= FIRST_MILLIS)
@@ -298,24 +298,23 @@ final class LastValueMap {
   }
 
   /** The current value of a key; null if there is none. */
-  @Nullable
-  Version get(String key) {
+  public @Nullable Version get(String key) {
     Version best = winner(key);
     return isValue(best) ? best : null;
   }
 
   /** The keys that have a value. */
-  Collection<String> keys() {
+  public Collection<String> keys() {
     return keys.keySet().stream().filter(key -> get(key) != null).toList();
   }
 
   /** How many keys have a value. */
-  int size() {
+  public int size() {
     return size;
   }
 
   /** When the next deferred message is due, in milliseconds since 1970. */
-  OptionalLong nextDue() {
+  public OptionalLong nextDue() {
     return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.firstKey());
   }
 
@@ -351,7 +350,7 @@ final class LastValueMap {
         .toList();
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 

@@ -1,8 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.Delivery;
@@ -17,6 +16,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.storage.table.LastValueMap.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

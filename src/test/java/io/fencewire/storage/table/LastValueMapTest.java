@@ -1,13 +1,13 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.storage.table.LastValueMap.Version;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.message.CursorOptions.TableState;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Which batches a table has applied, which another table stood in for, and which it refused. */
-final class TableProgress {
+public final class TableProgress {
   /** Beyond this many ranges, the refused batches of a log are remembered as one range. */
   private static final int REFUSED_RANGES_MAX = 16_384;
 
@@ -88,13 +88,13 @@ final class TableProgress {
   }
 
   /** The holes before the last known batch of each log. */
-  List<BatchRange> uncovered() {
-    List<BatchRange> holes = new ArrayList<>();
+  public List<LogRange> uncovered() {
+    List<LogRange> holes = new ArrayList<>();
     LogRange before = null;
     for (LogRange range : settled().ranges()) {
       long from = before != null && before.log().equals(range.log()) ? before.to() + 1 : 1;
       if (from < range.from()) {
-        holes.add(new BatchRange(range.log(), from, range.from() - 1));
+        holes.add(new LogRange(range.log(), from, range.from() - 1));
       }
       before = range;
     }
@@ -102,16 +102,16 @@ final class TableProgress {
   }
 
   /** Whether a message was refused since the table was opened. */
-  boolean isFull() {
+  public boolean isFull() {
     return refusedSinceOpen.size() > 0;
   }
 
   /** Whether a message is missing for lack of space. */
-  boolean hasRefused() {
+  public boolean hasRefused() {
     return refused.size() > 0;
   }
 
-  TableState cursor(String name, boolean isListed, boolean isStale) {
+  public TableState cursor(String name, boolean isListed, boolean isStale) {
     List<LogRange> ignored = new ArrayList<>(forgotten.ranges());
     ignored.addAll(refusedSinceOpen.ranges());
     return new TableState(

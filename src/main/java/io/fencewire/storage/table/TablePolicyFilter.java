@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps a table in line with the policy of a private network. Void values are set aside and saved
  * with the table, because a later policy may permit them and no log may have them any more.
  */
-final class TablePolicyFilter {
+public final class TablePolicyFilter {
   private final TableReplica replica;
   private final Set<Kept> hidden = new LinkedHashSet<>();
   private @Nullable Authorizer applied;
@@ -30,16 +30,16 @@ final class TablePolicyFilter {
    * @param voided the batches that have left the table
    * @param wantsMore whether the table needs batches again that it had
    */
-  record Result(Collection<String> keys, List<Batch> voided, boolean wantsMore) {
+  public record Result(Collection<String> keys, List<Batch> voided, boolean wantsMore) {
     private static final Result NONE = new Result(List.of(), List.of(), false);
   }
 
-  TablePolicyFilter(TableReplica replica) {
+  public TablePolicyFilter(TableReplica replica) {
     this.replica = replica;
   }
 
   /** Opens the table with the valid part of what was saved. */
-  void open(@Nullable Saved saved, Authorizer authorizer, long bytesMax, long wall) {
+  public void open(@Nullable Saved saved, Authorizer authorizer, long bytesMax, long wall) {
     if (saved == null || authorizer.isOpen()) {
       replica.open(saved, bytesMax, wall);
       return;
@@ -62,7 +62,7 @@ final class TablePolicyFilter {
   }
 
   /** Applies a policy, unless it is applied or lacks a manifest. */
-  Result apply(Authorizer authorizer, long wall) {
+  public Result apply(Authorizer authorizer, long wall) {
     Authorizer before = applied;
     if (!authorizer.isComplete() || authorizer.equals(before)) {
       return Result.NONE;
@@ -104,7 +104,7 @@ final class TablePolicyFilter {
   }
 
   /** The table, and what is set aside. */
-  Saved save() {
+  public Saved save() {
     Saved table = replica.save();
     return hidden.isEmpty()
         ? table
@@ -113,7 +113,7 @@ final class TablePolicyFilter {
   }
 
   /** The topic was deleted. */
-  void forget() {
+  public void forget() {
     hidden.clear();
   }
 }

@@ -1,6 +1,5 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
-import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorEvent.RangeRefused;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
@@ -10,6 +9,7 @@ import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.table.LastValueMap.Version;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One check of a table's stale values. The ranges that may have dropped tombstones are read again.
  * Where only compacted tables cover them, those are asked whether they hold the values.
  */
-final class StaleValueCheck {
+public final class StaleValueCheck {
   private final Map<LogId, TreeMap<Long, List<Version>>> suspects = new LinkedHashMap<>();
   private final List<Version> values;
   private final List<LogRange> ignored;
@@ -70,7 +70,7 @@ final class StaleValueCheck {
     return imports;
   }
 
-  TableState cursor(String name) {
+  public TableState cursor(String name) {
     List<LogRange> spans = new ArrayList<>();
     suspects.forEach((log, some) -> spans.add(new LogRange(log, some.firstKey(), some.lastKey())));
     return new TableState(name, List.of(), List.of(), ignored, spans, false, false);

@@ -1,10 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
-import io.fencewire.api.LastValueMap.Version;
 import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.table.LastValueMap.Version;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

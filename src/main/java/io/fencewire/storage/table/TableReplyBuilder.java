@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.storage.table;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
