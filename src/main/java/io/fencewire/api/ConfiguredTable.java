@@ -60,7 +60,7 @@ public final class ConfiguredTable extends VerticleBase {
   private Key key(Buffer message) {
     try {
       Key key = JsonTableCommands.key(message, keyField, removedField);
-      return key.text().startsWith(Latest.UNKNOWN_PREFIX) ? unknown() : key;
+      return key.text().startsWith(TableDecoder.UNKNOWN_PREFIX) ? unknown() : key;
     } catch (RuntimeException noKey) {
       return unknown();
     }

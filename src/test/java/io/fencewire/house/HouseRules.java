@@ -211,9 +211,9 @@ final class HouseRules {
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
-              + " TableSubscription Topic UndeployHook"
+              + " TableAuditor TableDecoder TableSession TableSubscription Topic UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions"),
-      room("storage.table", "TablePolicyFilter TableProgress TableReplica"),
+      room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
           "DiskExecutor FutureLoops ShortWriteExecutor"

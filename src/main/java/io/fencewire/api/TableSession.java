@@ -1,0 +1,655 @@
+package io.fencewire.api;
+
+import io.fencewire.api.Latest.Change;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.TableService;
+import io.fencewire.bus.TableService.Saved;
+import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.CursorEvent.RangesCovered;
+import io.fencewire.bus.message.CursorEvent.StatusChanged;
+import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.MemberMessage.Invalidated;
+import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.table.LastValueMap;
+import io.fencewire.storage.table.LastValueMap.Version;
+import io.fencewire.storage.table.TablePolicyFilter;
+import io.fencewire.storage.table.TableReplica;
+import io.fencewire.storage.table.TableServer;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An open table: it loads the file, applies what its cursor delivers, and is saved and served by
+ * the node. It runs on its context. Other threads read the table under the lock.
+ */
+final class TableSession<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Latest.class);
+
+  /** The limit in a JVM that does not run the node: the default of {@code gossip.tables}. */
+  private static final long REMOTE_BYTES_MAX = 64L << 20;
+
+  /** The table is saved after this many new bytes, or after its own size if that is more. */
+  private static final long SAVED_BYTES = 16L * 1024 * 1024;
+
+  /** How often the wall clock is polled while future-dated messages wait: it may be corrected. */
+  private static final long CLOCK_POLL_MILLIS = 1_000;
+
+  private final Object lock;
+  private final NodeBus bus;
+  private final Context context;
+
+  private final String topic;
+  private final String name;
+  private final TableDecoder<T> decoder;
+  private final Supplier<@Nullable TableService> localNode;
+  private final UndeployHook hook;
+  private final LongSupplier wallMillis;
+  private final TableReplica replica;
+  private final TablePolicyFilter filter;
+  private final TableServer server;
+  private final TableAuditor auditor;
+  private final Map<String, T> decoded = new HashMap<>();
+  private final TableService.Holder holder = new Holder();
+  private final Promise<Void> complete = Promise.promise();
+  private final Promise<Void> readable = Promise.promise();
+  private final Promise<Void> attached = Promise.promise();
+  private final ChangeListeners<Change<T>> listeners;
+  private final ChangeListeners<SyncStatus> statusListeners;
+  // Atomic, because closing must not wait for the lock.
+  private final AtomicReference<TableSessionState> state =
+      new AtomicReference<>(TableSessionState.SYNCING);
+  // Raised by forget. What was read in an earlier epoch is not applied.
+  private final AtomicInteger epoch = new AtomicInteger();
+  // Not the table's lock: the node takes that while it holds its own.
+  private final Object bindLock = new Object();
+  private volatile @Nullable TableService node;
+  private volatile @Nullable TableSubscription feed;
+  private volatile SyncStatus status = SubscriptionClient.ATTACHING;
+  // For the node's loop. It must not wait for the lock, under which a codec or a rule may block.
+  private volatile boolean wasComplete;
+  private boolean isLoaded;
+  private boolean isChanged;
+  private boolean hasLoggedFull;
+  private long sinceSaved;
+  private boolean isArmed;
+  private final SingleTimer timer;
+
+  TableSession(
+      Object lock,
+      NodeBus bus,
+      Context context,
+      String topic,
+      String name,
+      TableDecoder<T> decoder,
+      @Nullable Comparator<Message<T>> rule,
+      Supplier<@Nullable TableService> localNode,
+      LongSupplier wallMillis) {
+    this.lock = lock;
+    this.bus = bus;
+    this.context = context;
+    this.timer = new SingleTimer(context.owner());
+
+    this.topic = topic;
+    this.name = name;
+    this.decoder = decoder;
+    this.localNode = localNode;
+    this.hook = new UndeployHook(context, () -> {
+      Future<Void> ended = end();
+      stopFeeds(TableSubscription::abandon);
+      return ended;
+    });
+    this.listeners = new ChangeListeners<>(bus, context);
+    this.wallMillis = wallMillis;
+    this.statusListeners = new ChangeListeners<>(bus, context);
+    this.replica = new TableReplica(REMOTE_BYTES_MAX, decoder.order(rule));
+    this.server = new TableServer(name, replica);
+    this.auditor =
+        new TableAuditor(this, lock, name, replica, decoder, new SingleTimer(context.owner()));
+    this.filter = new TablePolicyFilter(replica);
+  }
+
+  /** Loads the saved table, and then subscribes to newer messages. */
+  void begin() {
+    if (UndeployHook.reportIfLate()) {
+      end().onFailure(bus.reporter());
+      return;
+    }
+    hook.add();
+    TableService.holders(context.owner(), bus.addresses().node()).put(holder, true);
+    bind();
+    inTurn(() -> {
+      if (node == null) {
+        subscribe();
+      }
+    });
+  }
+
+  /** If the node has started in this JVM since the last call, starts over with its file and limit. */
+  private void bind() {
+    synchronized (bindLock) {
+      TableService tables = node == null && !isClosed() ? localNode.get() : null;
+      if (tables != null) {
+        node = tables;
+        inTurn(() -> stopFeeds(TableSubscription::stop));
+        int readIn = epoch.get();
+        tables
+            .open(topic, name, holder)
+            .onComplete(opened -> inTurn(() -> {
+              if (node != tables) {
+                return; // each start of the node begins again
+              }
+              if (opened.succeeded()) {
+                open(decoder.withKeys(opened.result()), readIn, tables.bytesMax());
+              } else {
+                failOpen(opened.cause());
+              }
+            }));
+      }
+    }
+  }
+
+  private void open(@Nullable Saved saved, int readIn, long bytesMax) {
+    boolean isRestored = saved != null && decoder.isSame(saved);
+    Set<String> changed = keys();
+    synchronized (lock) {
+      LastValueMap before = replica.table();
+      Map<String, @Nullable Version> values = new HashMap<>();
+      changed.forEach(key -> values.put(key, before.get(key)));
+      isRestored &= readIn == epoch.get();
+      if (isRestored && !isLoaded) {
+        replica.clear(); // what came before the file may lack the file's removals
+        fallBehind();
+      }
+      filter.open(isRestored ? saved : null, authorizer(), bytesMax, wallMillis.getAsLong());
+      filter.apply(authorizer(), wallMillis.getAsLong());
+      if (replica.progress().hasRefused()) {
+        fallBehind();
+      }
+      isLoaded = true;
+      decoded.clear();
+      changed.addAll(replica.table().keys());
+      changed.removeIf(key -> Objects.equals(values.get(key), replica.table().get(key)));
+    }
+    subscribe();
+    arm();
+    if (isRestored) {
+      readable.tryComplete();
+    }
+    notifyListeners(changed);
+  }
+
+  private void failOpen(Throwable problem) {
+    synchronized (lock) {
+      fallBehind();
+      wasComplete = false;
+    }
+    attached.tryFail(problem);
+    readable.tryFail(problem);
+    if (!complete.tryFail(problem)) {
+      VertxInternals.reportException(context, problem);
+    }
+  }
+
+  void inTurn(Runnable task) {
+    bus.run(context, () -> {
+      if (!isClosed()) {
+        task.run();
+      }
+    });
+  }
+
+  private void subscribe() {
+    int readIn = epoch.get();
+    stopFeeds(TableSubscription::stop);
+    feed = newFeed(this::cursor, part -> take(part, readIn));
+  }
+
+  TableSubscription newFeed(Supplier<TableState> state, Consumer<Delivery.Part> taker) {
+    return new TableSubscription(
+        bus, context, topic, state, taker, () -> setStatus(SubscriptionClient.detached(status)));
+  }
+
+  private void stopFeeds(Consumer<TableSubscription> stop) {
+    TableSubscription running = feed;
+    if (running != null) {
+      stop.accept(running);
+    }
+    feed = null;
+    auditor.stop(stop);
+  }
+
+  private TableState cursor() {
+    synchronized (lock) {
+      return server.cursor(isBound());
+    }
+  }
+
+  void serveOnlyWhole() {
+    synchronized (lock) {
+      server.serveOnlyWhole();
+    }
+  }
+
+  private boolean isBound() {
+    return node != null && isLoaded;
+  }
+
+  private boolean isClosed() {
+    return !state().isOpen();
+  }
+
+  private TableSessionState state() {
+    return Objects.requireNonNull(state.get());
+  }
+
+  private void fallBehind() {
+    state.updateAndGet(TableSessionState::fellBehind);
+  }
+
+  int epoch() {
+    return epoch.get();
+  }
+
+  /** Changes the table in one step, unless it was closed or forgotten meanwhile. */
+  void update(int readIn, LongFunction<Collection<String>> step) {
+    Collection<String> changed;
+    synchronized (lock) {
+      if (isClosed() || readIn != epoch.get()) {
+        return;
+      }
+      changed = step.apply(wallMillis.getAsLong());
+      changed.forEach(decoded::remove);
+      isChanged |= !changed.isEmpty();
+      if (replica.progress().isFull() && !hasLoggedFull) {
+        hasLoggedFull = true;
+        LOG.warn(
+            "table '{}' of '{}' is full and incomplete; raise gossip.tables and restart",
+            name,
+            topic);
+      }
+    }
+    arm();
+    notifyListeners(changed);
+  }
+
+  private Authorizer authorizer() {
+    PolicyState policy = bus.policy();
+    return policy == null ? Authorizer.OPEN : policy.current();
+  }
+
+  /** Drops the values that a new policy makes void. Returns whether the table has subscribed anew. */
+  private boolean applyPolicy(Authorizer authorizer) {
+    TablePolicyFilter.Result result;
+    synchronized (lock) {
+      result = filter.apply(authorizer, wallMillis.getAsLong());
+      result.keys().forEach(decoded::remove);
+      isChanged |= result.wantsMore();
+      if (result.wantsMore()) {
+        fallBehind();
+      }
+    }
+    if (!result.wantsMore()) {
+      return false;
+    }
+    if (feed != null) {
+      subscribe();
+    }
+    if (!result.voided().isEmpty()) {
+      bus.publish(
+          bus.addresses().membership(),
+          new Invalidated(result.voided().stream().map(LogRange::messagesOf).toList()));
+    }
+    arm();
+    notifyListeners(result.keys());
+    return true;
+  }
+
+  /** Whether a part was sent under an older policy, and must not be applied. */
+  boolean isOutdated(Delivery.Part part) {
+    Authorizer authorizer = authorizer();
+    if (applyPolicy(authorizer)) {
+      return true;
+    }
+    boolean isVoid = part.batch() != null && authorizer.isVoid(part.batch());
+    if (isVoid) {
+      subscribe(); // the cursor takes its number for applied
+    }
+    return isVoid;
+  }
+
+  /** The node logs an error part, and retries. */
+  private void take(Delivery.Part part, int readIn) {
+    attached.tryComplete();
+    if (isOutdated(part)) {
+      return;
+    }
+    List<Version> versions = decoder.versions(part.batch());
+    update(readIn, wall -> {
+      if (part.equals(SubscriptionClient.CAUGHT_UP)) {
+        state.updateAndGet(TableSessionState::caughtUp);
+      }
+      isChanged |= part.batch() != null || part.event() instanceof RangesCovered;
+      return replica.take(part, versions, wall);
+    });
+    if (part.event() instanceof StatusChanged changed) {
+      setStatus(changed.status());
+    }
+    sinceSaved += part.batch() == null ? 0 : part.batch().size();
+    if (sinceSaved >= SAVED_BYTES && sinceSaved >= replica.table().bytes()) {
+      save(); // the node logs and counts a failure
+    }
+    settle();
+  }
+
+  Future<Void> save() {
+    sinceSaved = 0;
+    TableService tables = node;
+    return tables == null ? Future.succeededFuture() : tables.save(topic, name, holder);
+  }
+
+  private void setStatus(SyncStatus next) {
+    if (next.replicas() > status.replicas()) {
+      auditor.endPause();
+    }
+    if (!next.equals(status) && !isClosed()) {
+      status = next;
+      wasComplete = isComplete();
+      statusListeners.send(() -> List.of(next));
+    }
+  }
+
+  /** Once it has caught up: audits stale keys, tells the node whether to serve it, and completes. */
+  void settle() {
+    TableSubscription running = feed;
+    if (state() != TableSessionState.CURRENT || running == null) {
+      return;
+    }
+    auditor.startIfDue();
+    if (takeListingChange()) {
+      running.refresh();
+    }
+    if (!auditor.isRunning()) {
+      complete.tryComplete();
+      readable.tryComplete();
+    }
+  }
+
+  private boolean takeListingChange() {
+    synchronized (lock) {
+      return server.takeListingChange(isBound());
+    }
+  }
+
+  /** Sets the timer that applies future-dated messages when they are due. */
+  private void arm() {
+    long next;
+    long now;
+    synchronized (lock) {
+      LastValueMap table = replica.table();
+      if (table.nextDue().isEmpty() || isClosed() || isArmed) {
+        return;
+      }
+      next = table.nextDue().getAsLong();
+      now = table.now(wallMillis.getAsLong());
+    }
+    isArmed = true;
+    long millis = Math.max(1, Math.min(CLOCK_POLL_MILLIS, next - now));
+    timer.arm(
+        millis,
+        () -> inTurn(() -> {
+          isArmed = false;
+          update(epoch.get(), replica::wake);
+          settle();
+        }));
+  }
+
+  private void notifyListeners(Collection<String> changed) {
+    wasComplete = isComplete();
+    listeners.send(() -> changes(changed));
+  }
+
+  private List<Change<T>> changes(Collection<String> keys) {
+    return keys.stream().map(key -> new Change<T>(key, get(key))).toList();
+  }
+
+  // Called by Latest, on any thread.
+
+  @Nullable
+  T get(String key) {
+    synchronized (lock) {
+      Version version = replica.table().get(key);
+      return version == null ? null : decoded.computeIfAbsent(key, none -> decoder.value(version));
+    }
+  }
+
+  @Nullable
+  Message<T> message(String key) {
+    synchronized (lock) {
+      Version version = replica.table().get(key);
+      return version == null ? null : decoder.message(version);
+    }
+  }
+
+  Set<String> keys() {
+    synchronized (lock) {
+      return new TreeSet<>(replica.table().keys());
+    }
+  }
+
+  int size() {
+    synchronized (lock) {
+      return replica.table().size();
+    }
+  }
+
+  Future<Void> complete() {
+    return bus.toCaller(complete.future());
+  }
+
+  Future<Void> attached() {
+    return attached.future();
+  }
+
+  Future<Void> readable() {
+    return readable.future();
+  }
+
+  boolean isComplete() {
+    synchronized (lock) {
+      return state().hasCaughtUp()
+          && status.missingBatches() == 0
+          && !replica.progress().hasRefused()
+          && !replica.isStale();
+    }
+  }
+
+  SyncStatus status() {
+    return status;
+  }
+
+  void onStatus(Consumer<SyncStatus> listener) {
+    statusListeners.add(listener, () -> List.of(status));
+  }
+
+  List<BatchRange> uncovered() {
+    synchronized (lock) {
+      return replica.progress().uncovered().stream()
+          .map(hole -> new BatchRange(hole.log(), hole.from(), hole.to()))
+          .toList();
+    }
+  }
+
+  Set<String> staleKeys() {
+    synchronized (lock) {
+      return new TreeSet<>(replica.staleKeys());
+    }
+  }
+
+  Future<Void> rebuild() {
+    return bus.call(() -> {
+      Promise<Void> rebuilt = Promise.promise();
+      synchronized (bindLock) {
+        if (isClosed() || complete.future().failed()) {
+          throw new IllegalStateException(
+              "can't rebuild " + label() + ": it is closed, or failed to open");
+        }
+        auditor.addRebuild(rebuilt);
+      }
+      inTurn(this::settle);
+      return rebuilt.future();
+    });
+  }
+
+  void onChange(Consumer<Change<T>> listener) {
+    listeners.add(listener, () -> changes(keys()));
+  }
+
+  Future<Void> close() {
+    hook.remove();
+    bus.run(context, () -> {
+      timer.disarm();
+      auditor.endPause();
+      stopFeeds(TableSubscription::stop);
+    });
+    return bus.toCaller(end());
+  }
+
+  private Future<Void> end() {
+    synchronized (bindLock) {
+      state.updateAndGet(TableSessionState::closed);
+    }
+    TableService.holders(context.owner(), bus.addresses().node()).remove(holder);
+    failPending(label() + " was closed before it had caught up");
+    TableService tables = node;
+    return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
+  }
+
+  String label() {
+    return "table '" + name + "' of '" + topic + "'";
+  }
+
+  private void failPending(String why) {
+    IllegalStateException problem = new IllegalStateException(why);
+    complete.tryFail(problem);
+    readable.tryFail(problem);
+    attached.tryFail(problem);
+    auditor.failRebuilds(problem);
+  }
+
+  /** The node's view of the table, for saving it and serving it to other nodes. */
+  private final class Holder implements TableService.Holder {
+    @Override
+    public boolean isComplete() {
+      return wasComplete;
+    }
+
+    @Override
+    public int keys() {
+      return size();
+    }
+
+    @Override
+    public long bytes() {
+      synchronized (lock) {
+        return replica.table().bytes();
+      }
+    }
+
+    @Override
+    public boolean takeChanged() {
+      synchronized (lock) {
+        boolean wasChanged = isChanged;
+        isChanged = false;
+        return wasChanged;
+      }
+    }
+
+    @Override
+    public Saved save() {
+      synchronized (lock) {
+        return filter.save();
+      }
+    }
+
+    @Override
+    public boolean isLoaded() {
+      synchronized (lock) {
+        return isLoaded;
+      }
+    }
+
+    @Override
+    public SyncReply read(PullRequest request) {
+      synchronized (lock) {
+        return server.read(request);
+      }
+    }
+
+    @Override
+    public @Nullable List<Batch> snapshot() {
+      synchronized (lock) {
+        return server.snapshot();
+      }
+    }
+
+    @Override
+    public void forget() {
+      synchronized (lock) {
+        epoch.incrementAndGet();
+        Collection<String> removed = replica.table().keys();
+        replica.forget();
+        filter.forget();
+        isChanged = false;
+        decoded.clear();
+        inTurn(() -> {
+          if (feed != null) {
+            subscribe();
+          }
+          notifyListeners(removed);
+        });
+      }
+    }
+
+    @Override
+    public void nodeHasStarted() {
+      bind();
+    }
+
+    @Override
+    public void policyChanged() {
+      inTurn(() -> applyPolicy(authorizer()));
+    }
+
+    @Override
+    public void nodeHasEnded() {
+      node = null;
+      failPending("the node stopped before " + label() + " had caught up");
+    }
+  }
+}
