@@ -5,7 +5,6 @@ import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -48,15 +47,14 @@ final class ChangeListeners<C> {
 
   private final class Listener {
     private final Context context;
-    private final Consumer<C> consumer;
     private final UndeployHook hook;
-    private final ArrayDeque<C> pending = new ArrayDeque<>();
-    private boolean isDispatching;
+    private final DispatchQueue<C> pending;
     private volatile boolean over;
 
     private Listener(Context context, Consumer<C> consumer) {
       this.context = context;
-      this.consumer = consumer;
+      this.pending = new DispatchQueue<>(
+          () -> !over, change -> VertxInternals.dispatch(context, change, consumer::accept));
       this.hook = new UndeployHook(context, () -> {
         over = true;
         all.remove(this);
@@ -74,16 +72,9 @@ final class ChangeListeners<C> {
       }
     }
 
-    /** One call at a time: on a virtual thread the consumer may wait while more changes arrive. */
     private void dispatch(List<C> changes) {
       pending.addAll(changes);
-      if (!isDispatching) {
-        isDispatching = true;
-        while (!over && !pending.isEmpty()) {
-          VertxInternals.dispatch(context, pending.remove(), consumer::accept);
-        }
-        isDispatching = false;
-      }
+      pending.drain();
     }
   }
 }

@@ -15,7 +15,6 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -109,13 +108,18 @@ public final class Membership {
     private final Context context;
     private final Consumer<MessageId> listener;
     private final Map<LogId, RangeSet> known = new BoundedMap<>(LOGS_MAX);
-    private final ArrayDeque<LogRange> waiting = new ArrayDeque<>();
-    private boolean isScheduled;
+    private final DispatchQueue<LogRange> waiting;
     private volatile boolean over;
 
     private InvalidationQueue(Context context, Consumer<MessageId> listener) {
       this.context = context;
       this.listener = listener;
+      this.waiting = new DispatchQueue<>(
+          () -> !over,
+          this::dispatchFirst,
+          handled -> handled == IDS_PER_TASK,
+          this::runLater,
+          () -> {});
     }
 
     private void add(LogRange range) {
@@ -127,26 +131,20 @@ public final class Membership {
         waiting.add(new LogRange(range.log(), from, to));
         told.add(from, to);
       }
-      schedule();
-    }
-
-    private void schedule() {
-      if (!isScheduled && !waiting.isEmpty() && !over) {
-        isScheduled = true;
-        bus.run(context, this::drain);
+      if (!over) {
+        waiting.schedule(this::runLater);
       }
     }
 
-    private void drain() {
-      for (int left = IDS_PER_TASK; left > 0 && !waiting.isEmpty() && !over; left--) {
-        LogRange next = waiting.remove();
-        if (next.from() < next.to()) {
-          waiting.addFirst(new LogRange(next.log(), next.from() + 1, next.to()));
-        }
-        VertxInternals.dispatch(context, new MessageId(next.log(), next.from()), listener::accept);
+    private void runLater(Runnable task) {
+      bus.run(context, task);
+    }
+
+    private void dispatchFirst(LogRange next) {
+      if (next.from() < next.to()) {
+        waiting.addFirst(new LogRange(next.log(), next.from() + 1, next.to()));
       }
-      isScheduled = false;
-      schedule();
+      VertxInternals.dispatch(context, new MessageId(next.log(), next.from()), listener::accept);
     }
   }
 }

@@ -31,13 +31,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -71,7 +71,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final UndeployHook hook;
   private final Map<LogId, Position> positions;
   private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
-  private final ArrayDeque<Object> waiting = new ArrayDeque<>();
+  private final DispatchQueue<Object> waiting;
+  private final Consumer<Runnable> nextTask;
 
   // Ids of received transactions and solutions: several nodes may publish the same one, each in its
   // own log. Null for other topics.
@@ -92,8 +93,6 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable LogRange gapBatches;
   private @Nullable Batch source;
   private @Nullable PolicyState policy;
-  private boolean draining;
-  private boolean isDrainScheduled;
   private volatile boolean over;
   private boolean hasCaughtUp;
 
@@ -138,6 +137,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         : null;
     this.feed =
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
+    this.nextTask = task -> bus.run(context, task);
+    // A slow handler must not keep the node from its sockets.
+    this.waiting = new DispatchQueue<>(
+        () -> handler != null && demand > 0 && !over,
+        this::dispatch,
+        handled -> EventLoopBudget.isSpent(context),
+        rest -> EventLoopBudget.run(context, rest),
+        feed::grantCredit);
     this.hook = new UndeployHook(context, () -> {
       over = true;
       feed.abandon();
@@ -197,7 +204,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         take(part);
       }
     }
-    drain();
+    waiting.drain();
   }
 
   private void take(Delivery.Part part) {
@@ -378,46 +385,19 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return gapBatches;
   }
 
-  private void drain() {
-    if (draining) {
-      return;
-    }
-    draining = true;
-    try {
-      while (!waiting.isEmpty() && handler != null && demand > 0 && !over) {
-        if (EventLoopBudget.isSpent(context)) {
-          deferDrain();
-          break;
-        }
-        Object next = waiting.remove();
-        if (next == ALL) {
-          catchUp();
-        } else if (next instanceof Waiting message && isVoid(message.source)) {
-          // Not skipped: a valid batch may have its number, and a later policy may permit it.
-          LogId log = message.name.log();
-          readAgain(Map.of(log, new Position(log, message.batch, message.name.number())));
-        } else if (next instanceof Waiting message) {
-          deliver(message, handler);
-        } else if (next instanceof WaitingGap lost && gapHandler != null) {
-          batch = lost.batch;
-          gapBatches = lost.batches;
-          VertxInternals.dispatch(context, lost.gap, gapHandler);
-        }
-      }
-    } finally {
-      draining = false;
-    }
-    feed.grantCredit();
-  }
-
-  /** A slow handler must not keep the node from its sockets. */
-  private void deferDrain() {
-    if (!isDrainScheduled) {
-      isDrainScheduled = true;
-      EventLoopBudget.run(context, () -> {
-        isDrainScheduled = false;
-        drain();
-      });
+  private void dispatch(Object next) {
+    if (next == ALL) {
+      catchUp();
+    } else if (next instanceof Waiting message && isVoid(message.source)) {
+      // Not skipped: a valid batch may have its number, and a later policy may permit it.
+      LogId log = message.name.log();
+      readAgain(Map.of(log, new Position(log, message.batch, message.name.number())));
+    } else if (next instanceof Waiting message) {
+      deliver(message, Objects.requireNonNull(handler));
+    } else if (next instanceof WaitingGap lost && gapHandler != null) {
+      batch = lost.batch;
+      gapBatches = lost.batches;
+      VertxInternals.dispatch(context, lost.gap, gapHandler);
     }
   }
 
@@ -578,24 +558,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private MessageStream<T> inTurn(Runnable change) {
     if (VertxInternals.inThread(context)) {
       change.run();
-      scheduleDrain();
+      waiting.schedule(nextTask); // the caller may not be ready for a message yet
     } else {
       bus.run(context, () -> {
         change.run();
-        drain();
+        waiting.drain();
       });
     }
     return this;
-  }
-
-  /** Never delivers inside the caller's call, which may not be ready for a message yet. */
-  private void scheduleDrain() {
-    if (!isDrainScheduled && !waiting.isEmpty()) {
-      isDrainScheduled = true;
-      bus.run(context, () -> {
-        isDrainScheduled = false;
-        drain();
-      });
-    }
   }
 }

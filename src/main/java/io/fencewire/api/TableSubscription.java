@@ -9,7 +9,6 @@ import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.vertx.core.Context;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,9 +21,7 @@ final class TableSubscription {
   private final SubscriptionClient feed;
   private final Context context;
   private final Consumer<Delivery.Part> handler;
-  private final ArrayDeque<Delivery.Part> waiting = new ArrayDeque<>();
-  private boolean isDraining;
-  private boolean isDeferred;
+  private final DispatchQueue<Delivery.Part> waiting;
   private volatile boolean over;
 
   /** Subscribes. To be called on the context. */
@@ -58,40 +55,26 @@ final class TableSubscription {
             null),
         this::take,
         environment.nanoTime());
+    this.waiting = new DispatchQueue<>(
+        () -> !over,
+        this::dispatch,
+        handled -> EventLoopBudget.isSpent(context),
+        rest -> EventLoopBudget.run(context, rest),
+        feed::grantCredit);
     feed.onDetach(onDetach);
     feed.begin();
   }
 
   private void take(List<Delivery.Part> parts) {
     waiting.addAll(parts);
-    drain();
+    if (!waiting.isScheduled()) {
+      waiting.drain();
+    }
   }
 
-  private void drain() {
-    if (isDraining || isDeferred) {
-      return;
-    }
-    isDraining = true;
-    try {
-      while (!over && !waiting.isEmpty()) {
-        if (EventLoopBudget.isSpent(context)) {
-          isDeferred = true;
-          break;
-        }
-        Delivery.Part part = waiting.remove();
-        feed.took(part.batch() == null ? 0 : part.batch().size());
-        handler.accept(part);
-      }
-    } finally {
-      isDraining = false;
-    }
-    feed.grantCredit();
-    if (isDeferred) {
-      EventLoopBudget.run(context, () -> {
-        isDeferred = false;
-        drain();
-      });
-    }
+  private void dispatch(Delivery.Part part) {
+    feed.took(part.batch() == null ? 0 : part.batch().size());
+    handler.accept(part);
   }
 
   /** Subscribes again, with the present state. */
