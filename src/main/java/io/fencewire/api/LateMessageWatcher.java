@@ -3,7 +3,6 @@ package io.fencewire.api;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.ReaderCommand.AddLate;
@@ -108,9 +107,7 @@ final class LateMessageWatcher {
   /** Queued batches are redelivered. The node ignores a batch that it has already added. */
   private Subscribe subscribeCommand(long id, long attempt) {
     waiting.clear();
-    CursorOptions late = new CursorOptions(-1, List.of(), null, missing);
-    return new Subscribe(
-        id, attempt, bus.jvm(), handler.topic(), true, 0, List.of(), 0, null, late, null, null);
+    return Subscribe.late(id, attempt, bus.jvm(), handler.topic(), missing);
   }
 
   /** The node logs and retries read errors itself. */

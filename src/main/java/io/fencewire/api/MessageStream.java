@@ -182,19 +182,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         items.clear();
       }
     }
-    return new Subscribe(
-        id,
-        attempt,
-        bus.jvm(),
-        topic,
-        from != null,
-        0,
-        List.copyOf(positions.values()),
-        from == null ? 0 : from.last(),
-        from == null ? null : from.after(),
-        from == null ? null : new CursorOptions(ageMax, List.copyOf(starts.values()), null),
-        begun,
-        credit);
+    List<Position> offsets = List.copyOf(positions.values());
+    if (from == null) {
+      return Subscribe.live(id, attempt, bus.jvm(), topic, offsets, begun, credit);
+    }
+    CursorOptions start = new CursorOptions(ageMax, List.copyOf(starts.values()), null);
+    return Subscribe.replay(
+        id, attempt, bus.jvm(), topic, offsets, from.last(), from.after(), start, begun, credit);
   }
 
   private void take(List<Delivery.Part> parts) {
@@ -229,7 +223,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
           new IOException("stored messages of '" + topic + "' could not be read: " + part.error()),
           exceptionHandler);
     }
-    if (part.equals(SubscriptionClient.CAUGHT_UP)) {
+    if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
       if (newest != null) {
         waiting.addAll(newest.result());
         newest = null;

@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * stops or a delivery is lost, it resubscribes from the stream's offsets.
  */
 final class SubscriptionClient {
-  /** The part that says that a cursor has caught up. */
-  static final Delivery.Part CAUGHT_UP = new Delivery.Part(null, null);
 
   /** The status of a cursor until the node reports one. */
   static final SyncStatus ATTACHING = new SyncStatus(SyncStatus.State.SYNCING, 0, 0);

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.message.Delivery;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.fencewire.storage.table.StaleValueCheck;
 import io.fencewire.storage.table.TableReplica;
@@ -98,7 +99,7 @@ final class TableAuditor {
         return;
       }
       List<Version> versions = decoder.versions(part.batch());
-      if (part.equals(SubscriptionClient.CAUGHT_UP)) {
+      if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
         session.update(readIn, wall -> replica.finish(audit, !callers.isEmpty()));
         audited(callers);
       } else {

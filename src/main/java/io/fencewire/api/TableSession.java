@@ -351,7 +351,7 @@ final class TableSession<T> {
     }
     List<Version> versions = decoder.versions(part.batch());
     update(readIn, wall -> {
-      if (part.equals(SubscriptionClient.CAUGHT_UP)) {
+      if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
         state.updateAndGet(TableSessionState::caughtUp);
       }
       isChanged |= part.batch() != null || part.event() instanceof RangesCovered;

@@ -4,7 +4,6 @@ import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
-import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -40,19 +39,7 @@ final class TableSubscription {
         bus,
         context,
         id,
-        attempt -> new Subscribe(
-            id,
-            attempt,
-            bus.jvm(),
-            topic,
-            true,
-            0,
-            List.of(),
-            0,
-            null,
-            new CursorOptions(-1, List.of(), state.get()),
-            null,
-            null),
+        attempt -> Subscribe.table(id, attempt, bus.jvm(), topic, state.get()),
         this::take,
         environment.nanoTime());
     this.waiting = new DispatchQueue<>(

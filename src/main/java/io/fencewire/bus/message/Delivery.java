@@ -25,6 +25,61 @@ public record Delivery(long subscriber, long attempt, long sequence, List<Part> 
       @Nullable Gap gap,
       @Nullable String error,
       @Nullable CursorEvent event) {
+    /** The replay has caught up. */
+    public static final Part CAUGHT_UP = new Part(null, null, null, null);
+
+    /** What a part carries. */
+    public enum Kind {
+      /** A batch, perhaps with an event about it. */
+      BATCH,
+      /** A gap, perhaps with an event about it. */
+      GAP,
+      /** A read error. */
+      ERROR,
+      /** Only an event. */
+      EVENT,
+      /** Nothing: the replay has caught up. */
+      CAUGHT_UP
+    }
+
+    public static Part ofBatch(Batch batch) {
+      return new Part(batch, null, null, null);
+    }
+
+    public static Part ofBatch(Batch batch, @Nullable CursorEvent event) {
+      return new Part(batch, null, null, event);
+    }
+
+    public static Part ofGap(Gap gap) {
+      return new Part(null, gap, null, null);
+    }
+
+    public static Part ofGap(Gap gap, @Nullable CursorEvent event) {
+      return new Part(null, gap, null, event);
+    }
+
+    public static Part ofError(String error) {
+      return new Part(null, null, error, null);
+    }
+
+    public static Part ofEvent(CursorEvent event) {
+      return new Part(null, null, null, event);
+    }
+
+    /** Derived from the components, so it is not encoded. */
+    public Kind kind() {
+      if (batch != null) {
+        return Kind.BATCH;
+      }
+      if (gap != null) {
+        return Kind.GAP;
+      }
+      if (error != null) {
+        return Kind.ERROR;
+      }
+      return event != null ? Kind.EVENT : Kind.CAUGHT_UP;
+    }
+
     /** A part without an event. */
     public Part(@Nullable Batch batch, @Nullable Gap gap, @Nullable String error) {
       this(batch, gap, error, null);

@@ -5,6 +5,7 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,74 @@ public sealed interface GossipCommand extends BusRecord {
       @Nullable Long since,
       @Nullable Long credit)
       implements GossipCommand {
+    /** What a subscriber wants. */
+    public enum Kind {
+      /** Only new messages. */
+      LIVE,
+      /** Stored messages, and then new ones. */
+      REPLAY,
+      /** Each batch that a table lacks. */
+      TABLE,
+      /** The batches of a reader's gaps, if they turn up. */
+      LATE
+    }
+
+    /** A subscription of {@link Kind#LIVE}. */
+    public static Subscribe live(
+        long id,
+        long attempt,
+        String jvm,
+        String topic,
+        List<Position> positions,
+        long since,
+        @Nullable Long credit) {
+      return new Subscribe(
+          id, attempt, jvm, topic, false, 0, positions, 0, null, null, since, credit);
+    }
+
+    /** A subscription of {@link Kind#REPLAY}. */
+    public static Subscribe replay(
+        long id,
+        long attempt,
+        String jvm,
+        String topic,
+        List<Position> positions,
+        long newest,
+        @Nullable MessageId after,
+        CursorOptions start,
+        long since,
+        @Nullable Long credit) {
+      return new Subscribe(
+          id, attempt, jvm, topic, true, 0, positions, newest, after, start, since, credit);
+    }
+
+    /** A subscription of {@link Kind#TABLE}. */
+    public static Subscribe table(
+        long id, long attempt, String jvm, String topic, CursorOptions.TableState state) {
+      CursorOptions cursor = new CursorOptions(-1, List.of(), state);
+      return new Subscribe(
+          id, attempt, jvm, topic, true, 0, List.of(), 0, null, cursor, null, null);
+    }
+
+    /** A subscription of {@link Kind#LATE}, for at least one range. */
+    public static Subscribe late(
+        long id, long attempt, String jvm, String topic, List<LogRange> batches) {
+      CursorOptions cursor = new CursorOptions(-1, List.of(), null, batches);
+      return new Subscribe(
+          id, attempt, jvm, topic, true, 0, List.of(), 0, null, cursor, null, null);
+    }
+
+    /** Derived from the components, so it is not encoded. */
+    public Kind kind() {
+      if (!all) {
+        return Kind.LIVE;
+      }
+      if (cursor != null && cursor.table() != null) {
+        return Kind.TABLE;
+      }
+      return cursor == null || cursor.late().isEmpty() ? Kind.REPLAY : Kind.LATE;
+    }
+
     /** When it began, by the clock that reads {@code now}. */
     public long begunAt(long now) {
       return since != null ? since : now - age;
