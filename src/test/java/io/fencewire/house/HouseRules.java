@@ -84,7 +84,7 @@ final class HouseRules {
       "io.fencewire.bus.BurstSplitter",
       "io.fencewire.bus.RemoteReaderLease",
       "io.fencewire.storage.journal.OffsetFile",
-      "io.fencewire.service.history.TableFile",
+      "io.fencewire.service.table.TableFile",
       "io.fencewire.gossip.SiblingLinks",
       "io.fencewire.refresh.RefresherFailover",
       "io.fencewire.refresh.AddressBookFile",
@@ -135,7 +135,7 @@ final class HouseRules {
       room("storage.journal", "bus.message peer policy protocol.wire"),
       room(
           "service.history",
-          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal bus.message peer protocol.wire"),
+          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal bus.message peer protocol.wire service.table"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
       room("service.members", "api bus bus.message peer policy protocol.identity protocol.wire"),
       room(
@@ -143,6 +143,7 @@ final class HouseRules {
           "api bus bus.message peer protocol.identity protocol.wire service.history.store"),
       room("service.history.store", "api bus bus.message peer protocol.wire"),
       room("service.reader", "bus bus.message peer protocol.wire storage.journal"),
+      room("service.table", "bus bus.message peer protocol.wire storage.journal"),
       room("service.work", "bus bus.message peer"),
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
@@ -221,10 +222,7 @@ final class HouseRules {
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
-      room(
-          "service.history",
-          "DiscoveryAdapter"
-              + " PendingPeersClient SyncClient SyncServer TableRegistry TableStore"),
+      room("service.history", "DiscoveryAdapter" + " PendingPeersClient SyncClient SyncServer"),
       room(
           "service.reach",
           "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
@@ -236,6 +234,7 @@ final class HouseRules {
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
       room("service.reader", "ReaderCommands ReaderState ReaderStore ReaderSync"),
+      room("service.table", "TableRegistry TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(

@@ -50,6 +50,8 @@ import io.fencewire.service.history.legacy.LegacyServer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
 import io.fencewire.service.reader.ReaderRegistry;
+import io.fencewire.service.table.TableRegistry;
+import io.fencewire.service.table.TableStore;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;

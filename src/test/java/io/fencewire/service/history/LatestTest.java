@@ -16,6 +16,7 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.service.table.TableStore;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storm.Patience;

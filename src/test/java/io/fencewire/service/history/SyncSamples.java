@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /** Peers, logs and batches for tests of the sync protocols. */
 public final class SyncSamples {
-  static final String TOPIC = "orders";
+  public static final String TOPIC = "orders";
   public static final LogId LOG = log(1, 0);
 
   private SyncSamples() {}

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

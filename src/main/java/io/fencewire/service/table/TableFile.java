@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.table;
 
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.table;
 
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -10,7 +10,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TableName;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.service.history.TableStore.StoredTable;
+import io.fencewire.service.table.TableStore.StoredTable;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionClass;
@@ -29,7 +29,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
-final class TableRegistry implements TableService {
+public final class TableRegistry implements TableService {
   /** The pause after a background save: this, plus a second per {@link #SAVE_BYTES_PER_SECOND}. */
   private static final long SAVE_PAUSE_SECONDS = 10;
 
@@ -62,7 +62,7 @@ final class TableRegistry implements TableService {
    * @param onTopic told when a topic gets its first table or loses its last; on any thread, in
    *     order
    */
-  TableRegistry(
+  public TableRegistry(
       Vertx vertx,
       @Nullable TableStore store,
       FailureLog failures,
@@ -134,7 +134,7 @@ final class TableRegistry implements TableService {
   }
 
   /** Empties the open tables of a topic, and deletes its table files. Blocks. */
-  void forget(String topic) throws IOException {
+  public void forget(String topic) throws IOException {
     List<Holder> open;
     synchronized (this) {
       open = keys.entrySet().stream()
@@ -149,12 +149,12 @@ final class TableRegistry implements TableService {
   }
 
   /** The topics of the table files. Blocks. */
-  Set<String> storedTopics() throws IOException {
+  public Set<String> storedTopics() throws IOException {
     return store == null ? Set.of() : store.topics();
   }
 
   /** The open, configured and stored tables. Blocks. */
-  TableList list() throws IOException {
+  public TableList list() throws IOException {
     List<StoredTable> files = new ArrayList<>(store == null ? List.of() : store.list());
     Map<Key, Holder> open;
     synchronized (this) {
@@ -219,7 +219,7 @@ final class TableRegistry implements TableService {
   /**
    * Saves the changed tables, one at a time. After a crash, the journal may lack their messages.
    */
-  synchronized void everySecond(long journalBytes) {
+  public synchronized void everySecond(long journalBytes) {
     TableStore files = store;
     JournalTime now = new JournalTime(++seconds, journalBytes);
     if (files != null && !isSaving && !holders.isEmpty()) {
@@ -277,7 +277,7 @@ final class TableRegistry implements TableService {
   }
 
   /** The node stops: each table is saved for the next start. */
-  void end() {
+  public void end() {
     Map<Key, Holder> all;
     List<Holder> open;
     synchronized (this) {
@@ -298,14 +298,14 @@ final class TableRegistry implements TableService {
   }
 
   /** The gauges: how many tables are open, and which share of them is incomplete or full. */
-  synchronized Map<String, Long> gauges() {
+  public synchronized Map<String, Long> gauges() {
     long incomplete =
         holders.values().stream().filter(holder -> !holder.isComplete()).count();
     return Map.of("tables", (long) holders.size(), "tables_incomplete", incomplete);
   }
 
   /** Answers another node's pull from the table that it names. */
-  SyncReply read(PullRequest request) {
+  public SyncReply read(PullRequest request) {
     TableName table = request.table();
     Holder holder;
     synchronized (this) {
@@ -317,8 +317,7 @@ final class TableRegistry implements TableService {
   }
 
   /** The batches of a table of this topic, for a released node; null if none may be served. */
-  @Nullable
-  List<Batch> snapshot(String topic) {
+  public @Nullable List<Batch> snapshot(String topic) {
     Holder holder;
     synchronized (this) {
       holder = holders.entrySet().stream()

@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.table;
 
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Loads, saves and deletes the table files of a directory, one at a time. The methods block. */
-final class TableStore {
+public final class TableStore {
   private static final Logger LOG = LoggerFactory.getLogger(TableStore.class);
   private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
 
@@ -47,7 +47,7 @@ final class TableStore {
     }
   }
 
-  TableStore(StorageDirectory disk, NetworkBatchFilter network) {
+  public TableStore(StorageDirectory disk, NetworkBatchFilter network) {
     this.disk = disk;
     this.network = network;
   }
@@ -100,7 +100,8 @@ final class TableStore {
    * Takes the snapshot under the lock, so that an older one never follows a newer one. Returns its
    * size.
    */
-  synchronized int save(String topic, String name, Supplier<Saved> snapshot) throws IOException {
+  public synchronized int save(String topic, String name, Supplier<Saved> snapshot)
+      throws IOException {
     Saved table = snapshot.get();
     byte[] content = TableFile.encode(table, network.id(), name);
     String file = fileName(topic, name);

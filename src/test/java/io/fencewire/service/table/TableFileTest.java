@@ -1,4 +1,4 @@
-package io.fencewire.service.history;
+package io.fencewire.service.table;
 
 import static io.fencewire.service.history.SyncSamples.LOG;
 import static io.fencewire.service.history.SyncSamples.TOPIC;
