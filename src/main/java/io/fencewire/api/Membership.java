@@ -5,8 +5,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.MemberMessage.Invalidated;
-import io.fencewire.common.BoundedMap;
-import io.fencewire.common.RangeSet;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.MessageId;
@@ -15,7 +14,6 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** A node's membership in a private network. Listeners may be added before the node starts. */
@@ -107,7 +105,7 @@ public final class Membership {
   private final class InvalidationQueue {
     private final Context context;
     private final Consumer<MessageId> listener;
-    private final Map<LogId, RangeSet> known = new BoundedMap<>(LOGS_MAX);
+    private final RangeMap<LogId> known = new RangeMap<>();
     private final DispatchQueue<LogRange> waiting;
     private volatile boolean over;
 
@@ -123,13 +121,15 @@ public final class Membership {
     }
 
     private void add(LogRange range) {
-      RangeSet told = known.computeIfAbsent(range.log(), none -> new RangeSet());
-      for (long from = told.nextAbsent(range.from());
+      for (long from = known.nextAbsent(range.log(), range.from());
           from <= range.to();
-          from = told.nextAbsent(from)) {
-        long to = Math.min(range.to(), told.next(from) - 1);
+          from = known.nextAbsent(range.log(), from)) {
+        long to = Math.min(range.to(), known.next(range.log(), from) - 1);
         waiting.add(new LogRange(range.log(), from, to));
-        told.add(from, to);
+        known.add(range.log(), from, to);
+      }
+      if (known.keys().size() > LOGS_MAX) {
+        known.removeKey(known.keys().iterator().next());
       }
       if (!over) {
         waiting.schedule(this::runLater);

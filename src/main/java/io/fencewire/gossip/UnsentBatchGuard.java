@@ -1,11 +1,10 @@
 package io.fencewire.gossip;
 
-import io.fencewire.common.RangeSet;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.LocalStore;
 import java.util.Collection;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -34,7 +33,7 @@ final class UnsentBatchGuard {
     // No peer has the batches in flight. They precede the unsent ones, so eviction keeps that
     // distance.
     long inFlight = links.stream().mapToLong(GossipLink::undeliveredBytes).max().orElse(0);
-    Map<LogId, RangeSet> leavingDisk = store.planOwnWrite(retention, bytes + inFlight);
+    RangeMap<LogId> leavingDisk = store.planOwnWrite(retention, bytes + inFlight);
     if (leavingDisk == null) {
       return false;
     }
@@ -70,9 +69,8 @@ final class UnsentBatchGuard {
                 && (!link.isOurs() || link.sender().isBehind(entry.position() + 1)));
   }
 
-  private boolean staysOnDisk(CachedBatch entry, Map<LogId, RangeSet> leavingDisk) {
-    RangeSet leaving = leavingDisk.get(entry.log().id());
+  private boolean staysOnDisk(CachedBatch entry, RangeMap<LogId> leavingDisk) {
     return store.nextOnDisk(entry.log().id(), entry.number()) == entry.number()
-        && (leaving == null || !leaving.has(entry.number()));
+        && !leavingDisk.has(entry.log().id(), entry.number());
   }
 }

@@ -1,5 +1,6 @@
 package io.fencewire.protocol.wire;
 
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.List;
  * @param from the number of the first, at least 1
  * @param to the number of the last, at most 2⁶² − 1
  */
-public record LogRange(LogId log, long from, long to) {
+public record LogRange(LogId log, long from, long to) implements RangeMap.KeyedRange<LogId> {
   /** How many one message may name. */
   public static final int RANGES_MAX = 1_024;
 
@@ -55,5 +56,15 @@ public record LogRange(LogId log, long from, long to) {
   public static LogRange messagesOf(Batch batch) {
     return new LogRange(
         batch.log(), batch.first(), Math.min(batch.first() + batch.count() - 1, NUMBER_MAX));
+  }
+
+  /** The number of one batch. */
+  public static LogRange of(Batch batch) {
+    return new LogRange(batch.log(), batch.number(), batch.number());
+  }
+
+  @Override
+  public LogId key() {
+    return log;
   }
 }

@@ -15,6 +15,7 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.bus.message.SyncMessage.TableName;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -29,7 +30,6 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -69,7 +69,7 @@ final class ManifestCollector {
   private final Policy before;
   private final Policy after;
   private final int capacity;
-  private final Map<LogId, RangeSet> taken = new HashMap<>();
+  private final RangeMap<LogId> taken = new RangeMap<>();
   private final Set<LogId> unaffected = new HashSet<>();
   private final List<Bytes> digests = new ArrayList<>();
   private final Set<PeerId> authors = new LinkedHashSet<>();
@@ -137,13 +137,13 @@ final class ManifestCollector {
 
   /** An honest author has one certificate in a log, so one batch shows whether the log is affected. */
   private void take(Batch batch) {
-    RangeSet numbers = taken.computeIfAbsent(batch.log(), none -> new RangeSet());
+    RangeSet numbers = taken.get(batch.log());
     if (!before.permits(batch) || after.permits(batch)) {
       if (numbers.isEmpty()) {
         unaffected.add(batch.log());
       }
     } else if (!numbers.has(batch.number())) {
-      numbers.add(batch.number());
+      taken.add(LogRange.of(batch));
       byte[] digest = batch.digest(before.network().id());
       if (state.current().manifests().values().stream().noneMatch(kept -> kept.has(digest))) {
         digests.add(Bytes.wrap(digest));
@@ -188,7 +188,7 @@ final class ManifestCollector {
     }
 
     private boolean isLacking(CatalogEntry entry) {
-      RangeSet numbers = taken.getOrDefault(entry.log(), new RangeSet());
+      RangeSet numbers = taken.get(entry.log());
       return !unaffected.contains(entry.log())
           && entry.ranges().stream()
               .anyMatch(range -> numbers.nextAbsent(range.from()) <= range.to());
@@ -267,7 +267,7 @@ final class ManifestCollector {
       while (logs.hasNext() && ranges.size() < PULL_RANGES) {
         Map.Entry<LogId, RangeSet> log = logs.next();
         RangeSet numbers = log.getValue();
-        numbers.removeAll(taken.getOrDefault(log.getKey(), new RangeSet()));
+        numbers.removeAll(taken.get(log.getKey()));
         if (numbers.isEmpty() || unaffected.contains(log.getKey())) {
           logs.remove();
         } else {

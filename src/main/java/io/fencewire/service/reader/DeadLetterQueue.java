@@ -4,6 +4,7 @@ import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
 import io.fencewire.bus.message.Letter.Status;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
@@ -38,9 +39,9 @@ final class DeadLetterQueue {
   private final Map<MessageId, Entry> entries = new LinkedHashMap<>();
   private final TreeSet<Entry> retries =
       new TreeSet<>(Comparator.comparingLong(Entry::dueMillis).thenComparingLong(Entry::sequence));
-  private final BoundedRangeMap<Long> removed = new BoundedRangeMap<>(REMOVED_RANGES_MAX);
+  private final RangeMap<Long> removed = RangeMap.bounded(REMOVED_RANGES_MAX);
   private final Set<MessageId> unsaved = new LinkedHashSet<>();
-  private final BoundedRangeMap<Long> unsavedRemovals = new BoundedRangeMap<>(REMOVED_RANGES_MAX);
+  private final RangeMap<Long> unsavedRemovals = RangeMap.bounded(REMOVED_RANGES_MAX);
   private final Set<MessageId> unsent = new LinkedHashSet<>();
   private boolean hasUnsent;
   private long serial;
@@ -232,7 +233,7 @@ final class DeadLetterQueue {
 
   /** All letters and all removals. */
   Changes all() {
-    return new Changes(letters(), removed.list(null, KeyRange::new));
+    return new Changes(letters(), removed.list(KeyRange::new));
   }
 
   int size() {
@@ -256,9 +257,8 @@ final class DeadLetterQueue {
 
   /** What this JVM has changed since the last call. A change comes with all removals. */
   Changes takeUnsent() {
-    Changes changes = hasUnsent
-        ? new Changes(lettersOf(unsent), removed.list(null, KeyRange::new))
-        : Changes.NONE;
+    Changes changes =
+        hasUnsent ? new Changes(lettersOf(unsent), removed.list(KeyRange::new)) : Changes.NONE;
     unsent.clear();
     hasUnsent = false;
     return changes;
@@ -270,7 +270,7 @@ final class DeadLetterQueue {
 
   /** What has changed since the last call, also by a merge. */
   Changes takeUnsaved() {
-    Changes changes = new Changes(lettersOf(unsaved), unsavedRemovals.list(null, KeyRange::new));
+    Changes changes = new Changes(lettersOf(unsaved), unsavedRemovals.list(KeyRange::new));
     unsaved.clear();
     unsavedRemovals.clear();
     return changes;

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.ByteReader;
@@ -37,8 +38,8 @@ final class ReaderState {
   private final Map<LogId, Position> starts = new LinkedHashMap<>();
   private final SkippedRanges skipped = new SkippedRanges();
   // The batches of the gaps, and those of them that have become dead letters.
-  private final BoundedRangeMap<LogId> missed = new BoundedRangeMap<>(SkippedRanges.MAX);
-  private final BoundedRangeMap<LogId> recovered = new BoundedRangeMap<>(SkippedRanges.MAX);
+  private final RangeMap<LogId> missed = RangeMap.bounded(SkippedRanges.MAX);
+  private final RangeMap<LogId> recovered = RangeMap.bounded(SkippedRanges.MAX);
   private final long generation;
   private long startId = FROM_BEGINNING;
   private long startMillis;
@@ -197,10 +198,10 @@ final class ReaderState {
     out.u32(gaps.size());
     gaps.forEach(
         gap -> out.log(gap.log()).u64(gap.from()).u64(gap.to()).u8(REASONS.indexOf(gap.reason())));
-    for (BoundedRangeMap<LogId> table : List.of(missed, recovered)) {
+    for (RangeMap<LogId> table : List.of(missed, recovered)) {
       out.u32(table.rangeCount());
       table
-          .list(null, LogRange::new)
+          .list(LogRange::new)
           .forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
     }
     return StateFileCodec.finish(out);
@@ -224,7 +225,7 @@ final class ReaderState {
       }
       state.skipped.add(new Gap(log, from, to, REASONS.get(reason)));
     }
-    for (BoundedRangeMap<LogId> table : List.of(state.missed, state.recovered)) {
+    for (RangeMap<LogId> table : List.of(state.missed, state.recovered)) {
       for (long left = in.u32("ranges"); left > 0; left--) {
         table.add(in.log(), in.u64("first batch"), in.u64("last batch"));
       }

@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -315,18 +316,18 @@ final class BatchIndex {
   }
 
   /** Copies of the hidden batch numbers of some logs. */
-  synchronized Map<LogId, RangeSet> hidden(BiPredicate<LogId, HiddenLog> filter) {
-    Map<LogId, RangeSet> some = new LinkedHashMap<>();
+  synchronized RangeMap<LogId> hidden(BiPredicate<LogId, HiddenLog> filter) {
+    RangeMap<LogId> some = new RangeMap<>();
     hidden.forEach((log, one) -> {
       if (filter.test(log, one)) {
-        some.put(log, one.numbers.copy());
+        some.addAll(log, one.numbers);
       }
     });
     return some;
   }
 
   /** These batches are in the index again, or their segments are gone. */
-  synchronized void unhide(Map<LogId, RangeSet> restored) {
+  synchronized void unhide(RangeMap<LogId> restored) {
     restored.forEach((log, numbers) -> hidden.computeIfPresent(log, (same, one) -> {
       one.numbers.removeAll(numbers);
       return one.numbers.isEmpty() ? null : one;
@@ -386,21 +387,21 @@ final class BatchIndex {
   }
 
   /** The own batches in these closed segments that no other directory lists. */
-  synchronized Map<LogId, RangeSet> unreplicated(List<SegmentInfo> closed) {
-    Map<LogId, RangeSet> found = new HashMap<>();
+  synchronized RangeMap<LogId> unreplicated(List<SegmentInfo> closed) {
+    RangeMap<LogId> found = new RangeMap<>();
     for (SegmentInfo segment : closed) {
       for (LogId id : segment.ownLogs) {
         LogLocations log = logs.get(id);
         if (log != null && !segment.kind.isFetched()) {
-          RangeSet batches = found.computeIfAbsent(id, none -> new RangeSet());
+          RangeSet batches = new RangeSet();
           log.extents(segment).forEach(one -> batches.add(one.from(), one.to()));
           if (log.replicated != null) {
             batches.removeAll(log.replicated);
           }
+          found.addAll(id, batches);
         }
       }
     }
-    found.values().removeIf(RangeSet::isEmpty);
     return found;
   }
 

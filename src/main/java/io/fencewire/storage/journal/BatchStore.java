@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -7,7 +8,6 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +109,7 @@ public interface BatchStore {
    * the closed segments can't make that much room, and while the disk fails.
    */
   @Nullable
-  Map<LogId, RangeSet> unreplicatedVictims(RetentionClass retentionClass, long bytes);
+  RangeMap<LogId> unreplicatedVictims(RetentionClass retentionClass, long bytes);
 
   /** Another directory lists these own batches, so fetched ones may evict them. */
   void markReplicated(LogId log, RangeSet batches);

@@ -1,6 +1,7 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.bus.message.StoreMessage.TopicSize;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -189,8 +190,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public @Nullable Map<LogId, RangeSet> unreplicatedVictims(
-      RetentionClass retentionClass, long bytes) {
+  public @Nullable RangeMap<LogId> unreplicatedVictims(RetentionClass retentionClass, long bytes) {
     if (!writer.trouble().isEmpty()) {
       return null; // the write queue would drop its oldest batches
     }

@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.policy.Authorizer;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -39,7 +39,7 @@ final class VoidBatchSweeper {
   synchronized List<LogSummary> sweep(boolean mayVoid) throws IOException {
     Authorizer authorizer = store.authorizer.get();
     boolean hasNewManifest = !manifests.containsAll(authorizer.manifests().keySet());
-    Map<LogId, RangeSet> hidden = index.hidden((log, one) -> hasNewManifest
+    RangeMap<LogId> hidden = index.hidden((log, one) -> hasNewManifest
         || one.issuers().stream()
             .anyMatch(issuer -> authorizer.permits(log.author(), issuer, one.topic())));
     synchronized (store.fileLock) { // a read in between could hide a batch again
@@ -48,7 +48,7 @@ final class VoidBatchSweeper {
       }
       index.unhide(hidden);
     }
-    unreported.addAll(hidden.keySet());
+    unreported.addAll(hidden.keys());
     List<LogSummary> restored = new ArrayList<>();
     for (LogLocations log :
         mayVoid || !unreported.isEmpty() ? index.logs() : List.<LogLocations>of()) {
@@ -66,7 +66,7 @@ final class VoidBatchSweeper {
     return restored;
   }
 
-  private void restore(SegmentInfo segment, Map<LogId, RangeSet> hidden) throws IOException {
+  private void restore(SegmentInfo segment, RangeMap<LogId> hidden) throws IOException {
     SegmentIndex open = segment.openIndex;
     if (open != null) {
       synchronized (index) {
@@ -93,7 +93,7 @@ final class VoidBatchSweeper {
         summary == null ? List.<SegmentSummary.LogExtents>of() : summary.logs) {
       RangeSet numbers = hidden.get(one.log());
       for (SegmentBatchRange extent :
-          numbers == null ? List.<SegmentBatchRange>of() : one.extents()) {
+          numbers.isEmpty() ? List.<SegmentBatchRange>of() : one.extents()) {
         List<IndexEntry> entries = store.entries(one.log(), extent, extent.from(), extent.to());
         if (entries == null) {
           throw new IOException("the index file of " + segment.name() + " had to be rebuilt");

@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -444,12 +445,12 @@ public final class LocalStore {
    * The own batches without a replica that leave the disk if so many bytes are written. Null if the
    * bytes don't fit, or would evict the last copy of an unsent batch.
    */
-  public @Nullable Map<LogId, RangeSet> planOwnWrite(RetentionClass retentionClass, long bytes) {
+  public @Nullable RangeMap<LogId> planOwnWrite(RetentionClass retentionClass, long bytes) {
     applyRemovals();
-    Map<LogId, RangeSet> victims =
-        disk == null ? Map.of() : disk.unreplicatedVictims(retentionClass, bytes);
+    RangeMap<LogId> victims =
+        disk == null ? new RangeMap<>() : disk.unreplicatedVictims(retentionClass, bytes);
     return victims == null
-            || victims.entrySet().stream().anyMatch(one -> hasUnsent(one.getKey(), one.getValue()))
+            || victims.keys().stream().anyMatch(log -> hasUnsent(log, victims.get(log)))
         ? null
         : victims;
   }

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.SyncMessage.Compaction;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -33,8 +34,8 @@ public final class StaleValueCheck {
   // The time of each batch that was read directly behind an unread one.
   private final Map<LogId, TreeMap<Long, Long>> timesAfterHoles = new LinkedHashMap<>();
   private final long imports;
-  private final BatchSet unread; // with its tombstones
-  private final BatchSet uncovered; // not even by a compacted table
+  private final RangeMap<LogId> unread; // with its tombstones
+  private final RangeMap<LogId> uncovered; // not even by a compacted table
   private final Set<Version> inReply = new HashSet<>();
   private final Set<Version> held = new HashSet<>();
   private final Set<Version> disputed = new HashSet<>();
@@ -56,8 +57,8 @@ public final class StaleValueCheck {
     this.ignored = ignored;
     this.dropTimes = dropTimes;
     this.imports = imports;
-    this.unread = new BatchSet(ranges);
-    this.uncovered = new BatchSet(ranges);
+    this.unread = RangeMap.of(ranges);
+    this.uncovered = RangeMap.of(ranges);
     for (Version value : values) {
       suspects
           .computeIfAbsent(value.batch().log(), none -> new TreeMap<>())
@@ -88,7 +89,7 @@ public final class StaleValueCheck {
   }
 
   private void read(Batch batch, @Nullable FromSnapshot source) {
-    LogRange range = BatchSet.rangeOf(batch);
+    LogRange range = LogRange.of(batch);
     read(range);
     if (unread.next(batch.log(), batch.number() - 1) < batch.number()) {
       timesAfterHoles
@@ -142,9 +143,9 @@ public final class StaleValueCheck {
   }
 
   /** No dropped tombstone in these batches is later: a log's times ascend. */
-  private long latestTombstone(BatchSet batches) {
+  private long latestTombstone(RangeMap<LogId> batches) {
     long latest = Long.MIN_VALUE;
-    for (LogRange range : batches.ranges()) {
+    for (LogRange range : batches.list(LogRange::new)) {
       TreeMap<Long, Long> times = timesAfterHoles.get(range.log());
       Map.Entry<Long, Long> next = times == null ? null : times.higherEntry(range.to());
       long dropped = dropTimes.getOrDefault(range.log(), Long.MAX_VALUE);

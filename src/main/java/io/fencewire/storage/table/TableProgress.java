@@ -2,6 +2,7 @@ package io.fencewire.storage.table;
 
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
@@ -17,15 +18,15 @@ public final class TableProgress {
   /** Beyond this many ranges, no further claim of another table is recorded. */
   private static final int COVERED_RANGES_MAX = 262_144;
 
-  private final BatchSet known = new BatchSet(); // applied or covered
-  private final BatchSet applied = new BatchSet();
-  private final BatchSet refused = new BatchSet();
-  private final BatchSet refusedSinceOpen = new BatchSet();
-  private final BatchSet forgotten = new BatchSet();
+  private final RangeMap<LogId> known = new RangeMap<>(); // applied or covered
+  private final RangeMap<LogId> applied = new RangeMap<>();
+  private final RangeMap<LogId> refused = new RangeMap<>();
+  private final RangeMap<LogId> refusedSinceOpen = new RangeMap<>();
+  private final RangeMap<LogId> forgotten = new RangeMap<>();
 
   /** Adds what a file says. */
   void restore(Coverage saved) {
-    new BatchSet(saved.refused()).without(settled().ranges()).forEach(refused::add);
+    RangeMap.of(saved.refused()).without(settled(), LogRange::new).forEach(refused::add);
     saved.forgotten().forEach(forgotten::add);
     saved.applied().forEach(this::apply);
     saved.covered().forEach(this::cover);
@@ -48,7 +49,8 @@ public final class TableProgress {
   }
 
   void refuse(LogRange batch) {
-    LogRange range = refused.size() < REFUSED_RANGES_MAX ? batch : refused.span(batch);
+    LogRange range =
+        refused.rangeCount() < REFUSED_RANGES_MAX ? batch : refused.span(batch, LogRange::new);
     refused.add(range);
     refusedSinceOpen.add(range);
     applied.remove(range);
@@ -71,19 +73,19 @@ public final class TableProgress {
   }
 
   boolean canCover() {
-    return known.size() - applied.size() < COVERED_RANGES_MAX;
+    return known.rangeCount() - applied.rangeCount() < COVERED_RANGES_MAX;
   }
 
   /** What is applied or covered. The caller must not change it. */
-  BatchSet known() {
+  RangeMap<LogId> known() {
     return known;
   }
 
   /** What is applied, covered, refused or forgotten. */
-  BatchSet settled() {
-    BatchSet all = new BatchSet(known.ranges());
-    refused.ranges().forEach(all::add);
-    forgotten.ranges().forEach(all::add);
+  RangeMap<LogId> settled() {
+    RangeMap<LogId> all = RangeMap.of(known.list(LogRange::new));
+    refused.list(LogRange::new).forEach(all::add);
+    forgotten.list(LogRange::new).forEach(all::add);
     return all;
   }
 
@@ -91,7 +93,7 @@ public final class TableProgress {
   public List<LogRange> uncovered() {
     List<LogRange> holes = new ArrayList<>();
     LogRange before = null;
-    for (LogRange range : settled().ranges()) {
+    for (LogRange range : settled().list(LogRange::new)) {
       long from = before != null && before.log().equals(range.log()) ? before.to() + 1 : 1;
       if (from < range.from()) {
         holes.add(new LogRange(range.log(), from, range.from() - 1));
@@ -103,21 +105,21 @@ public final class TableProgress {
 
   /** Whether a message was refused since the table was opened. */
   public boolean isFull() {
-    return refusedSinceOpen.size() > 0;
+    return !refusedSinceOpen.isEmpty();
   }
 
   /** Whether a message is missing for lack of space. */
   public boolean hasRefused() {
-    return refused.size() > 0;
+    return !refused.isEmpty();
   }
 
   public TableState cursor(String name, boolean isListed, boolean isStale) {
-    List<LogRange> ignored = new ArrayList<>(forgotten.ranges());
-    ignored.addAll(refusedSinceOpen.ranges());
+    List<LogRange> ignored = new ArrayList<>(forgotten.list(LogRange::new));
+    ignored.addAll(refusedSinceOpen.list(LogRange::new));
     return new TableState(
         name,
-        applied.ranges(),
-        known.without(applied.ranges()),
+        applied.list(LogRange::new),
+        known.without(applied, LogRange::new),
         ignored,
         List.of(),
         isListed,
@@ -126,10 +128,10 @@ public final class TableProgress {
 
   Coverage save(TombstoneHorizon horizon, long coveredAt, List<String> staleKeys) {
     return new Coverage(
-        applied.ranges(),
-        known.without(applied.ranges()),
-        refused.ranges(),
-        forgotten.ranges(),
+        applied.list(LogRange::new),
+        known.without(applied, LogRange::new),
+        refused.list(LogRange::new),
+        forgotten.list(LogRange::new),
         horizon.ranges(),
         horizon.times(),
         horizon.time(),
@@ -139,17 +141,18 @@ public final class TableProgress {
 
   /** The topic was deleted: what the table had is neither wanted nor served. */
   void forget() {
-    settled().ranges().forEach(forgotten::add);
+    settled().list(LogRange::new).forEach(forgotten::add);
     clear();
   }
 
   /** Wants the batches of these authors again. */
   void reset(Set<PeerId> authors) {
-    List.of(known, applied, refused, refusedSinceOpen).forEach(set -> set.removeAuthors(authors));
+    List.of(known, applied, refused, refusedSinceOpen)
+        .forEach(set -> set.removeKeys(log -> authors.contains(log.author())));
   }
 
   /** Drops all but the forgotten ranges. */
   void clear() {
-    List.of(known, applied, refused, refusedSinceOpen).forEach(BatchSet::clear);
+    List.of(known, applied, refused, refusedSinceOpen).forEach(RangeMap::clear);
   }
 }

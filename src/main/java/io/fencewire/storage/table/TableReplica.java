@@ -13,6 +13,8 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeMap;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -93,7 +95,7 @@ public final class TableReplica {
 
   private List<String> apply(
       Batch batch, List<Version> versions, @Nullable FromSnapshot source, long wall) {
-    LogRange range = BatchSet.rangeOf(batch);
+    LogRange range = LogRange.of(batch);
     if (!progress.wants(range)) {
       return List.of();
     }
@@ -198,11 +200,11 @@ public final class TableReplica {
 
   /** Starts to check the keys that are stale now. */
   public StaleValueCheck audit() {
-    BatchSet settled = progress.settled();
-    List<LogRange> ignored = settled.without(horizon.ranges());
+    RangeMap<LogId> settled = progress.settled();
+    List<LogRange> ignored = settled.without(RangeMap.of(horizon.ranges()), LogRange::new);
     return new StaleValueCheck(
         stale.stream().map(key -> Objects.requireNonNull(table.get(key))).toList(),
-        settled.without(ignored),
+        settled.without(RangeMap.of(ignored), LogRange::new),
         ignored,
         horizon.times(),
         imports);
@@ -288,7 +290,7 @@ public final class TableReplica {
       versions(kept)
           .filter(version -> apply(version, false, wall))
           .forEach(version -> changed.add(version.key()));
-      progress.cover(BatchSet.rangeOf(kept.batch()));
+      progress.cover(LogRange.of(kept.batch()));
     }
     table.limit(bytesMax);
     return changed;
@@ -312,7 +314,7 @@ public final class TableReplica {
     held.stream()
         .map(Kept::batch)
         .filter(batch -> authors.contains(batch.log().author()))
-        .forEach(batch -> progress.cover(BatchSet.rangeOf(batch)));
+        .forEach(batch -> progress.cover(LogRange.of(batch)));
     return Set.of();
   }
 
@@ -347,7 +349,7 @@ public final class TableReplica {
 
   private void restore(Saved saved, long wall) {
     Coverage coverage = saved.coverage();
-    BatchSet settled = progress.settled();
+    RangeMap<LogId> settled = progress.settled();
     boolean isNews = coverage != null
         && !Stream.of(coverage.applied(), coverage.covered(), coverage.refused())
             .flatMap(List::stream)
@@ -357,7 +359,7 @@ public final class TableReplica {
       suspect(coverage.horizon());
     }
     for (Kept kept : saved.batches()) {
-      LogRange range = BatchSet.rangeOf(kept.batch());
+      LogRange range = LogRange.of(kept.batch());
       if (!settled.has(range)) {
         versions(kept).forEach(version -> apply(version, isNews, wall));
         if (coverage == null) {
@@ -365,7 +367,7 @@ public final class TableReplica {
         }
       }
     }
-    if (coverage != null && (isNews || settled.size() == 0)) {
+    if (coverage != null && (isNews || settled.isEmpty())) {
       progress.restore(coverage);
       for (LogRange range : coverage.dropped()) {
         horizon.addRange(range, coverage.dropTimes().getOrDefault(range.log(), coverage.horizon()));

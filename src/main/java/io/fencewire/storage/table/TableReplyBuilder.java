@@ -5,6 +5,7 @@ import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -25,7 +26,8 @@ final class TableReplyBuilder {
   }
 
   /** The reply of a table that has applied or covered the {@code known} batches. */
-  static PullReply read(LastValueMap table, BatchSet known, long horizon, PullRequest request) {
+  static PullReply read(
+      LastValueMap table, RangeMap<LogId> known, long horizon, PullRequest request) {
     TableReplyBuilder page = new TableReplyBuilder(table, request.bytesMax());
     request.ranges().forEach(range -> page.add(range, known));
     return new PullReply(
@@ -39,7 +41,7 @@ final class TableReplyBuilder {
                 page.batches.stream().map(one -> table.mask(one.batch())).toList()));
   }
 
-  private void add(LogRange range, BatchSet known) {
+  private void add(LogRange range, RangeMap<LogId> known) {
     LogId log = range.log();
     long from = range.from();
     while (from <= range.to()

@@ -1,6 +1,7 @@
 package io.fencewire.storage.table;
 
 import io.fencewire.bus.message.SyncMessage.Compaction;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class TombstoneHorizon {
   private static final long NONE = Compaction.NO_HORIZON;
 
-  private final BatchSet ranges = new BatchSet();
+  private final RangeMap<LogId> ranges = new RangeMap<>();
   private final Map<LogId, Long> times = new LinkedHashMap<>();
   private long earlier = NONE;
   // The latest drops, while they are of one log. Within it, numbers are exact where times may be
@@ -37,7 +38,7 @@ final class TombstoneHorizon {
     logTime = Math.max(logTime, batch.time());
     logNumber = Math.max(logNumber, version.number());
     if (version.isRemoved()) {
-      addRange(BatchSet.rangeOf(batch), batch.time());
+      addRange(LogRange.of(batch), batch.time());
     }
   }
 
@@ -50,7 +51,7 @@ final class TombstoneHorizon {
   /** This range may have a dropped tombstone, of this time at most. */
   void addRange(LogRange range, long time) {
     times.merge(range.log(), time, Math::max);
-    ranges.add(ranges.span(range));
+    ranges.add(ranges.span(range, LogRange::new));
   }
 
   /**
@@ -77,6 +78,6 @@ final class TombstoneHorizon {
 
   /** One range for each log in which a dropped tombstone may be. */
   List<LogRange> ranges() {
-    return ranges.ranges();
+    return ranges.list(LogRange::new);
   }
 }

@@ -10,6 +10,7 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -79,15 +80,16 @@ class TableReplicaTest {
   }
 
   private List<LogRange> everything() {
-    return new BatchSet(log.stream().map(BatchSet::rangeOf).toList()).ranges();
+    return RangeMap.of(log.stream().map(LogRange::of).toList()).list(LogRange::new);
   }
 
   /** All that a table serves, in small pages. */
   private List<Delivery.Part> snapshot(TableReplica source) {
     List<Delivery.Part> parts = new ArrayList<>();
-    BatchSet wanted = new BatchSet(everything());
-    while (wanted.size() > 0 && !source.isStale()) {
-      PullReply reply = (PullReply) source.read(new PullRequest(wanted.ranges(), 300, 0, null));
+    RangeMap<LogId> wanted = RangeMap.of(everything());
+    while (!wanted.isEmpty() && !source.isStale()) {
+      PullReply reply =
+          (PullReply) source.read(new PullRequest(wanted.list(LogRange::new), 300, 0, null));
       Compaction compaction = reply.compaction();
       long horizon = compaction == null ? Compaction.NO_HORIZON : compaction.horizon();
       for (int i = 0; i < reply.batches().size(); i++) {
@@ -197,7 +199,7 @@ class TableReplicaTest {
       publish(1, i + "=1");
     }
     TableReplica full = table(SMALL, parts(log));
-    assertThat(table(LARGE, snapshot(full)).progress().known().ranges())
+    assertThat(table(LARGE, snapshot(full)).progress().known().list(LogRange::new))
         .containsExactly(new LogRange(log.get(0).log(), 1, full.table().size()));
     TableReplica larger = restart(full, LARGE);
     assertThat(larger.progress().hasRefused()).isTrue();
@@ -212,7 +214,8 @@ class TableReplicaTest {
     table.forget();
     table = take(restart(table, SMALL), parts(log));
     assertThat(table.table().keys()).isEmpty();
-    assertThat(table(SMALL, snapshot(table)).progress().known().ranges()).isEmpty();
+    assertThat(table(SMALL, snapshot(table)).progress().known().list(LogRange::new))
+        .isEmpty();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.fencewire.service.history.legacy;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
-import io.fencewire.common.RangeSet;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -102,7 +101,7 @@ final class LegacyCodec {
   }
 
   private static List<LogListing> readList(ByteReader in) throws WireException {
-    Map<LogId, RangeSet> logs = new LinkedHashMap<>();
+    RangeMap<LogId> logs = new RangeMap<>();
     Map<LogId, Long> times = new HashMap<>();
     int count = 0;
     for (int left = in.room(in.u32("logs"), PeerId.SIZE + 20, "logs"); left > 0; left--) {
@@ -117,7 +116,7 @@ final class LegacyCodec {
         if (++count > RANGES_MAX) {
           throw new WireException("a list has more than " + RANGES_MAX + " ranges");
         }
-        logs.computeIfAbsent(log, none -> new RangeSet()).add(from, to);
+        logs.add(log, from, to);
       }
     }
     List<LogListing> all = new ArrayList<>();
