@@ -576,10 +576,10 @@
               <include>src/test/java/**/*.java</include>
               <include>src/bench/java/**/*.java</include>
               <include>docs/examples/src/**/*.java</include>
-              <include>packaging/**/*.java</include>
+              <include>src/it/packaging/**/*.java</include>
               <include>junit5/src/**/*.java</include>
-              <include>interop/driver/**/*.java</include>
-              <include>interop/released/**/*.java</include>
+              <include>src/it/interop/driver/**/*.java</include>
+              <include>src/it/interop/released/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PagesTest {
   private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final List<String> SOURCES =
-      List.of("src/test/java/io/fencewire/guide", "docs/examples", "packaging", "junit5");
+      List.of("src/test/java/io/fencewire/guide", "docs/examples", "src/it/packaging", "junit5");
 
   @ParameterizedTest
   @ValueSource(

@@ -25,7 +25,7 @@ class InteropDriverTest {
   void itCompilesAgainstThePublicApi() throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter said = new StringWriter();
-    try (Stream<Path> all = Files.walk(SourceFiles.ROOT.resolve("interop/driver"));
+    try (Stream<Path> all = Files.walk(SourceFiles.ROOT.resolve("src/it/interop/driver"));
         StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       List<Path> sources = all.filter(file -> file.toString().endsWith(".java")).toList();
       List<String> options = List.of(

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Lets Fencewire be the peer of real snarkOS code on loopback, and checks what both ends make of it.
 #
-#   interop/run.sh [--minutes N] [--versions "3.0.0 4.12.0"] [--only noise]
+#   src/it/interop/run.sh [--minutes N] [--versions "3.0.0 4.12.0"] [--only noise]
 #
 # --only noise leaves the nodes out, and tries the Noise handshake alone, in less than a minute.
 # It needs a JDK from 17 on, Maven, rustup, a C++ compiler, OpenSSL and libclang (for what snarkOS
 # 3.0.0 links; LIBCLANG_PATH says where, if it is not found). The first run fetches the crates from
-# crates.io and compiles them, which takes an hour of one core; what it makes stays in interop/.build
+# crates.io and compiles them, which takes an hour of one core; what it makes stays in src/it/interop/.build
 # or in INTEROP_BUILD. INTEROP_JOBS compiles on more cores. Each peer names its Rust in
 # rust-toolchain.toml; where that can't be had, the newest that is installed is taken, or the one in
 # INTEROP_RUST. Exit code 0: all checks hold; 1: one does not; 2: it could not be run.
@@ -30,7 +30,7 @@ while [ $# -gt 0 ]; do
 done
 
 here="$(cd "$(dirname "$0")" && pwd)"
-jar="$here/../target/fencewire.jar"
+jar="$here/../../../target/fencewire.jar"
 build="${INTEROP_BUILD:-$here/.build}"
 
 for tool in java javac mvn cargo rustup c++; do
@@ -43,7 +43,7 @@ for version in $versions; do
   }
 done
 
-[ -f "$jar" ] || (cd "$here/.." && mvn -q -DskipTests package)
+[ -f "$jar" ] || (cd "$here/../../.." && mvn -q -DskipTests package)
 
 # Whether a toolchain is there, or could be fetched.
 has_rust() {
