@@ -196,6 +196,9 @@ public final class RefreshVerticle extends VerticleBase {
       tickSoon();
     } else if (record instanceof RoleQuestion.AskStats) {
       NodeBus.answer(message, stats());
+    } else if (record instanceof RoleQuestion.AskDials) {
+      boolean isDialing = selector.dialing() + discoveries > 0;
+      NodeBus.answer(message, new RoleAnswer.DialsAnswer(isDialing, selector.dialable()));
     } else if (record instanceof RoleQuestion.AskBook) {
       NodeBus.answer(message, new RoleAnswer.BookAnswer(selector.book().saved(now)));
     }

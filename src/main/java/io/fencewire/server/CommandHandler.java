@@ -6,6 +6,7 @@ import io.fencewire.bus.message.RoleMessage.Refused;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.BlocksTold;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerAnswer.HandshakesAnswer;
 import io.fencewire.bus.message.ServerAnswer.Load;
 import io.fencewire.bus.message.ServerAnswer.LoadsAnswer;
 import io.fencewire.bus.message.ServerAnswer.RefusalsAnswer;
@@ -107,6 +108,9 @@ record CommandHandler(
       NodeBus.answer(message, blocks(tell, now));
     } else if (command instanceof ServerCommand.AskLoads) {
       NodeBus.answer(message, loads(now));
+    } else if (command instanceof ServerCommand.AskHandshakes) {
+      ConnectionTable table = server.table();
+      NodeBus.answer(message, new HandshakesAnswer(table.size() != table.held(), now));
     } else if (command instanceof ServerCommand.AskRefusals) {
       NodeBus.answer(message, new RefusalsAnswer(bus.refusals().list(now), now));
     } else if (command instanceof ServerCommand.AskFlight) {

@@ -36,6 +36,7 @@ class ArchitectureTest {
       HouseRules.ALL_LISTEN_IN_ONE_PLACE,
       HouseRules.SOCKETS_STAY_WITH_THE_SERVER,
       HouseRules.VERTX_INTERNALS_ARE_CONFINED,
+      HouseRules.METRICS_ARE_ONLY_REPORTED,
       HouseRules.NO_CYCLES,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
@@ -170,6 +171,14 @@ class ArchitectureTest {
             HouseRules.VERTX_INTERNALS_ARE_CONFINED,
             "api",
             "boolean f(Object c) { return ((io.vertx.core.internal.ContextInternal) c).inThread(); }"),
+        breach(
+            HouseRules.METRICS_ARE_ONLY_REPORTED,
+            "service.history",
+            "int f(io.fencewire.bus.message.RoleAnswer.RoleStats s) { return s.gauges().size(); }"),
+        breach(
+            HouseRules.METRICS_ARE_ONLY_REPORTED,
+            "api",
+            "Object f(io.fencewire.bus.message.ServerAnswer.ServerStats s) { return s.counters(); }"),
         breach(HouseRules.ATTACKERS_ARE_STRANGERS, "attack", "io.fencewire.peer.PeerId x;"),
         breach(
             HouseRules.NOBODY_SLEEPS, "app.cli", "void f() throws Exception { Thread.sleep(1); }"),

@@ -314,6 +314,16 @@ final class HouseRules {
       .resideInAPackage("io.vertx.core.internal..")
       .because("that API may change in any Vert.x release");
 
+  private static final Set<String> METRICS = Set.of(
+      "io.fencewire.bus.message.RoleAnswer$RoleStats",
+      "io.fencewire.bus.message.ServerAnswer$ServerStats");
+
+  static final ArchRule METRICS_ARE_ONLY_REPORTED = noClasses()
+      .that(not(inRooms("monitor", "app.admin", "app.devnet", "bus.message")))
+      .should()
+      .accessTargetWhere(describe("reads a metric, and returns no metrics", HouseRules::usesMetric))
+      .because("a decision needs a typed query: a metric may be missing, or count something else");
+
   /** Whatever is below src/main. */
   static final DescribedPredicate<JavaClass> PRODUCT = describe(
       "are no tests",
@@ -419,6 +429,12 @@ final class HouseRules {
 
   private static boolean isSocket(JavaClass type) {
     return SOCKETS.contains(type.getName());
+  }
+
+  private static boolean usesMetric(JavaAccess<?> access) {
+    return METRICS.contains(access.getTargetOwner().getName())
+        && Set.of("gauges", "counters").contains(access.getName())
+        && !METRICS.contains(access.getOrigin().getRawReturnType().getName());
   }
 
   private static boolean isSleep(JavaAccess<?> access) {

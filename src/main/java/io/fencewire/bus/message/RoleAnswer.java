@@ -38,6 +38,14 @@ public sealed interface RoleAnswer extends BusRecord {
   /** The request was accepted. */
   record Taken() implements RoleAnswer {}
 
+  /**
+   * What the refresher does to get peers.
+   *
+   * @param isDialing whether a discovery or a dial is in flight
+   * @param dialable how many addresses it may dial
+   */
+  record DialsAnswer(boolean isDialing, long dialable) implements RoleAnswer {}
+
   /** The addresses that the node knows. */
   record BookAnswer(List<KnownAddress> addresses) implements RoleAnswer {}
 

@@ -33,4 +33,7 @@ public sealed interface RoleQuestion extends BusRecord {
    * To the refresher: which addresses does it know? Answered with {@link RoleAnswer.BookAnswer}.
    */
   record AskBook() implements RoleQuestion {}
+
+  /** To the refresher: may it bring a peer? Answered with {@link RoleAnswer.DialsAnswer}. */
+  record AskDials() implements RoleQuestion {}
 }

@@ -118,6 +118,9 @@ public sealed interface ServerAnswer extends BusRecord {
   record ServerStats(Map<String, Long> gauges, Map<String, Long> counters, long reading)
       implements ServerAnswer {}
 
+  /** Whether a connection is neither PREPARING nor LIVE, so that it may be in its handshake. */
+  record HandshakesAnswer(boolean hasHandshakes, long reading) implements ServerAnswer {}
+
   /** What every connection that is PREPARING or LIVE carries. */
   record LoadsAnswer(List<Load> loads, long reading) implements ServerAnswer {}
 

@@ -139,6 +139,9 @@ public sealed interface ServerCommand extends BusRecord {
   /** Asks what its connections carry; answered with {@link ServerAnswer.LoadsAnswer}. */
   record AskLoads() implements ServerCommand {}
 
+  /** Asks whether it may get a peer; answered with {@link ServerAnswer.HandshakesAnswer}. */
+  record AskHandshakes() implements ServerCommand {}
+
   /**
    * Asks which commands it has refused lately; answered with {@link ServerAnswer.RefusalsAnswer}.
    */

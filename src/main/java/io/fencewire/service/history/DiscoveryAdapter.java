@@ -9,8 +9,8 @@ import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Searched;
-import io.fencewire.bus.message.RoleAnswer.RoleStats;
-import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.bus.message.RoleAnswer.DialsAnswer;
+import io.fencewire.bus.message.RoleQuestion.AskDials;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
@@ -219,9 +219,8 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
 
   private Future<Topology> withoutPeers() {
     return bus.askNear(
-            bus.addresses().role(Role.REFRESH), new AskStats(), TIMEOUT_MILLIS, RoleStats.class)
-        .map(stats ->
-            stats.gauges().getOrDefault("dialable", 1L) > 0 ? Topology.DIALING : Topology.ALONE);
+            bus.addresses().role(Role.REFRESH), new AskDials(), TIMEOUT_MILLIS, DialsAnswer.class)
+        .map(dials -> dials.dialable() > 0 ? Topology.DIALING : Topology.ALONE);
   }
 
   @Override

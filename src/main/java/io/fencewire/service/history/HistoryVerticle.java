@@ -309,8 +309,7 @@ public final class HistoryVerticle extends VerticleBase {
       });
     } else if (record instanceof AskStats ask) {
       bus.askHere(bus.addresses().role(Role.GOSSIP), ask, STATS_TIMEOUT_MILLIS, RoleStats.class)
-          .onComplete(stats -> NodeBus.answer(
-              message, figures(stats.succeeded() ? stats.result().gauges() : Map.of())));
+          .onComplete(stats -> NodeBus.answer(message, figures(stats.result())));
     }
   }
 
@@ -389,7 +388,8 @@ public final class HistoryVerticle extends VerticleBase {
   }
 
   /** A gauge that gossip has not supplied is left out. */
-  private RoleStats figures(Map<String, Long> ofGossip) {
+  private RoleStats figures(@Nullable RoleStats gossip) {
+    Map<String, Long> ofGossip = gossip == null ? Map.of() : gossip.gauges();
     Map<String, Long> gauges = new HashMap<>(tables.gauges());
     gauges.compute("readers", (name, none) -> ofGossip.get("cursors"));
     gauges.compute("waiting", (name, none) -> ofGossip.get("cursors_waiting"));

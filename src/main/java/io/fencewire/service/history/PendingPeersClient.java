@@ -1,16 +1,15 @@
 package io.fencewire.service.history;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleAnswer.DialsAnswer;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
+import io.fencewire.bus.message.RoleQuestion.AskDials;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
-import io.fencewire.bus.message.RoleQuestion.AskStats;
-import io.fencewire.bus.message.ServerAnswer.ServerStats;
+import io.fencewire.bus.message.ServerAnswer.HandshakesAnswer;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
 import io.vertx.core.Future;
-import java.util.Objects;
 
 /** Asks the refresher and the servers whether the node is about to get another peer. */
 final class PendingPeersClient {
@@ -39,11 +38,10 @@ final class PendingPeersClient {
    */
   Future<PendingPeers> ask() {
     return bus.askNear(
-            bus.addresses().role(Role.REFRESH), new AskStats(), TIMEOUT_MILLIS, RoleStats.class)
+            bus.addresses().role(Role.REFRESH), new AskDials(), TIMEOUT_MILLIS, DialsAnswer.class)
         .compose(refresher -> hasHandshakes()
-            .map(hasHandshakes -> new PendingPeers(
-                hasHandshakes || refresher.gauges().getOrDefault("dialing", 1L) > 0,
-                refresher.gauges().getOrDefault("dialable", Long.MAX_VALUE))))
+            .map(hasHandshakes ->
+                new PendingPeers(hasHandshakes || refresher.isDialing(), refresher.dialable())))
         .otherwise(PendingPeers.UNKNOWN);
   }
 
@@ -61,10 +59,9 @@ final class PendingPeersClient {
   private Future<Boolean> hasHandshakes(ServerId server) {
     return bus.ask(
             bus.addresses().server(server),
-            new ServerCommand.AskStats(),
+            new ServerCommand.AskHandshakes(),
             TIMEOUT_MILLIS,
-            ServerStats.class)
-        .map(stats ->
-            !Objects.equals(stats.gauges().get("connections"), stats.gauges().get("held")));
+            HandshakesAnswer.class)
+        .map(HandshakesAnswer::hasHandshakes);
   }
 }
