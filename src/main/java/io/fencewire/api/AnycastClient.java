@@ -1,6 +1,5 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
@@ -15,7 +14,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -142,16 +141,8 @@ record AnycastClient(
     return problem instanceof PeerException failed ? failed.failure() : Failure.REFUSED;
   }
 
-  private static boolean isHandedBack(@Nullable Throwable problem) {
-    return problem instanceof PeerException failed
-        && !failed.mayHaveBeenProcessed()
-        && String.valueOf(failed.getMessage()).endsWith(DrainNotice.HANDED_BACK);
-  }
-
-  /** Whether the node is there, but the JSON client that had the job is not. */
-  private static boolean isWorkerGone(Throwable problem) {
-    return failure(problem) == Failure.REFUSED
-        && String.valueOf(problem.getMessage()).endsWith(JsonBus.CLIENT_GONE);
+  private static RefusalCause cause(@Nullable Throwable problem) {
+    return problem instanceof PeerException failed ? failed.refusalCause() : RefusalCause.OTHER;
   }
 
   /** One request, across all its attempts. */
@@ -256,7 +247,7 @@ record AnycastClient(
             .told(
                 result.succeeded() ? null : failure(result.cause()),
                 rtts.to(peer),
-                isHandedBack(result.cause()));
+                cause(result.cause()) == RefusalCause.HANDED_BACK);
         if (result.succeeded()) {
           end.tryComplete(result.result());
         } else {
@@ -267,7 +258,8 @@ record AnycastClient(
     }
 
     private void retryOrFail(Throwable problem) {
-      Failure failure = isWorkerGone(problem) ? Failure.PEER_GONE : failure(problem);
+      Failure failure =
+          cause(problem) == RefusalCause.WORKER_GONE ? Failure.PEER_GONE : failure(problem);
       gone += failure == Failure.PEER_GONE ? 1 : 0;
       boolean mayRepeat = switch (failure) {
         case NO_HANDLER, NOT_CONNECTED, NOT_SENT, BUSY, UNSUPPORTED -> true;

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.peer.Failure;
+import io.fencewire.protocol.wire.RefusalCause;
 import io.vertx.core.VertxException;
 
 /** A request or a stream has failed. */
@@ -9,15 +10,25 @@ public final class PeerException extends VertxException {
 
   private final Failure failure;
   private final long code;
+  private final RefusalCause refusalCause;
 
   PeerException(Failure failure, String message) {
     this(failure, message, 0);
   }
 
   PeerException(Failure failure, String message, long code) {
+    this(failure, message, code, RefusalCause.OTHER);
+  }
+
+  PeerException(Failure failure, String message, RefusalCause refusalCause) {
+    this(failure, message, 0, refusalCause);
+  }
+
+  private PeerException(Failure failure, String message, long code, RefusalCause refusalCause) {
     super(failure + (message.isEmpty() ? "" : ": " + message), true);
     this.failure = failure;
     this.code = code;
+    this.refusalCause = refusalCause;
   }
 
   /** The kind of failure. */
@@ -33,5 +44,9 @@ public final class PeerException extends VertxException {
   /** The code that was passed to {@link PeerStream#reset}; otherwise 0. */
   public long code() {
     return code;
+  }
+
+  RefusalCause refusalCause() {
+    return refusalCause;
   }
 }

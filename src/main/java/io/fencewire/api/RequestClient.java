@@ -10,6 +10,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Future;
@@ -101,7 +102,8 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
         .recover(problem -> Future.failedFuture(
             NodeBus.isTimeout(problem)
                 ? new PeerException(Failure.TIMEOUT, timedOut(asked.topic(), "this node", timeout))
-                : new PeerException(NodeBus.failure(problem), why(problem))));
+                : new PeerException(
+                    NodeBus.failure(problem), why(problem), NodeBus.refusalCause(problem))));
   }
 
   /** Retries a request that was never sent: another connection may exist by then. */
@@ -148,7 +150,8 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
               case TIMEOUT -> timedOut(call.topic, "peer " + call.peer.brief(), call.timeout);
               default -> "";
             }
-            : why);
+            : why,
+        RefusalCause.decode(failure, why));
   }
 
   /**

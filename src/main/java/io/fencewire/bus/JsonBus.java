@@ -16,9 +16,6 @@ public final class JsonBus {
   /** The failure code of a message whose client has disconnected after it was sent. */
   public static final int GONE = 502;
 
-  /** The text of that failure. A caller on another node recognises it. */
-  public static final String CLIENT_GONE = "the worker disconnected before it replied";
-
   /** The owner of what is started without a client id: it lasts until it is cancelled. */
   public static final String NO_CLIENT = "";
 

@@ -15,6 +15,7 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
@@ -361,6 +362,11 @@ public final class NodeBus {
     }
     int code = problem instanceof ReplyException reply ? reply.failureCode() : 0;
     return code == BUSY ? Failure.BUSY : code == ABSENT ? Failure.NO_HANDLER : Failure.REFUSED;
+  }
+
+  /** The cause that a handler's refusal carries. */
+  public static RefusalCause refusalCause(Throwable problem) {
+    return RefusalCause.decode(failure(problem), String.valueOf(problem.getMessage()));
   }
 
   /** Whether a request failed because the address has no consumer. */

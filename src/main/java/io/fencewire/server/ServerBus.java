@@ -30,6 +30,7 @@ import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.HandshakeComputation;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
@@ -488,7 +489,7 @@ final class ServerBus implements ServerPort {
 
   private static Reply refusal(long id, Throwable problem) {
     Failure failure = NodeBus.failure(problem);
-    return failure == Failure.BUSY && DrainNotice.HANDED_BACK.equals(problem.getMessage())
+    return failure == Failure.BUSY && NodeBus.refusalCause(problem) == RefusalCause.HANDED_BACK
         ? DrainNotice.handBack(id, failure)
         : new Reply(id, failure, failure == Failure.REFUSED ? why(problem) : Bytes.EMPTY);
   }

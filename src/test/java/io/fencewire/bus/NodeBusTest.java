@@ -86,6 +86,22 @@ class NodeBusTest {
   }
 
   @Test
+  void aRequestThatVertxDiscardsDiffersFromOneThatTimesOut() throws Exception {
+    var consumer = vertx.eventBus().localConsumer(HERE, heard::add).pause();
+    await(consumer.completion());
+    var queued = bus.ask(HERE, QUESTION, 20_000, RoleAnswer.Taken.class);
+    var late = bus.ask(HERE, QUESTION, 1, RoleAnswer.Taken.class);
+    await(late.otherwiseEmpty());
+    await(consumer.unregister());
+    await(queued.otherwiseEmpty());
+
+    assertThat(NodeBus.isTimeout(late.cause())).isTrue();
+    assertThat(NodeBus.isDiscarded(late.cause())).isFalse();
+    assertThat(NodeBus.isDiscarded(queued.cause())).isTrue();
+    assertThat(heard).isEmpty();
+  }
+
+  @Test
   void anAnswerThatIsNoRecordIsAFailure() throws Exception {
     await(
         vertx.eventBus().localConsumer(HERE, message -> message.reply("a text")).completion());

@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.RefusalCause;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
@@ -99,7 +100,7 @@ final class BridgeReplies {
   private void fail(String replyAddress, Pending pending) {
     take(replyAddress);
     if (pending.isWritten) {
-      NodeBus.fail(pending.message, JsonBus.GONE, JsonBus.CLIENT_GONE);
+      NodeBus.fail(pending.message, JsonBus.GONE, RefusalCause.WORKER_GONE_TEXT);
     } else {
       NodeBus.fail(pending.message, NodeBus.BUSY, DrainNotice.HANDED_BACK);
     }
