@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.replica.CompletenessPolicy;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,7 @@ final class JoinBacklogDetector {
   /** After this time, old messages don't extend it: a peer could send them forever. */
   static final long LONGEST_NANOS = 120_000_000_000L;
 
-  /** When no further peer has connected for this long, the node knows which logs exist. */
-  static final long GATHERING_NANOS = 1_000_000_000L;
-
-  /** The upper limit of that wait, from the first peer. */
-  static final long GATHERED_NANOS = 3_000_000_000L;
+  private static final long MILLI = 1_000_000;
 
   /** For how many logs the announcements of the first peers are kept. */
   private static final int NAMED_MAX = 65_536;
@@ -90,6 +87,7 @@ final class JoinBacklogDetector {
 
   /** Whether the first peers are still connecting, and may know of older messages. */
   boolean isGathering(long now) {
-    return begin != null && now - begin < GATHERED_NANOS && now - lastMet < GATHERING_NANOS;
+    return begin != null
+        && CompletenessPolicy.gatheredAt((begin - now) / MILLI, (lastMet - now) / MILLI) > 0;
   }
 }

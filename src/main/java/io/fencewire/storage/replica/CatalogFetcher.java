@@ -286,8 +286,7 @@ final class CatalogFetcher {
     private void failed(SyncFailure failure, long sentAt) {
       replica.source().readFailed(poll);
       replica.listingFailed(failure.kind(), sentAt);
-      if (!replica.isDown()
-          && (failure.kind() == FailureKind.READ_ERROR || replica.score().isSuspect(clock.now()))) {
+      if (!replica.isDown() && (failure.kind() == FailureKind.READ_ERROR || replica.isSuspect())) {
         port.report("read a replica's catalog", replica.peer() + ": " + failure.cause());
       }
       replicas.changed();

@@ -32,6 +32,9 @@ final class CursorLogState {
   @Nullable
   LogRange demand;
 
+  /** Why it is among the waiting logs. Ready if it only asks on the chance. */
+  CursorWait wait = CursorWait.READY;
+
   /** The end of its last demand. It reads ahead no further. */
   long demandedTo;
 
@@ -57,5 +60,17 @@ final class CursorLogState {
   CursorLogState(LogIndex log) {
     this.log = log;
     this.time = log.time;
+  }
+
+  /** It stands at a hole. A new one keeps the last round only if that has looked for it too. */
+  void reachedHole(long batch, long now) {
+    if (hole != batch) {
+      hole = batch;
+      holeSince = now;
+      long end = Math.min(log.nextLocal(batch), log.nextListed(batch));
+      if (roundHoles == null || roundHoles.nextAbsent(batch) < end) {
+        round = null;
+      }
+    }
   }
 }

@@ -151,7 +151,7 @@ final class LogIndex {
   long nextListed(long from) {
     long first = RangeSet.NONE;
     for (Listing listing : listings) {
-      if (listing.table == null && listing.replica.counts(id.author())) {
+      if (listing.table == null && CompletenessPolicy.counts(listing.replica, id.author())) {
         first = Math.min(first, listing.ranges.next(from));
       }
     }
@@ -162,7 +162,7 @@ final class LogIndex {
   RangeSet listed() {
     RangeSet all = new RangeSet();
     for (Listing listing : listings) {
-      if (listing.table == null && listing.replica.counts(id.author())) {
+      if (listing.table == null && CompletenessPolicy.counts(listing.replica, id.author())) {
         all.addAll(listing.ranges);
       }
     }

@@ -196,7 +196,7 @@ final class ReplayCursor extends StoreCursor {
     LogOffset offset = offset(log.id);
     if (!offset.hasBegun && !findStart(track, offset)) {
       if (track.demand != null && asked.after() != null) {
-        awaitInOrder(track, offset.batch);
+        awaitInOrder(track, offset.batch, track.wait);
       }
       return null;
     }
@@ -215,8 +215,7 @@ final class ReplayCursor extends StoreCursor {
       }
       if (number == offset.batch) {
         track.hole = 0;
-      } else if (!GapPolicy.isGap(node, track, offset, recheck)) {
-        awaitInOrder(track, offset.batch);
+      } else if (waits(track, offset, atHole(track, offset))) {
         return null;
       } else if (offset.message == 0 && !findMessage(track, offset)) {
         return null;
@@ -232,6 +231,42 @@ final class ReplayCursor extends StoreCursor {
         return obtainWithLaterRuns(track, number);
       }
     }
+  }
+
+  private boolean waits(CursorLogState track, LogOffset offset, CursorWait wait) {
+    if (!wait.isReady()) {
+      awaitInOrder(track, offset.batch, wait);
+    }
+    return !wait.isReady();
+  }
+
+  /** What the hole at the offset waits for before it is a gap. Starts its round when that is due. */
+  private CursorWait atHole(CursorLogState track, LogOffset offset) {
+    LogIndex log = track.log;
+    long now = node.clock().now();
+    track.reachedHole(offset.batch, now);
+    CompletenessPolicy.Hole hole = new CompletenessPolicy.Hole(
+        track.holeSince,
+        node.gossip().isPending(log.id, offset.batch),
+        offset.hasBegun,
+        !node.store().isOwn(log)
+            && (offset.hasBegun || offset.batch > node.store().floor(log)));
+    CursorWait wait = CompletenessPolicy.beforeGapRound(
+        hole, node.replicas().links(), node.rounds().lookup(), now);
+    if (!wait.isReady()) {
+      track.round = null;
+      return wait;
+    }
+    SyncRound round = track.round;
+    if (round == null || round.wasDoneBefore(now - CompletenessPolicy.ROUND_VALID_MILLIS)) {
+      round = node.rounds().beforeGap(log);
+      track.round = round;
+      track.roundHoles = log.holes();
+    }
+    return round
+        .await(recheck)
+        .then(CompletenessPolicy.beforeGap(
+            hole, node.rounds().lookup(), node.replicas().hasUnlisted(), now));
   }
 
   /** A gap needs its first message. Returns false while the batch before it is being read. */
@@ -252,7 +287,7 @@ final class ReplayCursor extends StoreCursor {
   private @Nullable StoredBatch obtainWithLaterRuns(CursorLogState track, long number) {
     StoredBatch stored = obtain(track, number, RangeSet.NONE);
     if (track.demand != null && number <= node.store().floor(track.log)) {
-      awaitInOrder(track, number);
+      awaitInOrder(track, number, track.wait);
     }
     CursorLogState later = track.demand == null ? null : laterRun(track);
     for (int i = 0; later != null && i < PREFETCH_LOGS; i++) {
@@ -276,10 +311,11 @@ final class ReplayCursor extends StoreCursor {
         track.orderRound =
             node.rounds().after(log.createdTick, SyncRound.Purpose.RUN_ORDER, topic.name);
       }
-      boolean needsGossip = track.orderRound.isPartial() || node.replicas().hasGossipOnlyPeer();
-      if (!track.orderRound.await(recheck)
-          || (needsGossip && node.gossip().awaitsEarlierRun(log.id))) {
-        awaitInOrder(track, offset.batch);
+      CursorWait wait = CompletenessPolicy.forEarlierRun(
+          track.orderRound.await(recheck),
+          track.orderRound.needsGossip(node.replicas()),
+          () -> node.gossip().awaitsEarlierRun(log.id));
+      if (waits(track, offset, wait)) {
         return false;
       }
       offset.isInRunOrder = true;

@@ -34,10 +34,6 @@ final class ReplicaSet {
   private static final int RANGES_MAX = 524_288;
   private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
 
-  /** How long a node that has just started may need for its first peer. */
-  static final long FIRST_PEER_MILLIS = 15_000;
-
-  private static final long GATHER_MILLIS = 1_000;
   private static final long MIRRORED_POLL_MILLIS = 6 * 3_600_000;
 
   private final TaskScheduler clock;
@@ -132,24 +128,9 @@ final class ReplicaSet {
         || !(replica.isMirrored() || isMirrored());
   }
 
-  /** Whether the first peers are still connecting. They may know more than the very first. */
-  boolean isGathering() {
-    return links > 0
-        && clock.now() < Math.min(firstLinkAt + 3 * GATHER_MILLIS, lastLinkAt + GATHER_MILLIS);
-  }
-
-  /** When the last link ended; 0 if there never was one. */
-  long aloneSince() {
-    return aloneSince;
-  }
-
-  /** Whether the node has been without a peer for so short a time that one may be about to come. */
-  boolean isBrieflyAlone() {
-    return links == 0
-        && clock.now()
-            < Math.max(
-                clock.resumedAt() + FIRST_PEER_MILLIS,
-                aloneSince == 0 ? 0 : aloneSince + ReplicaState.GRACE_MILLIS);
+  CompletenessPolicy.Links links() {
+    return new CompletenessPolicy.Links(
+        links, firstLinkAt, lastLinkAt, aloneSince, clock.resumedAt());
   }
 
   /** Whether a request may be sent to it, once its backoff is over. */
@@ -363,7 +344,8 @@ final class ReplicaSet {
     if (far.size() > FAR_MAX) {
       ReplicaState worst = Collections.min(
           far,
-          Comparator.comparing((ReplicaState one) -> one.wasUpWithin(ReplicaState.GRACE_MILLIS))
+          Comparator.comparing(
+                  (ReplicaState one) -> one.wasUpWithin(CompletenessPolicy.GRACE_MILLIS))
               .thenComparing(ReplicaState::isDurable)
               .thenComparing(one -> one.catalog().ranges() > 0));
       worst.removed();

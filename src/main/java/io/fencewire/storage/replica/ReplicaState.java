@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * change it. {@link CatalogProgress} has the state of its catalog.
  */
 final class ReplicaState {
-  /** For this long after a disconnect, what it listed holds back gaps and "caught up". */
-  static final long GRACE_MILLIS = 30_000;
-
   /** A peer that has disconnected is not dialled for its store sooner than this. */
   private static final long REDIAL_MILLIS = 10_000;
 
@@ -69,7 +66,7 @@ final class ReplicaState {
   private int links;
   private int unresponsiveLinks;
   private boolean isDown = true;
-  private long downAt = TaskScheduler.NEVER;
+  private long lostAt = TaskScheduler.NEVER;
   private int failures;
   private long retryAt;
 
@@ -124,7 +121,7 @@ final class ReplicaState {
   void lost() {
     if (!isDown) {
       isDown = true;
-      downAt = clock.now();
+      lostAt = clock.now();
     }
     secondaries.values().forEach(ReplicaState::lost);
   }
@@ -178,7 +175,7 @@ final class ReplicaState {
     catalog.readAborted();
     isUnsupported = why == FailureKind.UNSUPPORTED;
     failed(why, sentAt);
-    if (wasUpWithin(GRACE_MILLIS)) {
+    if (wasUpWithin(CompletenessPolicy.GRACE_MILLIS)) {
       catalog.requested();
     }
   }
@@ -353,7 +350,11 @@ final class ReplicaState {
 
   /** Whether it is reachable, or was less than this long ago. */
   boolean wasUpWithin(long millis) {
-    return !isDown || clock.now() - downAt < millis;
+    return !isDown || clock.now() - lostAt < millis;
+  }
+
+  long lostAt() {
+    return lostAt;
   }
 
   /** No request is sent before this time. */
@@ -390,11 +391,8 @@ final class ReplicaState {
     return isFound || source.isPersistent() || (!source.listsMemory() && catalog.ranges() > 0);
   }
 
-  /** Whether cursors wait for what it lists of this author. */
-  boolean counts(PeerId author) {
-    return !isExpelled
-        && wasUpWithin(GRACE_MILLIS)
-        && (!score.isSuspect(clock.now()) || score.hasDelivered(author));
+  boolean isSuspect() {
+    return score.isSuspect(clock.now());
   }
 
   /** Whether requests to it make sense. */
@@ -404,6 +402,6 @@ final class ReplicaState {
 
   /** Whether rounds wait for its catalog. */
   boolean isTrusted() {
-    return isUsable() && !score.isSuspect(clock.now());
+    return isUsable() && !isSuspect();
   }
 }

@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  *       offer it to others.
  *   <li>{@link CatalogFetcher} reads what the replicas have, and {@link PullScheduler} fetches the
  *       difference. A failed transfer leaves a difference, so it is retried.
- *   <li>A {@link StoreCursor} reads the store for a replay, a reader or a table. A {@link
- *       SyncRound} tells it when it is caught up, and when a hole is a gap.
+ *   <li>A {@link StoreCursor} reads the store for a replay, a reader or a table. {@link
+ *       CompletenessPolicy} tells it when it is caught up, and when a hole is a gap.
  * </ol>
  */
 public final class ReplicationEngine {

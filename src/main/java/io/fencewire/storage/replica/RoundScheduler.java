@@ -5,6 +5,7 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
+import io.fencewire.storage.replica.CompletenessPolicy.Lookup;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs replica searches and rounds. All cursors that wait at the same time share one. */
 final class RoundScheduler {
-  /** For this long a finished round may justify a gap. */
-  static final long VALID_MILLIS = 10_000;
-
   private static final long POLL_MILLIS = 250;
   private static final long RETRY_MILLIS = 1_000;
 
@@ -77,7 +75,7 @@ final class RoundScheduler {
     SyncRound round = latest.get(key);
     if (round == null
         || round.begunTick < tick
-        || round.wasDoneBefore(clock.now() - VALID_MILLIS)) {
+        || round.wasDoneBefore(clock.now() - CompletenessPolicy.ROUND_VALID_MILLIS)) {
       round = waiting.computeIfAbsent(key.purpose, SyncRound::new);
       round.topics.add(key.topic);
       if (key.author != null) {
@@ -117,8 +115,11 @@ final class RoundScheduler {
     }
   }
 
-  boolean hasSearched() {
-    return discovery != null;
+  Lookup lookup() {
+    if (discovery == null) {
+      return Lookup.PENDING;
+    }
+    return !discovery.hasPeers() && discovery.isDialing() ? Lookup.DIALING : Lookup.DONE;
   }
 
   private void run() {
@@ -135,9 +136,7 @@ final class RoundScheduler {
   }
 
   private boolean tryBegin(SyncRound round) {
-    boolean needsSearch = round.purpose != SyncRound.Purpose.LOCAL
-        && (round.purpose != SyncRound.Purpose.RUN_ORDER || failures == 0);
-    if (needsSearch && (awaitsPeers(round) || !unsearched(round).isEmpty())) {
+    if (!admit(round)) {
       return false;
     }
     begin(round);
@@ -150,29 +149,25 @@ final class RoundScheduler {
     replicas.changed();
   }
 
-  /** An application that asks before it has a peer may be about to dial several. */
-  private boolean awaitsPeers(SyncRound round) {
-    if (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick) {
-      return true;
-    }
+  private boolean admit(SyncRound round) {
+    // An application that asks before it has a peer may be about to dial several.
     boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
-    return !isSettled && awaitsPeers(round.purpose);
+    boolean needsLookup = (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick)
+        || (round.purpose != SyncRound.Purpose.HOLE && !unsearched(round).isEmpty());
+    return round.admit(CompletenessPolicy.beforeRound(
+        round.purpose,
+        replicas.links(),
+        isSettled ? Lookup.SETTLED : lookup(),
+        failures > 0,
+        needsLookup,
+        clock.now()));
   }
 
   private boolean wasSettled() {
     return discovery != null && discovery.isSettled();
   }
 
-  /** Whether a round of this purpose would wait for the first peers. */
-  boolean awaitsPeers(SyncRound.Purpose purpose) {
-    return discovery == null
-        || replicas.isGathering()
-        || (!discovery.hasPeers()
-            && discovery.isDialing()
-            && clock.now() < replicas.aloneSince() + purpose.peerMillis);
-  }
-
-  /** Released nodes are found by topic. That takes long, so it is awaited only if there are any. */
+  /** A search by topic takes long, so it is awaited only if a replica needs one. */
   private List<String> unsearched(SyncRound round) {
     return replicas.all().stream().anyMatch(one -> one.source().isByTopic() && !one.isDown())
         ? round.topics.stream().filter(topic -> !searchedTopics.contains(topic)).toList()
@@ -188,7 +183,7 @@ final class RoundScheduler {
       return;
     }
     SyncRound hole = waiting.get(SyncRound.Purpose.HOLE);
-    if (searchingRound == null && hole != null && !awaitsPeers(hole)) {
+    if (searchingRound == null && hole != null && admit(hole)) {
       searchingRound = waiting.remove(SyncRound.Purpose.HOLE);
       hole.begunTick = clock.tick();
     }
@@ -196,8 +191,10 @@ final class RoundScheduler {
         new LinkedHashSet<>(searchingRound == null ? List.of() : searchingRound.topics);
     waiting.values().forEach(round -> topics.addAll(unsearched(round)));
     // A dial may have begun since. One more probe is quicker than the wait for peers.
-    boolean isStale =
-        wasSettled() && searchedTick < changedTick && replicas.isGathering() && !waiting.isEmpty();
+    boolean isStale = wasSettled()
+        && searchedTick < changedTick
+        && !CompletenessPolicy.forMorePeers(replicas.links(), clock.now()).isReady()
+        && !waiting.isEmpty();
     if (discovery == null || isStale || searchedTick < requiredTick || !topics.isEmpty()) {
       isSearching = true;
       long tick = clock.tick();

@@ -25,8 +25,8 @@ final class StatusMonitor {
     if (!replicas.hasResponsiveLinks()) {
       return SyncStatus.ALONE;
     }
-    boolean isComparing =
-        replicas.isActive() && (!node.rounds().hasSearched() || replicas.hasUnlisted());
+    boolean isComparing = replicas.isActive()
+        && (node.rounds().lookup() == CompletenessPolicy.Lookup.PENDING || replicas.hasUnlisted());
     long count = replicas.all().stream()
         .filter(one -> one.catalog().isListed()
             && !one.isDown()

@@ -4,6 +4,7 @@ import io.fencewire.bus.message.CursorEvent;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.SyncStatus;
@@ -70,7 +71,7 @@ abstract class StoreCursor {
   private @Nullable SyncRound startRound;
   private long comparedAt = -1;
   private boolean isCaughtUp;
-  private boolean wasCatchingUp;
+  private CursorWait repairWait = CursorWait.READY;
   private boolean isClosed;
   private boolean isThrottled;
   private long errorAt = TaskScheduler.NEVER;
@@ -308,7 +309,7 @@ abstract class StoreCursor {
         log.id, from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
     track.demandedTo = track.demand.to();
     node.pulls().demand(log);
-    await(track);
+    await(track, CursorWait.of(WaitReason.TRANSFER));
   }
 
   /** Fetches the start of a run that waits for an earlier one. */
@@ -344,7 +345,8 @@ abstract class StoreCursor {
   }
 
   /** The log is looked at again when it changes, and after a while. */
-  void await(CursorLogState track) {
+  void await(CursorLogState track, CursorWait wait) {
+    track.wait = wait;
     waiting.add(track);
   }
 
@@ -352,8 +354,8 @@ abstract class StoreCursor {
    * A log waits. In a new replay its stored and evicted batches keep their position in the arrival
    * order. Otherwise {@code From.after} a message that overtook them would skip them.
    */
-  void awaitInOrder(CursorLogState track, long from) {
-    await(track);
+  void awaitInOrder(CursorLogState track, long from, CursorWait wait) {
+    await(track, wait);
     if (!isCaughtUp
         && asked.positions().isEmpty()
         && (track.log.stored.next(from) != RangeSet.NONE
@@ -384,7 +386,7 @@ abstract class StoreCursor {
   void rest(CursorLogState track, boolean isAsking) {
     if (isAsking) {
       settle(track);
-      await(track);
+      await(track, CursorWait.READY);
     } else {
       finish(track);
     }
@@ -421,7 +423,7 @@ abstract class StoreCursor {
       return;
     }
     SyncRound round = Objects.requireNonNull(startRound);
-    if (comparedAt < 0 && round.await(recheck)) {
+    if (comparedAt < 0 && round.await(recheck).isReady()) {
       comparedAt = node.clock().now();
       byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
     }
@@ -480,7 +482,7 @@ abstract class StoreCursor {
     if (head != null
         && !policy.isComplete()
         && policy.judge(head.batch()) != Authorizer.Verdict.VALID) {
-      await(track); // a manifest that is on its way decides
+      await(track, CursorWait.of(WaitReason.MANIFEST));
       return null;
     }
     return head;
@@ -546,18 +548,51 @@ abstract class StoreCursor {
     if (comparedAt < 0) {
       return false;
     }
-    boolean needsGossip = round.purpose != SyncRound.Purpose.LOCAL
-        && (round.isPartial() || node.replicas().hasGossipOnlyPeer());
-    if (needsGossip && node.gossip().isCatchingUp(node.clock().now() - comparedAt)) {
-      wasCatchingUp = true;
+    boolean wasRepairing = !repairWait.isReady();
+    repairWait = CompletenessPolicy.forLiveRepair(
+        round.purpose,
+        round.needsGossip(node.replicas()),
+        () -> node.gossip().isCatchingUp(node.clock().now() - comparedAt));
+    if (!repairWait.isReady()) {
       recheck.after(POLL_MILLIS);
       return false;
     }
-    if (wasCatchingUp) { // what gossip has brought meanwhile is history too
-      wasCatchingUp = false;
+    if (wasRepairing) { // what gossip has brought meanwhile is history too
+
       byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
     }
     return targets.isEmpty();
+  }
+
+  /** Why it is not caught up, or why one of its logs has stopped. */
+  CursorWait currentWait() {
+    CursorWait ofLogs = waiting.stream()
+        .map(this::currentWait)
+        .filter(one -> !one.isReady())
+        .findFirst()
+        .orElse(CursorWait.READY);
+    return Objects.requireNonNull(startRound)
+        .currentWait()
+        .then(CursorWait.when(!hasCredit(), WaitReason.SUBSCRIBER))
+        .then(ofLogs)
+        .then(repairWait)
+        .then(CursorWait.when(!isCaughtUp || !loading.isEmpty(), WaitReason.DISK));
+  }
+
+  private CursorWait currentWait(CursorLogState track) {
+    if (track.wait.reason() != WaitReason.TRANSFER) {
+      return track.wait;
+    }
+    LogRange demand = track.demand;
+    List<ReplicaState> sources = track.log.listings.stream()
+        .filter(one -> demand == null
+            ? one.table() != null
+            : one.table() == null && one.ranges().has(demand.from()))
+        .map(LogIndex.Listing::replica)
+        .toList();
+    return CompletenessPolicy.forTransfer(
+            sources, track.log.id.author(), node.clock().now())
+        .then(track.wait);
   }
 
   private void reportStatus() {

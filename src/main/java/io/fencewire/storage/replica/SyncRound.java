@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -8,34 +9,18 @@ import java.util.Set;
 
 /** One comparison with the replicas that were present when it began. */
 final class SyncRound {
-  /** A replica that is in sync and has sent no notice holds a round for no longer. */
-  private static final long IN_SYNC_MILLIS = 500;
-
-  /** A replica that was listed before holds back an author's new run for no longer. */
-  private static final long RUN_ORDER_MILLIS = 5_000;
-
-  /** A replica that was lost before it answered holds a round for this long. */
-  private static final long UNANSWERED_MILLIS = 10_000;
-
   /** What a round is for. */
   enum Purpose {
     /** "Caught up". It waits for the first peer and the first search. */
-    START(ReplicaSet.FIRST_PEER_MILLIS),
+    START,
     /** The start of {@code From.last}. */
-    LAST(3_000),
+    LAST,
     /** A start that the local store can answer. It waits for neither. */
-    LOCAL(0),
+    LOCAL,
     /** An author's new run waits for the ends of the earlier ones. */
-    RUN_ORDER(3_000),
-    /** A gap. It has a search of its own. {@link GapPolicy} may wait longer for a peer. */
-    HOLE(3_000);
-
-    /** How long it waits for a peer that the node is dialling. */
-    final long peerMillis;
-
-    Purpose(long peerMillis) {
-      this.peerMillis = peerMillis;
-    }
+    RUN_ORDER,
+    /** A gap. It has a search of its own. */
+    HOLE
   }
 
   final Purpose purpose;
@@ -56,17 +41,28 @@ final class SyncRound {
   private long listingTick;
   private long doneAt = Long.MAX_VALUE;
   private boolean isPartial;
+  private CursorWait wait = CursorWait.of(WaitReason.SEARCH);
 
   SyncRound(Purpose purpose) {
     this.purpose = purpose;
   }
 
-  /** Whether it is finished. If not, the task runs when it is. */
-  boolean await(TaskScheduler.Task task) {
-    if (doneAt == Long.MAX_VALUE) {
+  /** What it waits for. If it is not finished, the task runs when it is. */
+  CursorWait await(TaskScheduler.Task task) {
+    if (!wait.isReady()) {
       waiters.add(task);
     }
-    return doneAt != Long.MAX_VALUE;
+    return wait;
+  }
+
+  CursorWait currentWait() {
+    return wait;
+  }
+
+  /** Takes what it waits for before it begins. Returns whether it may begin. */
+  boolean admit(CursorWait before) {
+    wait = before.then(CursorWait.of(WaitReason.SEARCH));
+    return before.isReady();
   }
 
   /** Whether it finished before this time. */
@@ -74,9 +70,9 @@ final class SyncRound {
     return doneAt < time;
   }
 
-  /** Whether a connected member did not answer. */
-  boolean isPartial() {
-    return isPartial;
+  /** Whether a peer may have batches that no catalog has shown: it did not answer, or can't. */
+  boolean needsGossip(ReplicaSet replicas) {
+    return isPartial || replicas.hasGossipOnlyPeer();
   }
 
   /** Chooses the members, and has them listed. */
@@ -93,7 +89,8 @@ final class SyncRound {
       }
       boolean isUnknown = !replica.catalog().isListed() || !replica.source().hasNotices();
       boolean isPartner = replica.isDown()
-          ? !replica.catalog().wasEverListed() && replica.wasUpWithin(UNANSWERED_MILLIS)
+          ? !replica.catalog().wasEverListed()
+              && replica.wasUpWithin(CompletenessPolicy.UNANSWERED_MILLIS)
           : isUnknown || (purpose == Purpose.HOLE && far++ < ReplicaSet.PARTNERS_MAX);
       if (replica.isConnected() || (isPartner && purpose != Purpose.LOCAL)) {
         members.add(replica);
@@ -109,7 +106,12 @@ final class SyncRound {
         .filter(one -> !one.catalog().isListed())
         .toList());
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
-    if (members.stream().anyMatch(member -> holds(member, hasLinks, now))) {
+    wait = members.stream()
+        .map(member -> CompletenessPolicy.forCatalog(purpose, member, hasLinks, now))
+        .filter(one -> !one.isReady())
+        .findFirst()
+        .orElse(CursorWait.READY);
+    if (!wait.isReady()) {
       return false;
     }
     isPartial = members.stream().anyMatch(ReplicaState::isConnected);
@@ -118,27 +120,5 @@ final class SyncRound {
     waiters.forEach(TaskScheduler.Task::soon);
     waiters.clear();
     return true;
-  }
-
-  private boolean holds(ReplicaState member, boolean hasLinks, long now) {
-    if (!member.isTrusted()) {
-      return false;
-    }
-    if (member.isDown()) {
-      boolean mayHaveNews = purpose == Purpose.HOLE || !member.catalog().wasEverListed();
-      return mayHaveNews
-          && (member.isDurable() || !hasLinks)
-          && member.wasUpWithin(UNANSWERED_MILLIS);
-    }
-    if (purpose == Purpose.HOLE
-        || !member.catalog().isListed()
-        || !member.source().hasNotices()
-        || !member.catalog().isReading()) {
-      return true;
-    }
-    long waited = now - member.catalog().readSince();
-    return member.catalog().isStale()
-        ? purpose != Purpose.RUN_ORDER || waited < RUN_ORDER_MILLIS
-        : waited < IN_SYNC_MILLIS;
   }
 }

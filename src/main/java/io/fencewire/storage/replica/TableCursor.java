@@ -6,6 +6,7 @@ import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
@@ -180,7 +181,7 @@ final class TableCursor extends StoreCursor {
     for (LogIndex.Listing listing : log.listings) {
       if (!snapshotRanges(log, listing, has.applied, 1).isEmpty()) {
         wantsSnapshot |= !listing.replica().isDown();
-        awaitsSnapshot |= listing.replica().counts(log.id.author())
+        awaitsSnapshot |= CompletenessPolicy.counts(listing.replica(), log.id.author())
             && !snapshotRanges(log, listing, has.covered, 1).isEmpty();
       }
     }
@@ -191,9 +192,9 @@ final class TableCursor extends StoreCursor {
     track.isOvertaking = true;
     if (awaitsSnapshot) {
       markMissing(track);
-      await(track);
+      await(track, CursorWait.of(WaitReason.TRANSFER));
     } else if (number > firstPending(log)) {
-      await(track);
+      await(track, CursorWait.of(WaitReason.LIVE_REPAIR));
     } else if (number == RangeSet.NONE) {
       noteUnreachable(log);
       rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot || lacksUnserved);
@@ -277,7 +278,7 @@ final class TableCursor extends StoreCursor {
       }
       for (LogRange range : tableRanges(log, listing, of(log.id).covered, SyncMessage.RANGES_MAX)) {
         lacking = lacking == null ? new RangeSet() : lacking;
-        if (listing.replica().counts(log.id.author())) {
+        if (CompletenessPolicy.counts(listing.replica(), log.id.author())) {
           lacking.add(range.from(), range.to());
         }
       }

@@ -1,0 +1,228 @@
+package io.fencewire.storage.replica;
+
+import static io.fencewire.bus.message.WaitReason.CATALOG;
+import static io.fencewire.bus.message.WaitReason.EARLIER_RUN;
+import static io.fencewire.bus.message.WaitReason.FIRST_PEER;
+import static io.fencewire.bus.message.WaitReason.GRACE_PERIOD;
+import static io.fencewire.bus.message.WaitReason.LIVE_REPAIR;
+import static io.fencewire.bus.message.WaitReason.SEARCH;
+import static io.fencewire.bus.message.WaitReason.TRANSFER;
+import static io.fencewire.storage.replica.CursorWait.READY;
+import static io.fencewire.storage.replica.CursorWait.when;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.storage.replica.SyncRound.Purpose;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Answers one question: can more messages still arrive? If so, it says what a cursor waits for. It
+ * has no state, and times are in milliseconds.
+ *
+ * <p>A cursor is caught up once it has passed these waits:
+ *
+ * <ol>
+ *   <li>{@link #beforeRound}: the first peers, and a lookup of replicas.
+ *   <li>{@link #forCatalog}: the catalog of each member of its round.
+ *   <li>In each log, up to the last batch known by then: {@link #forEarlierRun}, and {@link
+ *       #forTransfer} for a listed batch. For an unlisted one, {@link #beforeGapRound}, another round
+ *       and {@link #beforeGap}.
+ *   <li>{@link #forLiveRepair}: what only gossip can bring.
+ * </ol>
+ *
+ * <p>{@link StoreCursor#currentWait} adds the local causes: the disk, a manifest and the subscriber.
+ */
+public final class CompletenessPolicy {
+  /** For this long after a replica is lost, what it listed holds back gaps and "caught up". */
+  static final long GRACE_MILLIS = 30_000;
+
+  /** For this long a finished round may justify a gap. */
+  static final long ROUND_VALID_MILLIS = 10_000;
+
+  /** A replica that was lost before it answered holds a round for this long. */
+  static final long UNANSWERED_MILLIS = 10_000;
+
+  /** How long a node that has just started may need for its first peer. */
+  private static final long FIRST_PEER_MILLIS = 15_000;
+
+  /** Rounds other than for "caught up" wait this long for a peer that is being dialled. */
+  private static final long DIAL_MILLIS = 3_000;
+
+  // More peers are expected for this long after the latest, and at most this long after the first.
+  private static final long GATHER_MILLIS = 1_000;
+  private static final long GATHER_MILLIS_MAX = 3_000;
+
+  /** A replica that is in sync and has sent no notice holds a round for no longer. */
+  private static final long IN_SYNC_MILLIS = 500;
+
+  /** A replica that was listed before holds back an author's new run for no longer. */
+  private static final long RUN_ORDER_MILLIS = 5_000;
+
+  /** Live batches overtake each other. A hole that is younger than this starts no round. */
+  private static final long REORDER_MILLIS = 400;
+
+  /** Peers that keep connecting, and gossip's repair, hold a gap back for no longer. */
+  private static final long GAP_HOLD_MILLIS = 120_000;
+
+  /**
+   * The node's gossip links.
+   *
+   * @param firstAt when it last went from none to one
+   * @param latestAt when it last got one
+   * @param aloneSince when it last went from one to none; 0 if never
+   * @param resumedAt when the process started, or continued after a suspension
+   */
+  record Links(int count, long firstAt, long latestAt, long aloneSince, long resumedAt) {}
+
+  /** The last lookup of replicas, since the node got its first link or lost its last. */
+  enum Lookup {
+    /** None has finished. */
+    PENDING,
+    /** It had no peer to ask, but the node knows an address. */
+    DIALING,
+    /** It has finished. More peers may come. */
+    DONE,
+    /** It has shown that no further peer is to be expected. */
+    SETTLED
+  }
+
+  /**
+   * Batches at a cursor's offset that no replica lists.
+   *
+   * @param isPending whether gossip still expects the first
+   * @param isInsideLog whether the cursor has delivered earlier ones
+   * @param mayBeAtPeer false for an own log, and for the expired start of a log
+   */
+  record Hole(long since, boolean isPending, boolean isInsideLog, boolean mayBeAtPeer) {}
+
+  private CompletenessPolicy() {}
+
+  /** Until when the first peers are still connecting. They may know more than the very first. */
+  public static long gatheredAt(long firstPeerAt, long latestPeerAt) {
+    return Math.min(firstPeerAt + GATHER_MILLIS_MAX, latestPeerAt + GATHER_MILLIS);
+  }
+
+  static CursorWait forMorePeers(Links links, long now) {
+    return when(links.count > 0, FIRST_PEER).until(gatheredAt(links.firstAt, links.latestAt), now);
+  }
+
+  /**
+   * What a round waits for before it chooses its members.
+   *
+   * @param isFailing whether the last attempt at a lookup has failed
+   * @param needsLookup whether the last lookup did not cover the round's topics
+   */
+  static CursorWait beforeRound(
+      Purpose purpose,
+      Links links,
+      Lookup lookup,
+      boolean isFailing,
+      boolean needsLookup,
+      long now) {
+    return purpose == Purpose.LOCAL || (purpose == Purpose.RUN_ORDER && isFailing)
+        ? READY
+        : forPeers(purpose, links, lookup, now).then(when(needsLookup, SEARCH));
+  }
+
+  private static CursorWait forPeers(Purpose purpose, Links links, Lookup lookup, long now) {
+    long dialMillis = purpose == Purpose.START ? FIRST_PEER_MILLIS : DIAL_MILLIS;
+    return switch (lookup) {
+      case PENDING -> CursorWait.of(SEARCH);
+      case DIALING ->
+        forMorePeers(links, now)
+            .then(CursorWait.of(FIRST_PEER).until(links.aloneSince + dialMillis, now));
+      case DONE -> forMorePeers(links, now);
+      case SETTLED -> READY;
+    };
+  }
+
+  /**
+   * Whether a round waits for a member that has not answered it. Failed reads end a wait without a
+   * timeout: they cost the replica its trust, after {@link ReplicaReputation#WASTE_MAX}.
+   */
+  static CursorWait forCatalog(Purpose purpose, ReplicaState member, boolean hasLinks, long now) {
+    CatalogProgress catalog = member.catalog();
+    if (!member.isTrusted()) {
+      return READY;
+    }
+    if (member.isDown()) {
+      boolean mayHaveNews = purpose == Purpose.HOLE || !catalog.wasEverListed();
+      return when(mayHaveNews && (member.isDurable() || !hasLinks), GRACE_PERIOD)
+          .until(member.lostAt() + UNANSWERED_MILLIS, now)
+          .on(member);
+    }
+    CursorWait wait = CursorWait.of(CATALOG).on(member);
+    boolean mayUseLastListing = purpose != Purpose.HOLE
+        && catalog.isListed()
+        && member.source().hasNotices()
+        && catalog.isReading();
+    if (mayUseLastListing && !catalog.isStale()) {
+      return wait.until(catalog.readSince() + IN_SYNC_MILLIS, now);
+    }
+    return mayUseLastListing && purpose == Purpose.RUN_ORDER
+        ? wait.until(catalog.readSince() + RUN_ORDER_MILLIS, now)
+        : wait;
+  }
+
+  /** Whether cursors wait for what a replica lists of this author. */
+  static boolean counts(ReplicaState replica, PeerId author) {
+    return !replica.isExpelled()
+        && replica.wasUpWithin(GRACE_MILLIS)
+        && (!replica.isSuspect() || replica.score().hasDelivered(author));
+  }
+
+  /** What a cursor waits for at a batch that these replicas list. */
+  static CursorWait forTransfer(List<ReplicaState> sources, PeerId author, long now) {
+    return sources.stream()
+        .filter(source -> counts(source, author))
+        .map(source -> source.isDown()
+            ? CursorWait.of(GRACE_PERIOD)
+                .until(source.lostAt() + GRACE_MILLIS, now)
+                .on(source)
+            : CursorWait.of(TRANSFER).on(source))
+        .max(Comparator.comparingLong(CursorWait::until))
+        .orElse(READY);
+  }
+
+  /** What a hole waits for before a round looks for its batches. */
+  static CursorWait beforeGapRound(Hole hole, Links links, Lookup lookup, long now) {
+    CursorWait reorder = when(hole.isPending, LIVE_REPAIR).until(hole.since + REORDER_MILLIS, now);
+    if (links.count > 0) {
+      return reorder;
+    }
+    return reorder
+        .then(when(hole.mayBeAtPeer && links.aloneSince != 0, GRACE_PERIOD)
+            .until(links.aloneSince + GRACE_MILLIS, now))
+        .then(when(hole.mayBeAtPeer, FIRST_PEER).until(links.resumedAt + FIRST_PEER_MILLIS, now))
+        .then(hole.isInsideLog ? forPeers(Purpose.START, links, lookup, now) : READY);
+  }
+
+  /**
+   * What a hole waits for after its round has found nothing. Then it is a gap.
+   *
+   * @param hasUnlisted whether the first catalog of a reachable replica is still to come
+   */
+  static CursorWait beforeGap(Hole hole, Lookup lookup, boolean hasUnlisted, long now) {
+    return when(hole.isPending, LIVE_REPAIR)
+        .then(when(hasUnlisted, CATALOG))
+        .then(when(lookup == Lookup.PENDING, SEARCH))
+        .until(hole.since + GAP_HOLD_MILLIS + 1, now);
+  }
+
+  /**
+   * What an author's new run waits for: the round that looks for the earlier ones, and then gossip.
+   *
+   * @param needsGossip whether a peer may have batches that no catalog of the round has shown
+   */
+  static CursorWait forEarlierRun(
+      CursorWait round, boolean needsGossip, BooleanSupplier isExpected) {
+    return round.isReady() ? when(needsGossip && isExpected.getAsBoolean(), EARLIER_RUN) : round;
+  }
+
+  /** The last wait before "caught up": repairs that began before the round ended. */
+  static CursorWait forLiveRepair(
+      Purpose purpose, boolean needsGossip, BooleanSupplier isRepairing) {
+    return when(purpose != Purpose.LOCAL && needsGossip && isRepairing.getAsBoolean(), LIVE_REPAIR);
+  }
+}

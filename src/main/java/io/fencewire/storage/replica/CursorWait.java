@@ -1,0 +1,44 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.WaitReason;
+import io.fencewire.peer.PeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An answer of {@link CompletenessPolicy}.
+ *
+ * @param reason null if there is nothing to wait for
+ * @param until when the wait ends by itself; {@link #NO_TIMEOUT} if only an event ends it
+ * @param replica whose reply or return ends it; null for none in particular
+ */
+record CursorWait(
+    @Nullable WaitReason reason, long until, @Nullable PeerId replica) {
+  static final long NO_TIMEOUT = Long.MAX_VALUE;
+  static final CursorWait READY = new CursorWait(null, 0, null);
+
+  static CursorWait of(WaitReason reason) {
+    return new CursorWait(reason, NO_TIMEOUT, null);
+  }
+
+  static CursorWait when(boolean condition, WaitReason reason) {
+    return condition ? of(reason) : READY;
+  }
+
+  boolean isReady() {
+    return reason == null;
+  }
+
+  /** The same wait with a timeout. */
+  CursorWait until(long time, long now) {
+    return isReady() || now >= time ? READY : new CursorWait(reason, time, replica);
+  }
+
+  CursorWait on(ReplicaState source) {
+    return isReady() ? READY : new CursorWait(reason, until, source.peer());
+  }
+
+  /** This wait, or the next if this one is over. */
+  CursorWait then(CursorWait next) {
+    return isReady() ? next : this;
+  }
+}
