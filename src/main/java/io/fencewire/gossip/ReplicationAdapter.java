@@ -135,7 +135,7 @@ final class ReplicationAdapter implements ReplicationPort {
           for (TopicSummary topic : page.topics()) {
             topics.add(topic.plus(disk.size(topic.topic())));
           }
-          return new TopicPage(topics, page.others(), page.sync(), page.isAll());
+          return new TopicPage(topics, page.others(), page.sync(), page.waits(), page.isAll());
         },
         false));
     measured = result.mapEmpty();
@@ -178,6 +178,11 @@ final class ReplicationAdapter implements ReplicationPort {
   /** Completes when no file is being saved. */
   Future<?> whenSaved() {
     return saved;
+  }
+
+  @Override
+  public void reportWait(String text) {
+    LOG.info("{}: {}", bus.addresses().node(), text);
   }
 
   @Override

@@ -48,6 +48,7 @@ final class TopicLister {
             .toList(),
         gossip.topics().others(),
         engine.status(),
+        engine.waits(),
         page.size() == names.size());
   }
 

@@ -8,6 +8,7 @@ import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.StoreMessage.TopicSize;
+import io.fencewire.bus.message.StoreMessage.WaitSummary;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
@@ -21,6 +22,7 @@ import io.fencewire.bus.message.SyncMessage.ServeRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.WaitReason;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
@@ -939,5 +941,32 @@ class ReplicationTest {
     world.run(3_000);
 
     assertThat(table.texts).hasSize(5);
+  }
+
+  @Test
+  void aLongWaitIsListedAndLoggedOnceWithItsReason() {
+    store(author, 3, "");
+    author.sync.answers = (request, reply) -> reply instanceof PullReply ? null : reply;
+    Wire wire = connect(author, shop);
+    Reader reader = shop.subscribe(TOPIC, true);
+
+    world.run(20_000);
+    assertThat(shop.sync.waits)
+        .singleElement()
+        .asString()
+        .contains(TOPIC, WaitReason.TRANSFER.text(), author.id.brief());
+
+    wire.cut();
+    world.run(5_000);
+    WaitSummary wait = shop.replication().waits().get(0);
+    assertThat(wait.reason()).isEqualTo(WaitReason.GRACE_PERIOD);
+    assertThat(wait.replica()).isEqualTo(author.id);
+    assertThat(wait.timeoutMillis()).isBetween(24_000L, 26_000L);
+
+    author.sync.answers = (request, reply) -> reply;
+    connect(author, shop);
+    world.run(60_000);
+    assertHas(reader, 1, 3);
+    assertThat(shop.replication().waits()).isEmpty();
   }
 }

@@ -34,6 +34,7 @@ final class SimReplicationPort implements ReplicationPort {
   final List<SendRequest> requests = new ArrayList<>();
   final List<SyncReply> replies = new ArrayList<>();
   final List<SyncStatus> statuses = new ArrayList<>();
+  final List<String> waits = new ArrayList<>();
   final List<String> errors = new ArrayList<>();
 
   /** Changes what this node answers. Null stands for silence, which is a timeout at the asker. */
@@ -144,6 +145,11 @@ final class SimReplicationPort implements ReplicationPort {
 
   @Override
   public void saveCopies(byte[] content) {}
+
+  @Override
+  public void reportWait(String text) {
+    waits.add(text);
+  }
 
   @Override
   public void reportLoss(String messages) {}

@@ -9,6 +9,7 @@ import io.fencewire.bus.message.StoreMessage.TopicPage;
 import io.fencewire.bus.message.StoreMessage.TopicRetention;
 import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.bus.message.StoreMessage.TopicSummary;
+import io.fencewire.bus.message.StoreMessage.WaitSummary;
 import io.fencewire.bus.message.SyncMessage.AskStatus;
 import io.fencewire.bus.message.SyncMessage.NodeStatus;
 import io.fencewire.common.EnumNames;
@@ -44,6 +45,9 @@ final class StoreClient {
                 new JsonArray(page.topics().stream().map(StoreClient::json).toList()))
             .put("others", page.others())
             .put("sync", json(page.sync()))
+            .put(
+                "waits",
+                new JsonArray(page.waits().stream().map(StoreClient::json).toList()))
             .put("isAll", page.isAll()));
   }
 
@@ -112,5 +116,14 @@ final class StoreClient {
         .put("isOpen", table.isOpen())
         .put("isComplete", table.isOpen() ? table.isComplete() : null)
         .put("isConfigured", table.isConfigured());
+  }
+
+  private static JsonObject json(WaitSummary wait) {
+    return new JsonObject()
+        .put("topic", wait.topic())
+        .put("reason", EnumNames.of(wait.reason()))
+        .put("replica", wait.replica() == null ? null : wait.replica().toString())
+        .put("seconds", wait.millis() / 1_000)
+        .put("timeoutSeconds", seconds(wait.timeoutMillis()));
   }
 }

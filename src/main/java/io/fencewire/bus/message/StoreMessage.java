@@ -1,5 +1,6 @@
 package io.fencewire.bus.message;
 
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,22 @@ public sealed interface StoreMessage extends BusRecord {
    * @param others delivered messages of topics that are not counted individually
    * @param sync the status of the whole store
    */
-  record TopicPage(List<TopicSummary> topics, long others, SyncStatus sync, boolean isAll)
+  record TopicPage(
+      List<TopicSummary> topics,
+      long others,
+      SyncStatus sync,
+      List<WaitSummary> waits,
+      boolean isAll)
       implements StoreMessage {}
+
+  /**
+   * A replay, a reader or a table that waits.
+   *
+   * @param millis how long it has waited without a delivery
+   * @param timeoutMillis how much longer this reason can hold it; {@code Long.MAX_VALUE} for no limit
+   */
+  record WaitSummary(
+      String topic, WaitReason reason, @Nullable PeerId replica, long millis, long timeoutMillis) {}
 
   /** One topic that is stored, or of which messages were delivered since the start. */
   record TopicSummary(

@@ -4,6 +4,7 @@ import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.bus.message.StoreMessage.WaitSummary;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
@@ -69,6 +70,7 @@ public final class ReplicationEngine {
   private final RoundScheduler rounds;
   private final CursorContext context;
   private final StatusMonitor status;
+  private final WaitMonitor waits;
   private final MirrorMonitor mirror;
   private final CopyTracker copies;
   private final AckServer acks;
@@ -108,6 +110,7 @@ public final class ReplicationEngine {
     this.rounds = new RoundScheduler(clock, store, replicas, port);
     this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
     this.status = new StatusMonitor(context, cursors.values());
+    this.waits = new WaitMonitor(context, cursors.values());
     this.mirror = new MirrorMonitor(context);
     this.copies = new CopyTracker(self, context);
     this.catalogs =
@@ -224,6 +227,7 @@ public final class ReplicationEngine {
   /** Ends the turn: runs the work that its events have scheduled. */
   public void run() {
     clock.run();
+    waits.turnEnded();
   }
 
   /** When it needs the next turn, in nanoseconds; null if it needs none. */
@@ -417,6 +421,11 @@ public final class ReplicationEngine {
   /** The number of cursors that wait for a replica. */
   public long waitingCursors() {
     return cursors.values().stream().filter(StoreCursor::isFetching).count();
+  }
+
+  /** What the cursors wait for. */
+  public List<WaitSummary> waits() {
+    return waits.list();
   }
 
   /** The status of the whole store. */

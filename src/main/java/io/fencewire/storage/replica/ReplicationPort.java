@@ -48,6 +48,9 @@ public interface ReplicationPort {
   /** Logs own messages that were evicted before they had a copy. */
   void reportLoss(String messages);
 
+  /** Logs why a cursor has waited for long. */
+  void reportWait(String text);
+
   /** Logs and counts a failure. */
   void report(String action, String cause);
 

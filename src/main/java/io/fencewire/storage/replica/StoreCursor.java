@@ -70,6 +70,7 @@ abstract class StoreCursor {
 
   private @Nullable SyncRound startRound;
   private long comparedAt = -1;
+  private long deliveredAt;
   private boolean isCaughtUp;
   private CursorWait repairWait = CursorWait.READY;
   private boolean isClosed;
@@ -266,7 +267,13 @@ abstract class StoreCursor {
     return !missing.isEmpty();
   }
 
+  /** When it last delivered a batch. */
+  long deliveredAt() {
+    return deliveredAt;
+  }
+
   void send(Delivery.Part part) {
+    deliveredAt = part.batch() == null ? deliveredAt : node.clock().now();
     out.add(part);
     task.soon();
   }

@@ -14,6 +14,7 @@ import io.fencewire.api.Reading;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +63,25 @@ class DataRoutesTest {
   @AfterEach
   void stop() {
     await(vertx.close());
+  }
+
+  @Test
+  void aReplayThatIsNotCaughtUpIsListedWithItsReason() {
+    start(withFolder());
+    for (int i = 0; i < 60; i++) {
+      publish("orders", "x".repeat(100_000));
+    }
+    node.network().replay("orders").pause().handler(message -> {});
+
+    Supplier<JsonArray> waits = () -> http.get("/api/v1/topics").json().getJsonArray("waits");
+    Patience.until(
+        () -> waits.get().encode().contains("subscriber"), () -> waits.get().encode());
+
+    assertThat(waits.get()).hasSize(1);
+    assertThat(waits.get().getJsonObject(0).getMap())
+        .containsEntry("topic", "orders")
+        .containsEntry("reason", "subscriber")
+        .containsEntry("timeoutSeconds", null);
   }
 
   @Test
