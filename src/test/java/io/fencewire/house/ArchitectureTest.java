@@ -37,6 +37,8 @@ class ArchitectureTest {
       HouseRules.SOCKETS_STAY_WITH_THE_SERVER,
       HouseRules.VERTX_INTERNALS_ARE_CONFINED,
       HouseRules.METRICS_ARE_ONLY_REPORTED,
+      HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
+      HouseRules.REPLICAS_CHANGE_BY_EVENTS,
       HouseRules.NO_CYCLES,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
@@ -145,6 +147,13 @@ class ArchitectureTest {
             List.of(
                 "package io.fencewire; public class Above { io.fencewire.app.cli.Below x; }",
                 "package io.fencewire.app.cli; public class Below { io.fencewire.Above x; }")),
+        breach(
+            HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
+            "gossip",
+            "Object x = io.fencewire.bus.message.SyncMessage.StoreKind.RELEASED;"),
+        new Breach(
+            HouseRules.REPLICAS_CHANGE_BY_EVENTS,
+            List.of("package io.fencewire.gossip; public class ReplicaState { boolean x; }")),
         breach(HouseRules.DECISIONS_ARE_PURE, "unlisted", "io.vertx.core.Vertx x;"),
         breach(HouseRules.DECISIONS_ARE_PURE, "service.history", "io.vertx.core.Vertx x;"),
         breach(HouseRules.ADAPTERS_USE_THE_ENVIRONMENT, "api", "long x = System.nanoTime();"),

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.codeUnits;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -342,6 +343,23 @@ final class HouseRules {
       .should()
       .beFreeOfCycles()
       .because("a room can be read without the rooms that use it");
+
+  static final ArchRule RELEASES_ARE_TOLD_APART_ONCE = noClasses()
+      .that()
+      .resideOutsideOfPackages("..history.legacy", "..bus.message")
+      .and()
+      .doNotHaveSimpleName("CatalogSource")
+      .should()
+      .accessField("io.fencewire.bus.message.SyncMessage$StoreKind", "RELEASED")
+      .because("other classes ask for a capability, not for a release");
+
+  static final ArchRule REPLICAS_CHANGE_BY_EVENTS = fields()
+      .that()
+      .areDeclaredInClassesThat()
+      .haveNameMatching(".*\\.(ReplicaState|CatalogProgress|CatalogSource)")
+      .should()
+      .bePrivate()
+      .because("a state with one owner can be read in one file");
 
   static final ArchRule NOBODY_SLEEPS = noClasses()
       .should()
