@@ -322,7 +322,7 @@ final class GossipEngine {
   void subscribe(Subscribe asked, long now) {
     wanted.use(asked.topic(), now);
     fetchNewTopics(now);
-    if (asked.all()) {
+    if (asked.kind() != Subscribe.Kind.LIVE) {
       replication.subscribe(asked);
     } else {
       subscriptions.subscribe(asked, now);

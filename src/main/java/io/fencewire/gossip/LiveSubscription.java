@@ -60,7 +60,7 @@ final class LiveSubscription {
     this.filled = filled;
     this.out = new DeliveryQueue(asked, port::deliver);
     this.store = replication.store();
-    this.disk = replication.newBuffer(loaded, error -> add(new Part(null, null, error)));
+    this.disk = replication.newBuffer(loaded, error -> add(Part.ofError(error)));
     this.since = asked.begunAt(now);
     this.joinTracker = joinTracker;
     for (Position position : asked.positions()) {
@@ -214,7 +214,7 @@ final class LiveSubscription {
     Batch batch = stored.batch();
     if (batch.first() + batch.count() > offset.message) {
       reportGap(log.id(), batch.first(), offset, log.wasDropped(offset.batch - 1));
-      add(new Part(batch, null));
+      add(Part.ofBatch(batch));
       offset.message = batch.first() + batch.count();
     }
     disk.release(log.id(), offset.batch++);
@@ -238,7 +238,7 @@ final class LiveSubscription {
       reportGap(log.id(), batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {
-      add(new Part(batch, null));
+      add(Part.ofBatch(batch));
     }
     offset.message = batch.first() + batch.count();
   }
@@ -247,7 +247,7 @@ final class LiveSubscription {
   private void reportGap(LogId log, long first, Offset offset, boolean late) {
     if (offset.message != 0 && first > offset.message) {
       Gap.Reason why = late ? Gap.Reason.TOO_LATE : Gap.Reason.LOST;
-      add(new Part(null, new Gap(log, offset.message, first - 1, why)));
+      add(Part.ofGap(new Gap(log, offset.message, first - 1, why)));
     }
   }
 

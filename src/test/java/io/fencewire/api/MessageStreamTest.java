@@ -72,8 +72,7 @@ class MessageStreamTest {
 
   private void deliver(Subscribe to, long sequence, int bytes, int... numbers) {
     List<Delivery.Part> parts = IntStream.of(numbers)
-        .mapToObj(
-            number -> new Delivery.Part(Batches.of(number, Bytes.wrap(new byte[bytes])), null))
+        .mapToObj(number -> Delivery.Part.ofBatch(Batches.of(number, Bytes.wrap(new byte[bytes]))))
         .toList();
     Delivery delivery = new Delivery(to.id(), to.attempt(), sequence, parts);
     loop.turn(() -> bus.tell(bus.addresses().subscriber(to.id()), delivery));
@@ -139,7 +138,7 @@ class MessageStreamTest {
   void whoWasToldOfAGapSaysSoWhenHeSubscribesAnew() {
     Subscribe first = answered();
     deliver(first, 1, 1, 1);
-    Delivery.Part gap = new Delivery.Part(null, new Gap(Batches.LOG, 2, 4, Gap.Reason.LOST));
+    Delivery.Part gap = Delivery.Part.ofGap(new Gap(Batches.LOG, 2, 4, Gap.Reason.LOST));
     Delivery second = new Delivery(first.id(), first.attempt(), 2, List.of(gap));
     loop.turn(() -> bus.tell(bus.addresses().subscriber(first.id()), second));
 
@@ -163,7 +162,7 @@ class MessageStreamTest {
     loop.turn(() -> streams.get(0).handler(message -> {}));
     Subscribe first = answered();
     List<Delivery.Part> parts = IntStream.range(0, 70_000)
-        .mapToObj(run -> new Delivery.Part(Batches.of(new LogId(Batches.LOG.author(), run)), null))
+        .mapToObj(run -> Delivery.Part.ofBatch(Batches.of(new LogId(Batches.LOG.author(), run))))
         .toList();
     Delivery all = new Delivery(first.id(), first.attempt(), 1, parts);
     loop.turn(() -> bus.tell(bus.addresses().subscriber(first.id()), all));
@@ -185,10 +184,10 @@ class MessageStreamTest {
     Subscribe first = answered();
     Delivery.Position start = new Delivery.Position(Batches.LOG, 3, 5);
     List<Delivery.Part> parts = new ArrayList<>();
-    parts.add(new Delivery.Part(null, null, null, new StartMoved(start)));
-    parts.add(new Delivery.Part(null, new Gap(Batches.LOG, 5, 8, Gap.Reason.LOST)));
+    parts.add(Delivery.Part.ofEvent(new StartMoved(start)));
+    parts.add(Delivery.Part.ofGap(new Gap(Batches.LOG, 5, 8, Gap.Reason.LOST)));
     for (int run = 2; run <= 100_000; run++) {
-      parts.add(new Delivery.Part(Batches.of(new LogId(Batches.LOG.author(), run)), null));
+      parts.add(Delivery.Part.ofBatch(Batches.of(new LogId(Batches.LOG.author(), run))));
     }
     Delivery all = new Delivery(first.id(), first.attempt(), 1, parts);
     loop.turn(() -> bus.tell(bus.addresses().subscriber(first.id()), all));
@@ -246,7 +245,7 @@ class MessageStreamTest {
         .handler(message -> runs.add(message.id().log().run())));
     Subscribe asked = answered();
     List<Delivery.Part> parts = Stream.of(1, 2)
-        .map(run -> new Delivery.Part(Batches.of(new LogId(Batches.LOG.author(), run)), null))
+        .map(run -> Delivery.Part.ofBatch(Batches.of(new LogId(Batches.LOG.author(), run))))
         .toList();
 
     Delivery both = new Delivery(asked.id(), asked.attempt(), 1, parts);
@@ -271,8 +270,8 @@ class MessageStreamTest {
     loop.turn(() -> stream.gapHandler(gap -> offsets.add(stream.batch())).handler(any -> {}));
     deliver(asked, 1, 1, 1);
     List<Delivery.Part> parts = List.of(
-        new Delivery.Part(null, new Gap(Batches.LOG, 2, 2, Gap.Reason.LOST)),
-        new Delivery.Part(Batches.of(3, Bytes.EMPTY), null));
+        Delivery.Part.ofGap(new Gap(Batches.LOG, 2, 2, Gap.Reason.LOST)),
+        Delivery.Part.ofBatch(Batches.of(3, Bytes.EMPTY)));
     loop.turn(() -> bus.tell(
         bus.addresses().subscriber(asked.id()),
         new Delivery(asked.id(), asked.attempt(), 2, parts)));

@@ -824,7 +824,7 @@ final class GossipWorld {
         }
         if (part.error() != null) {
           errors.add(part.error());
-        } else if (part.equals(new Delivery.Part(null, null))) {
+        } else if (part.equals(Delivery.Part.CAUGHT_UP)) {
           caughtUpAt = texts.size();
         }
         if (part.gap() != null) {

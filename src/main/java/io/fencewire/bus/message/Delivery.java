@@ -79,16 +79,6 @@ public record Delivery(long subscriber, long attempt, long sequence, List<Part> 
       }
       return event != null ? Kind.EVENT : Kind.CAUGHT_UP;
     }
-
-    /** A part without an event. */
-    public Part(@Nullable Batch batch, @Nullable Gap gap, @Nullable String error) {
-      this(batch, gap, error, null);
-    }
-
-    /** A part without an error. */
-    public Part(@Nullable Batch batch, @Nullable Gap gap) {
-      this(batch, gap, null);
-    }
   }
 
   /**

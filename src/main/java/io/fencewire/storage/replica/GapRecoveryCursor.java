@@ -62,7 +62,7 @@ final class GapRecoveryCursor extends StoreCursor {
     Batch batch = stored.batch();
     missing.remove(LogRange.of(batch));
     if (!node.gossip().isRepeat(batch)) {
-      send(new Delivery.Part(batch, null));
+      send(Delivery.Part.ofBatch(batch));
     }
   }
 }

@@ -332,8 +332,8 @@ final class ReplayCursor extends StoreCursor {
       long publishedAt = node.clock().now() - stored.age();
       reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {
-        send(new Delivery.Part(
-            batch, null, null, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
+        send(
+            Delivery.Part.ofBatch(batch, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
       }
       offset.hasBegun = true;
       if (!isCaughtUp()) {
@@ -348,14 +348,12 @@ final class ReplayCursor extends StoreCursor {
   private void reportGap(LogIndex log, LogOffset offset, long nextBatch, long nextMessage) {
     if (offset.message != 0 && nextMessage > offset.message) {
       boolean wasHere = offset.batch <= log.evicted && log.evictedAt >= openedAt;
-      send(new Delivery.Part(
-          null,
+      send(Delivery.Part.ofGap(
           new Gap(
               log.id,
               offset.message,
               nextMessage - 1,
               wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST),
-          null,
           asked.cursor() == null || nextBatch <= offset.batch
               ? null
               : new BatchesMissed(new LogRange(log.id, offset.batch, nextBatch - 1))));

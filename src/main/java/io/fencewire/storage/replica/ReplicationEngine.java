@@ -1,6 +1,6 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.CursorOptions.TableState;
+import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
@@ -31,7 +31,6 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
@@ -39,6 +38,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -338,13 +338,14 @@ public final class ReplicationEngine {
     }
     store.applyRemovals();
     gossip.use(asked.topic());
-    TableState table = asked.cursor() == null ? null : asked.cursor().table();
-    List<LogRange> late = asked.cursor() == null ? List.of() : asked.cursor().late();
-    StoreCursor cursor = table != null
-        ? new TableCursor(context, asked, table, this::list)
-        : late.isEmpty()
-            ? new ReplayCursor(context, asked)
-            : new GapRecoveryCursor(context, asked, late);
+    CursorOptions wanted = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
+    StoreCursor cursor = switch (asked.kind()) {
+      case TABLE ->
+        new TableCursor(context, asked, Objects.requireNonNull(wanted.table()), this::list);
+      case LATE -> new GapRecoveryCursor(context, asked, wanted.late());
+      case REPLAY -> new ReplayCursor(context, asked);
+      case LIVE -> throw new IllegalArgumentException("a live subscription has no cursor");
+    };
     if (cursor.topic.cursors.isEmpty()) {
       port.topicUse(new TopicUse(asked.topic(), true));
     }
@@ -356,7 +357,7 @@ public final class ReplicationEngine {
     cursors.put(asked.id(), cursor);
     replicas.setActive(true);
     notifier.flush();
-    catalogs.use(asked.topic(), table != null);
+    catalogs.use(asked.topic(), asked.kind() == Subscribe.Kind.TABLE);
     cursor.open();
     cursor.setNodeStatus(status.ofReplicas());
   }

@@ -231,7 +231,7 @@ abstract class StoreCursor {
   void report(String error) {
     if (node.clock().now() - errorAt >= ERROR_INTERVAL_MILLIS) {
       errorAt = node.clock().now();
-      send(new Delivery.Part(null, null, error));
+      send(Delivery.Part.ofError(error));
     }
   }
 
@@ -280,7 +280,7 @@ abstract class StoreCursor {
 
   void send(CursorEvent event) {
     if (asked.cursor() != null) {
-      send(new Delivery.Part(null, null, null, event));
+      send(Delivery.Part.ofEvent(event));
     }
   }
 
@@ -439,7 +439,7 @@ abstract class StoreCursor {
     isCaughtUp |= isReached;
     reportStatus();
     if (isReached) {
-      out.add(new Delivery.Part(null, null));
+      out.add(Delivery.Part.CAUGHT_UP);
     }
     if (isThrottled && !isBacklogged()) {
       isThrottled = false;

@@ -317,7 +317,7 @@ final class TableCursor extends StoreCursor {
   @Override
   void deliver(CursorLogState track, StoredBatch stored) {
     markApplied(track.log, stored.batch().number());
-    send(new Delivery.Part(stored.batch(), null));
+    send(Delivery.Part.ofBatch(stored.batch()));
   }
 
   private void markApplied(LogIndex log, long number) {
@@ -420,7 +420,7 @@ final class TableCursor extends StoreCursor {
   void merge(LogIndex log, Batch batch, FromSnapshot source) {
     if (needs(log, batch.number()) || of(log.id).suspects.has(batch.number())) {
       markApplied(log, batch.number());
-      send(new Delivery.Part(batch, null, null, source));
+      send(Delivery.Part.ofBatch(batch, source));
       changed(log);
     }
   }

@@ -89,7 +89,7 @@ class PublishGeneratorTest {
       boolean hears = !deaf || buses.indexOf(bus) < NODES - 1;
       if (hears && publish.topic().equals(wish.topic())) {
         List<Delivery.Part> parts = publish.messages().stream()
-            .map(body -> new Delivery.Part(Batches.of(++numbers, body), null))
+            .map(body -> Delivery.Part.ofBatch(Batches.of(++numbers, body)))
             .toList();
         bus.tell(
             bus.addresses().subscriber(wish.id()),

@@ -76,7 +76,7 @@ class TableReplicaTest {
   }
 
   private static List<Delivery.Part> parts(List<Batch> batches) {
-    return batches.stream().map(batch -> new Delivery.Part(batch, null)).toList();
+    return batches.stream().map(batch -> Delivery.Part.ofBatch(batch)).toList();
   }
 
   private List<LogRange> everything() {
@@ -93,14 +93,12 @@ class TableReplicaTest {
       Compaction compaction = reply.compaction();
       long horizon = compaction == null ? Compaction.NO_HORIZON : compaction.horizon();
       for (int i = 0; i < reply.batches().size(); i++) {
-        parts.add(new Delivery.Part(
+        parts.add(Delivery.Part.ofBatch(
             reply.batches().get(i).batch(),
-            null,
-            null,
             new FromSnapshot(
                 horizon, compaction == null ? Bytes.EMPTY : compaction.masks().get(i))));
       }
-      parts.add(new Delivery.Part(null, null, null, new RangesCovered(reply.omitted(), horizon)));
+      parts.add(Delivery.Part.ofEvent(new RangesCovered(reply.omitted(), horizon)));
       reply.omitted().forEach(wanted::remove);
       reply.absent().forEach(wanted::remove);
     }
@@ -184,8 +182,8 @@ class TableReplicaTest {
     publish(1, "tea=1");
     TableReplica table = table(SMALL, parts(log));
     publish(1, "milk=1");
-    List<Delivery.Part> claim = List.of(
-        new Delivery.Part(null, null, null, new RangesCovered(everything(), Long.MAX_VALUE)));
+    List<Delivery.Part> claim =
+        List.of(Delivery.Part.ofEvent(new RangesCovered(everything(), Long.MAX_VALUE)));
     audit(take(table, claim), claim, false);
     assertThat(table.table().keys()).containsExactly("tea");
     audit(take(table, parts(log)), parts(log), false);
