@@ -44,9 +44,9 @@ class HubTest {
 
   private FencewireOptions hub() {
     return new FencewireOptions()
-        .set("gossip.folder", folder.toString())
-        .set("gossip.keep", "2MiB")
-        .set("gossip.journal", "1MiB");
+        .set("storage.directory", folder.toString())
+        .set("storage.maxBytes", "2MiB")
+        .set("cache.maxBytes", "1MiB");
   }
 
   private Node start(FencewireOptions options) {
@@ -144,7 +144,7 @@ class HubTest {
   @Test
   @Tag("slow")
   void aTableServesWhatTheLogHasLost() {
-    FencewireOptions options = hub().set("gossip.latest", TABLE);
+    FencewireOptions options = hub().set("tables.definitions", TABLE);
     List<String> prices = hundredPrices();
     prices.addAll(
         List.of("old;5", "{\"ean\": \"4001\"}", "{\"sku\": \"sku-7\", \"deleted\": true}"));
@@ -177,21 +177,22 @@ class HubTest {
   @Test
   @Tag("slow")
   void aMistypedKeyFieldLosesNothing() {
-    trade(hub().set("gossip.latest", TABLE.replace("sku", "SKU")), hundredPrices());
+    trade(hub().set("tables.definitions", TABLE.replace("sku", "SKU")), hundredPrices());
 
-    assertThat(newTill(start(hub().set("gossip.latest", TABLE))).size()).isEqualTo(101);
+    assertThat(newTill(start(hub().set("tables.definitions", TABLE))).size()).isEqualTo(101);
   }
 
   @Test
   @Tag("slow")
   void aFullTableLeavesItsReadersIncomplete() {
-    FencewireOptions options = hub().set("gossip.latest", TABLE).set("gossip.tables", "1MiB");
+    FencewireOptions options =
+        hub().set("tables.definitions", TABLE).set("tables.maxBytes", "1MiB");
     List<String> prices = hundredPrices();
     IntStream.range(0, 25).forEach(i -> prices.add("old-" + i + ";" + " ".repeat(50_000)));
     trade(options, prices);
 
     assertThat(newTill(start(options)).isComplete()).isFalse();
-    assertThat(log.lines()).anyMatch(line -> line.contains("raise gossip.tables"));
+    assertThat(log.lines()).anyMatch(line -> line.contains("raise tables.maxBytes"));
   }
 
   @Test

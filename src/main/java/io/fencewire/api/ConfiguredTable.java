@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one table of {@code gossip.latest} open for other nodes to copy. The node deploys it. It keeps
+ * Keeps one table of {@code tables.definitions} open for other nodes to copy. The node deploys it. It keeps
  * every message in which it finds no key, because an application may find one.
  */
 public final class ConfiguredTable extends VerticleBase {
@@ -47,7 +47,8 @@ public final class ConfiguredTable extends VerticleBase {
     return opened
         .attached()
         .recover(problem -> Future.failedFuture(new IllegalStateException(
-            "gossip.latest: table '" + name + "' of '" + topic + "' can't be opened: " + problem,
+            "tables.definitions: table '" + name + "' of '" + topic + "' can't be opened: "
+                + problem,
             problem)));
   }
 
@@ -71,8 +72,8 @@ public final class ConfiguredTable extends VerticleBase {
     if (++unknownKeys == nextWarning) {
       nextWarning *= 10;
       LOG.warn(
-          "gossip.latest: table '{}' of '{}' got a message that is not a JSON object with a key in the"
-              + " field '{}' ({} so far). It keeps them all, within gossip.tables",
+          "tables.definitions: table '{}' of '{}' got a message that is not a JSON object with a key in the"
+              + " field '{}' ({} so far). It keeps them all, within tables.maxBytes",
           name,
           topic,
           keyField,

@@ -13,7 +13,7 @@ public final class NotStoredException extends IllegalStateException {
 
   NotStoredException(MessageId id, Throwable cause) {
     super(
-        "message " + id + " could not be stored in gossip.folder: " + cause.getMessage()
+        "message " + id + " could not be stored in storage.directory: " + cause.getMessage()
             + "; peers may still get it",
         cause);
     this.id = id.toString();

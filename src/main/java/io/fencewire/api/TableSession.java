@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 final class TableSession<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Latest.class);
 
-  /** The limit in a JVM that does not run the node: the default of {@code gossip.tables}. */
+  /** The limit in a JVM that does not run the node: the default of {@code tables.maxBytes}. */
   private static final long REMOTE_BYTES_MAX = 64L << 20;
 
   /** The table is saved after this many new bytes, or after its own size if that is more. */
@@ -289,7 +289,7 @@ final class TableSession<T> {
       if (replica.progress().isFull() && !hasLoggedFull) {
         hasLoggedFull = true;
         LOG.warn(
-            "table '{}' of '{}' is full and incomplete; raise gossip.tables and restart",
+            "table '{}' of '{}' is full and incomplete; raise tables.maxBytes and restart",
             name,
             topic);
       }

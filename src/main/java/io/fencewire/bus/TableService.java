@@ -70,7 +70,7 @@ public interface TableService extends Shareable {
    *
    * @param covered ranges for which it has another table's result
    * @param refused batches that it had no space for
-   * @param forgotten batches that {@code forget} deleted
+   * @param forgotten batches that {@code purge} deleted
    * @param dropped ranges in which a dropped tombstone may be
    * @param dropTimes for each of their logs, the latest time of such a tombstone
    * @param horizon the latest author's time of what was dropped

@@ -174,7 +174,7 @@ final class GossipBusHandler {
   }
 
   private void awaitStored(HistoryMessage.AskKept asked, Message<BusRecord> message, long now) {
-    DiskJournal disk = Objects.requireNonNull(journal, "gossip.folder is not set");
+    DiskJournal disk = Objects.requireNonNull(journal, "storage.directory is not set");
     disk.whenStored(asked.first(), failure -> {
       if (failure.isEmpty() || !disk.options().requireDisk()) {
         NodeBus.answer(message, new RoleAnswer.Taken());

@@ -61,10 +61,11 @@ public record GossipOptions(
   public GossipOptions {
     if (journalBytes < 1024) {
       throw new IllegalArgumentException(
-          "gossip.journal must be at least 1024 bytes, not " + journalBytes);
+          "cache.maxBytes must be at least 1024 bytes, not " + journalBytes);
     }
     if (validate.toMillis() < 1) {
-      throw new IllegalArgumentException("gossip.validate must be at least 1ms, not " + validate);
+      throw new IllegalArgumentException(
+          "gossip.validationTimeout must be at least 1ms, not " + validate);
     }
   }
 }

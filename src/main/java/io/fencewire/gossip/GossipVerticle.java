@@ -302,7 +302,7 @@ public final class GossipVerticle extends VerticleBase {
       gossip.refreshTopics(stored, nanoTime.getAsLong());
       if (gossip.isFilterFull() && !isFilterFull) {
         LOG.warn(
-            "{}: gossip.carry = wanted has no effect: the wanted topics exceed {} bytes, or match all",
+            "{}: gossip.edge = true has no effect: the wanted topics exceed {} bytes, or match all",
             node,
             TopicFilter.BYTES_MAX);
       }

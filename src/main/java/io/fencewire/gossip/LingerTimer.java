@@ -117,7 +117,7 @@ final class LingerTimer {
           node,
           String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
           hasFolder
-              ? "Those in gossip.folder are replicated after the next start"
+              ? "Those in storage.directory are replicated after the next start"
               : "They may be lost");
     }
   }

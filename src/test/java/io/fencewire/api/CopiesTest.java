@@ -121,14 +121,14 @@ class CopiesTest {
     Node till = connect(connect(start("till"), using(start("hub"))), memory);
     PublishOptions options = new PublishOptions().setReplicas(memory.identity()).setTimeout(SHORT);
     assertThat(notReplicated(till.network().publish("orders", ORDER, options)))
-        .hasMessageContaining("it has no gossip.folder");
+        .hasMessageContaining("it has no storage.directory");
   }
 
   @Test
   void aReplicaThatIsNoPeerAcknowledges() {
     Node relay = startInMemory();
-    connect(using(start("hub", "peers.dialled", 0)), relay);
-    Node till = connect(start("till", "peers.dialled", 0), relay);
+    connect(using(start("hub", "peers.outbound", 0)), relay);
+    Node till = connect(start("till", "peers.outbound", 0), relay);
     await(till.network().publish("orders", ORDER, new PublishOptions()));
   }
 
@@ -218,13 +218,13 @@ class CopiesTest {
     Node till = connect(start("till"), hub);
     await(till.network().publish("orders", ORDER, new PublishOptions()));
     await(hub.close());
-    connect(till, start("hub", "gossip.folder", ""));
+    connect(till, start("hub", "storage.directory", ""));
     awaitUnreplicated(till, 1);
   }
 
   @Test
   void evictingAMessageWithoutACopyIsLoggedAndFailsOneFlush() {
-    Node till = start("till", "gossip.keep", "1MiB", "gossip.journal", "1MiB");
+    Node till = start("till", "storage.maxBytes", "1MiB", "cache.maxBytes", "1MiB");
     for (int i = 0; i < 30; i++) {
       await(till.network().publish("orders", Buffer.buffer(new byte[100_000])));
     }
@@ -256,7 +256,7 @@ class CopiesTest {
 
   @Test
   void closeEndsAtItsLimitAndNamesWhatNoPeerHas() {
-    Node server = start("server", "gossip.validate", "1m");
+    Node server = start("server", "gossip.validationTimeout", "1m");
     await(server
         .network()
         .validate(
@@ -341,7 +341,7 @@ class CopiesTest {
     FencewireOptions options = new FencewireOptions()
         .setName(name)
         .setKeyFile(folder.resolve(name + ".key").toString())
-        .set("gossip.folder", folder.resolve(name).toString());
+        .set("storage.directory", folder.resolve(name).toString());
     for (int i = 0; i < settings.length; i += 2) {
       options.set((String) settings[i], settings[i + 1]);
     }

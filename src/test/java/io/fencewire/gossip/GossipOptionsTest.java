@@ -13,8 +13,8 @@ class GossipOptionsTest {
   void whatIsOutOfRangeIsNamedWithWhatWouldBeRight() {
     assertThatThrownBy(
             () -> new GossipOptions(1, Duration.ofSeconds(1), ItemFormat.PRIVATE, NETWORK))
-        .hasMessage("gossip.journal must be at least 1024 bytes, not 1");
+        .hasMessage("cache.maxBytes must be at least 1024 bytes, not 1");
     assertThatThrownBy(() -> new GossipOptions(1 << 20, Duration.ZERO, ItemFormat.PRIVATE, NETWORK))
-        .hasMessage("gossip.validate must be at least 1ms, not PT0S");
+        .hasMessage("gossip.validationTimeout must be at least 1ms, not PT0S");
   }
 }

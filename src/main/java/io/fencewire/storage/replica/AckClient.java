@@ -510,7 +510,7 @@ final class AckClient {
         ? folders().stream().map(one -> one.peer()).toList()
         : quorum.replicas();
     if (ids.isEmpty()) {
-      return "no reachable node has a gossip.folder and acknowledges messages";
+      return "no reachable node has a storage.directory and acknowledges messages";
     }
     return ids.stream()
         .limit(8)
@@ -523,7 +523,7 @@ final class AckClient {
       return peer.failure;
     }
     if (peer.kind == StoreKind.MEMORY) {
-      return "it has no gossip.folder";
+      return "it has no storage.directory";
     }
     for (OwnLogCopies log : logs) {
       PeerCopy copy = log.copies.get(peer.id);

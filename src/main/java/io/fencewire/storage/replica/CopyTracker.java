@@ -91,7 +91,7 @@ public final class CopyTracker {
     ledger.logs().stream()
         .filter(log -> log.topic.equals(topic) && !log.tracked.isEmpty())
         .forEach(log -> purged.put(log, log.tracked.copy()));
-    waiters.abandon(purged, "were deleted by forget");
+    waiters.abandon(purged, "were deleted by purge");
   }
 
   /** Starts or ends asking the peers whether they have received everything. */

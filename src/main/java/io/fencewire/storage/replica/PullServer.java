@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Answers the pulls of other stores in their order, within {@code gossip.give}. */
+/** Answers the pulls of other stores in their order, within {@code replication.rateLimit}. */
 final class PullServer {
   /** Up to this length the queue takes a peer's first pull. Refusals make a replica a suspect. */
   private static final int PEERS_MAX = 1_024;
