@@ -227,7 +227,8 @@ public final class GossipVerticle extends VerticleBase {
         wallMillis,
         this::turn,
         () -> inTurn(gossip::flushSigning));
-    replication = new ReplicationAdapter(vertx, bus, journal, failures, wallMillis, this::inTurn);
+    replication =
+        new ReplicationAdapter(vertx, bus, siblings, journal, failures, wallMillis, this::inTurn);
     gossip = new GossipEngine(
         options,
         writer,

@@ -49,6 +49,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   private final DiskExecutor diskThreads;
   private final NodeBus bus;
+  private final SiblingLinks siblings;
   private final String history;
   private final @Nullable DiskJournal journal;
   private final FailureLog failures;
@@ -61,12 +62,14 @@ final class ReplicationAdapter implements ReplicationPort {
   ReplicationAdapter(
       Vertx vertx,
       NodeBus bus,
+      SiblingLinks siblings,
       @Nullable DiskJournal journal,
       FailureLog failures,
       LongSupplier wallMillis,
       Consumer<Runnable> turns) {
     this.diskThreads = new DiskExecutor(vertx);
     this.bus = bus;
+    this.siblings = siblings;
     this.history = bus.addresses().history(bus.jvm());
     this.journal = journal;
     this.failures = failures;
@@ -76,7 +79,13 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void send(SendRequest request, Consumer<SyncReply> reply) {
-    ask(request, TIMEOUT_MILLIS, reply);
+    if (!request.to().isOwnJvm()) {
+      ask(request, TIMEOUT_MILLIS, reply);
+    } else {
+      siblings
+          .ask(request.to(), request.request())
+          .onSuccess(answer -> turns.accept(() -> reply.accept(answer)));
+    }
   }
 
   @Override

@@ -4,9 +4,16 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.GossipCommand.Frames;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.ServeRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.WireMessage;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +24,8 @@ import java.util.Map;
  * goes to each of them in one record.
  */
 final class SiblingLinks {
+  private static final long SYNC_TIMEOUT_MILLIS = 55_000;
+
   private final NodeBus bus;
   private final RoleInstance self;
   private final Map<RoleInstance, Sibling> all = new LinkedHashMap<>();
@@ -68,6 +77,19 @@ final class SiblingLinks {
     sibling(frames.from()).heardAt = now;
     links.arrived(frames.from(), frames.taken());
     frames.frames().forEach(frame -> links.received(frames.from(), frame, now));
+  }
+
+  /** Asks the store in another JVM. If gossip has restarted there, the instance heard last has it. */
+  Future<SyncReply> ask(ReplicaAddress to, SyncRequest request) {
+    ServeRequest serve = new ServeRequest(new ReplicaAddress(to.peer(), self.jvm()), request);
+    return all.keySet().stream()
+        .filter(instance -> instance.jvm().equals(to.jvm()))
+        .max((one, other) -> Long.signum(sibling(one).heardAt - sibling(other).heardAt))
+        .map(instance ->
+            bus.call(() -> bus.ask(instance, serve, SYNC_TIMEOUT_MILLIS, SyncReply.class)))
+        .orElseGet(() -> Future.failedFuture("gossip is not running in that JVM"))
+        .otherwise(problem ->
+            new SyncFailure(FailureKind.TEMPORARY, String.valueOf(problem.getMessage())));
   }
 
   /** Queues a frame; {@link #tell} sends it. */

@@ -31,7 +31,6 @@ import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.ReadTable;
-import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
@@ -232,7 +231,7 @@ public final class HistoryVerticle extends VerticleBase {
     if (record instanceof SendRequest command) {
       reply(message, bus.call(() -> send(command)));
     } else if (record instanceof ServeRequest fromSibling) {
-      reply(message, store.ask(fromSibling));
+      reply(message, store.ask(fromSibling)); // the third release, in a rolling upgrade
     } else if (record instanceof AwaitCopies flush) {
       bus.askHere(
               bus.addresses().role(Role.GOSSIP),
@@ -327,14 +326,6 @@ public final class HistoryVerticle extends VerticleBase {
   }
 
   private Future<SyncReply> send(SendRequest command) {
-    String jvm = command.to().jvm();
-    if (!jvm.isEmpty()) {
-      return bus.ask(
-          new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
-          new ServeRequest(new ReplicaAddress(self, bus.jvm()), command.request()),
-          LocalStoreClient.TIMEOUT_MILLIS,
-          SyncReply.class);
-    }
     return signs
         ? client
             .send(command)
