@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class ReplicaHost {
   final List<ReplicaHost> dialled;
   long memoryBytes;
   ReplicaApp.Plan plan;
+  Consumer<ReplicaApp> onStart = started -> {};
   final SimFolder folder;
   final StorageChecker storage;
 
@@ -133,6 +135,7 @@ final class ReplicaHost {
         checked.started(app);
       } else {
         app.start(plan);
+        onStart.accept(app);
       }
     });
   }
@@ -179,6 +182,21 @@ final class ReplicaHost {
     if (!node.cluster().isClustered()) { // else the other JVM has the offsets
       node.handled().clear();
     }
+  }
+
+  void backUp() {
+    note(() -> "is backed up");
+    folder.backUp(world.generator());
+  }
+
+  /** Kills it, and starts it from its backup. */
+  void restore() {
+    crash(false);
+    note(() -> "is restored");
+    folder.restore();
+    acknowledged.clear();
+    storage.lostFolder();
+    world.after(SECOND, this::start);
   }
 
   void damageRecord() {
@@ -247,6 +265,12 @@ final class ReplicaHost {
     return folder.records().stream()
         .filter(one -> one.batch().topic().equals(topic) && one.batch().time() >= oldest)
         .toList();
+  }
+
+  Set<MessageId> storedIds(String topic) {
+    Set<MessageId> ids = new LinkedHashSet<>();
+    stored(topic).forEach(record -> ids.addAll(MessageLedger.ids(record.batch())));
+    return ids;
   }
 
   void acknowledged(MessageId id) {

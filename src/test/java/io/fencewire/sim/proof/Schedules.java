@@ -10,6 +10,7 @@ import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
+import io.fencewire.sim.OperationsSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
@@ -30,6 +31,7 @@ final class Schedules {
       Map.entry("company", CompanySchedule::new),
       Map.entry("replica", () -> new ReplicaSchedule(false)),
       Map.entry("released", () -> new ReplicaSchedule(true)),
+      Map.entry("operations", OperationsSchedule::new),
       Map.entry("drain", DrainSchedule::new),
       Map.entry("reader", ReaderSchedule::new),
       Map.entry("copies", CopySchedule::new),

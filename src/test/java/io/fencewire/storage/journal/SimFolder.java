@@ -35,6 +35,7 @@ public final class SimFolder {
   private final Map<String, List<BatchRecord>> segments = new TreeMap<>();
   private final Map<String, Integer> parsedBytes = new HashMap<>();
   private ForgetfulDisk disk = new ForgetfulDisk();
+  private ForgetfulDisk backup = new ForgetfulDisk();
   private @Nullable Runnable beforeFsync;
 
   /** An intact record, and since when it is durable. */
@@ -62,6 +63,16 @@ public final class SimFolder {
   /** What had no fsync may be lost or torn. */
   public void cutPower(RandomGenerator random) {
     replaceDisk(disk.afterPowerCut(random));
+  }
+
+  /** Copies the files while the node runs. What had no fsync may be torn. */
+  public void backUp(RandomGenerator random) {
+    backup = disk.afterPowerCut(random);
+  }
+
+  /** Replaces the files with the backup. */
+  public void restore() {
+    replaceDisk(backup);
   }
 
   /** Loses all files. */
