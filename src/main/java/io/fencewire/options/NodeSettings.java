@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -83,15 +84,22 @@ public final class NodeSettings {
     for (OptionKey<?> key : OptionKeys.all()) {
       if (KeyAliases.isRenamed(key)) {
         String old = KeyAliases.old(key).name();
-        if (group(overrides, old).containsKey(field(old))) {
+        if (sets(overrides, old)) {
           group(merged, key.name()).remove(field(key.name()));
         }
-        if (group(overrides, key.name()).containsKey(field(key.name()))) {
+        if (sets(overrides, key.name())) {
           group(merged, old).remove(field(old));
         }
       }
     }
     return merged.mergeIn(overrides, true);
+  }
+
+  /** Whether it has this key, or resets the key's group with a null. */
+  private static boolean sets(JsonObject json, String name) {
+    String top = name.split("\\.")[0];
+    return group(json, name).containsKey(field(name))
+        || (json.containsKey(top) && json.getValue(top) == null);
   }
 
   /** The object that holds this key's field, or an empty one. */
@@ -391,15 +399,16 @@ public final class NodeSettings {
     return !known(group).isEmpty();
   }
 
-  /** A group's fields. For a group that has only old keys, their new names. */
+  /** A group's fields, and the new names of the keys that have left it. */
   private static Set<String> known(String group) {
-    Set<String> fields = fields(group);
-    return !fields.isEmpty()
-        ? fields
-        : OptionKeys.all().stream()
-            .filter(key -> KeyAliases.old(key).name().startsWith(group))
-            .map(OptionKey::name)
-            .collect(Collectors.toCollection(TreeSet::new));
+    Set<String> names = new LinkedHashSet<>(fields(group));
+    OptionKeys.all().stream()
+        .filter(
+            key -> KeyAliases.old(key).name().startsWith(group) && !key.name().startsWith(group))
+        .map(OptionKey::name)
+        .sorted()
+        .forEach(names::add);
+    return names;
   }
 
   /** The names of a group's keys and subgroups. */

@@ -199,6 +199,19 @@ class KeyAliasesTest {
             .containsPattern("`" + row.old.name + "`.*`" + row.same.name + "`"));
   }
 
+  @Test
+  void aNullGroupResetsItsKeysUnderTheirOldNamesToo() {
+    JsonObject old = JsonObject.of("gossip", JsonObject.of("folder", "messages"));
+    assertThat(NodeSettings.merge(old, JsonObject.of("storage", null)).encode())
+        .doesNotContain("messages");
+  }
+
+  @Test
+  void aMistypedOldKeyIsAnsweredWithTheNewName() {
+    assertThatThrownBy(() -> read(JsonObject.of("gossip", JsonObject.of("foldr", "messages"))))
+        .hasMessageContaining("storage.directory");
+  }
+
   private static JsonObject json(Setting... settings) {
     JsonObject json = new JsonObject();
     for (Setting setting : settings) {
