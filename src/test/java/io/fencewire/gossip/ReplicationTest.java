@@ -969,4 +969,20 @@ class ReplicationTest {
     assertHas(reader, 1, 3);
     assertThat(shop.replication().waits()).isEmpty();
   }
+
+  @Test
+  void aBusyAuthorDoesNotHideAStalledOne() {
+    store(author, 3, "");
+    author.sync.answers = (request, reply) -> reply instanceof PullReply ? null : reply;
+    connect(author, shop);
+    shop.subscribe(TOPIC, true);
+
+    for (int second = 0; second < 20; second++) {
+      publish(shop, TOPIC, 1, "");
+      world.run(1_000);
+    }
+
+    assertThat(shop.replication().waits().get(0).millis()).isGreaterThan(15_000);
+    assertThat(shop.sync.waits).hasSize(1);
+  }
 }

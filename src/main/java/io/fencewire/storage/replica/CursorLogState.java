@@ -35,6 +35,9 @@ final class CursorLogState {
   /** Why it is among the waiting logs. Ready if it only asks on the chance. */
   CursorWait wait = CursorWait.READY;
 
+  /** Since when it has waited without a delivery. */
+  long waitingSince = Long.MAX_VALUE;
+
   /** The end of its last demand. It reads ahead no further. */
   long demandedTo;
 

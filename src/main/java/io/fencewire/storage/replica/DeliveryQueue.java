@@ -18,6 +18,8 @@ public final class DeliveryQueue {
   private long given;
   private long taken;
   private long sequence;
+  private long givenAtReport;
+  private boolean isStalled;
 
   /** The sender gets the subscriber's JVM and a delivery. */
   public DeliveryQueue(Subscribe asked, BiConsumer<String, Delivery> sender) {
@@ -32,7 +34,14 @@ public final class DeliveryQueue {
 
   /** The subscriber has taken this many bytes, in all. */
   public void taken(long bytes) {
+    isStalled = bytes <= taken && bytes < givenAtReport;
+    givenAtReport = given;
     taken = Math.max(taken, bytes);
+  }
+
+  /** Whether the subscriber had messages and took none, between its last two reports. */
+  boolean isStalled() {
+    return isStalled;
   }
 
   /** Queues a part. */

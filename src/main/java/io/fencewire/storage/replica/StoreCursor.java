@@ -11,6 +11,7 @@ import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -267,9 +269,17 @@ abstract class StoreCursor {
     return !missing.isEmpty();
   }
 
-  /** When it last delivered a batch. */
-  long deliveredAt() {
-    return deliveredAt;
+  /** When the part that waits last made progress. A busy log hides no stalled log or round. */
+  long progressAt() {
+    return comparedAt < 0
+        ? openedAt
+        : longestWaiting().map(track -> track.waitingSince).orElse(deliveredAt);
+  }
+
+  private Optional<CursorLogState> longestWaiting() {
+    return waiting.stream()
+        .filter(track -> !track.wait.isReady())
+        .min(Comparator.comparingLong(track -> track.waitingSince));
   }
 
   void send(Delivery.Part part) {
@@ -354,6 +364,9 @@ abstract class StoreCursor {
   /** The log is looked at again when it changes, and after a while. */
   void await(CursorLogState track, CursorWait wait) {
     track.wait = wait;
+    track.waitingSince = wait.isReady()
+        ? Long.MAX_VALUE
+        : Math.min(track.waitingSince, node.clock().now());
     waiting.add(track);
   }
 
@@ -523,6 +536,7 @@ abstract class StoreCursor {
       topic.expose(head.order());
       node.gossip().use(topic.name);
       deliver(track, head);
+      track.waitingSince = track.isOvertaking ? track.waitingSince : Long.MAX_VALUE;
       buffer.release(track.log.id, number);
       unqueue(track);
       changed.add(track);
@@ -573,14 +587,10 @@ abstract class StoreCursor {
 
   /** Why it is not caught up, or why one of its logs has stopped. */
   CursorWait currentWait() {
-    CursorWait ofLogs = waiting.stream()
-        .map(this::currentWait)
-        .filter(one -> !one.isReady())
-        .findFirst()
-        .orElse(CursorWait.READY);
+    CursorWait ofLogs = longestWaiting().map(this::currentWait).orElse(CursorWait.READY);
     return Objects.requireNonNull(startRound)
         .currentWait()
-        .then(CursorWait.when(!hasCredit(), WaitReason.SUBSCRIBER))
+        .then(CursorWait.when(!hasCredit() || out.isStalled(), WaitReason.SUBSCRIBER))
         .then(ofLogs)
         .then(repairWait)
         .then(CursorWait.when(!isCaughtUp || !loading.isEmpty(), WaitReason.DISK));

@@ -65,7 +65,7 @@ final class WaitMonitor {
           cursor.topic.name,
           reason,
           wait.replica(),
-          now - Math.max(stall.since, cursor.deliveredAt()),
+          now - Math.max(stall.since, cursor.progressAt()),
           wait.until() == CursorWait.NO_TIMEOUT ? Long.MAX_VALUE : Math.max(0, wait.until() - now));
       all.add(summary);
       if (summary.millis() >= LONG_MILLIS && stall.logged.add(reason)) {

@@ -68,9 +68,8 @@ class DataRoutesTest {
   @Test
   void aReplayThatIsNotCaughtUpIsListedWithItsReason() {
     start(withFolder());
-    for (int i = 0; i < 60; i++) {
-      publish("orders", "x".repeat(100_000));
-    }
+    publish("orders", "tea");
+    publish("orders", "milk");
     node.network().replay("orders").pause().handler(message -> {});
 
     Supplier<JsonArray> waits = () -> http.get("/api/v1/topics").json().getJsonArray("waits");
