@@ -29,6 +29,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -65,7 +66,7 @@ final class GossipAdapter implements GossipPort {
   private final GossipOptions options;
   private final SigningIdentity identity;
   private final @Nullable PolicyState policy;
-  private final @Nullable TopicUseStore uses;
+  private final Consumer<String> uses;
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
   private final ObjLongConsumer<Runnable> turns;
@@ -80,7 +81,7 @@ final class GossipAdapter implements GossipPort {
       GossipOptions options,
       SigningIdentity identity,
       @Nullable PolicyState policy,
-      @Nullable TopicUseStore uses,
+      Consumer<String> uses,
       LongSupplier nanoTime,
       LongSupplier wallMillis,
       ObjLongConsumer<Runnable> turns,
@@ -250,9 +251,7 @@ final class GossipAdapter implements GossipPort {
 
   @Override
   public void use(String topic) {
-    if (uses != null) {
-      uses.save(topic, wallMillis.getAsLong());
-    }
+    uses.accept(topic);
   }
 
   /** Results that come together share a turn. */

@@ -213,7 +213,6 @@ public final class GossipVerticle extends VerticleBase {
       turn(() -> handler.handle(message, now), now);
     });
     SiblingLinks siblings = new SiblingLinks(bus, announcer.instance());
-    TopicUseStore uses = journal == null ? null : new TopicUseStore(journal, diskThreads);
     adapter = new GossipAdapter(
         context,
         bus,
@@ -222,7 +221,7 @@ public final class GossipVerticle extends VerticleBase {
         options,
         identity,
         policy,
-        uses,
+        journal == null ? topic -> {} : journal::want,
         nanoTime,
         wallMillis,
         this::turn,
@@ -252,7 +251,7 @@ public final class GossipVerticle extends VerticleBase {
     }
     gossip.restore(
         before,
-        uses == null ? Map.of() : uses.load(),
+        journal == null ? Map.of() : journal.lastUses(),
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
     if (policy != null) {

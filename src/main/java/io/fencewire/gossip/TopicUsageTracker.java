@@ -4,6 +4,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.journal.TopicUsePeriod;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -15,7 +16,7 @@ final class TopicUsageTracker {
   private static final long DAY_NANOS = 86_400_000_000_000L;
 
   /** After this idle time a topic loses its reserved quota. */
-  static final long KEPT_NANOS = 30 * DAY_NANOS;
+  static final long KEPT_NANOS = TopicUsePeriod.IDLE_MILLIS * 1_000_000;
 
   private static final int TOPICS_MAX = 10_000;
 

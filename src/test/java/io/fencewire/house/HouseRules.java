@@ -77,7 +77,7 @@ final class HouseRules {
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.GossipAdapter",
       "io.fencewire.gossip.GossipBusHandler",
-      "io.fencewire.gossip.TopicUseStore",
+      "io.fencewire.storage.journal.SegmentRewriter",
       "io.fencewire.gossip.LingerTimer",
       "io.fencewire.service.reader.ReaderRegistry",
       "io.fencewire.service.reader.DeadLetterFile",

@@ -159,6 +159,9 @@ final class ActiveSegments {
       file.unsynced.forEach(item -> store.index.written(file.info, file.entries, item));
       file.entries.summary.bytes = file.segment.size();
       store.index.update(file.info, file.entries.summary);
+      if (file.unsynced.stream().anyMatch(item -> item.batch != null)) {
+        store.hasGrown = true;
+      }
       stored.addAll(file.unsynced);
       file.unsynced.clear();
     }

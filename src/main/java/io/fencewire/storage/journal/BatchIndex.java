@@ -224,6 +224,18 @@ final class BatchIndex {
     }
   }
 
+  /** Evicts a segment's batches of all other topics. It then counts for the topics in use. */
+  synchronized void reserve(SegmentInfo segment, Set<String> kept) {
+    for (LogLocations log : logsOf(segment)) {
+      if (!kept.contains(log.topic)) {
+        report(log, log.removeAll(segment), Removal.DISCARDED);
+      }
+    }
+    written.merge(segment.kind.retentionClass(), -segment.bytes, Long::sum);
+    segment.kind = new SegmentKind(RetentionClass.WANTED, segment.kind.isFetched());
+    written.merge(RetentionClass.WANTED, segment.bytes, Long::sum);
+  }
+
   /** Removes a topic's batches in closed segments. */
   synchronized void purge(String topic) {
     for (LogLocations log : logsOf(topic)) {
@@ -460,7 +472,7 @@ final class BatchIndex {
   /** The segment with the current metadata records. It stays until there is a newer one. */
   synchronized @Nullable SegmentInfo metadataSegment() {
     return segments.descendingMap().values().stream()
-        .filter(one -> one.kind.equals(SegmentKind.WANTED))
+        .filter(one -> one.hasMetadata)
         .findFirst()
         .orElse(null);
   }

@@ -38,7 +38,7 @@ final class BatchReader {
   private static final int GAP_MAX = 512;
 
   /** A batch as its record has it, and the time since it was published. */
-  record Found(JournalRecord stored, boolean isFetched, long age) {}
+  record Found(JournalRecord stored, long age) {}
 
   private final SegmentStore store;
   private final BatchIndex index;
@@ -117,7 +117,6 @@ final class BatchReader {
     private void add(Batch batch, IndexEntry entry, SegmentKind kind, long age) {
       found.add(new Found(
           new JournalRecord(batch, entry.time(), entry.order()),
-          kind.isFetched(),
           kind.isFetched() ? age : age + batch.age()));
       next = batch.number() + 1;
       bytesLeft -= batch.size();

@@ -101,6 +101,12 @@ public interface BatchStore {
   /** Adds a fetched batch. It is evicted and expires by its age. */
   AddResult addFetched(StoredBatch batch, RetentionClass retentionClass);
 
+  /** Adds a batch that came only to be read. It evicts nothing, and needs a quarter of free space. */
+  AddResult addIfSpare(StoredBatch batch, RetentionClass retentionClass);
+
+  /** Whether a batch was published before its topic came into use here. */
+  boolean isHistory(StoredBatch batch);
+
   /** The highest age that {@link #addFetched} would take now; negative if it would take none. */
   long fetchAgeMax(RetentionClass retentionClass);
 

@@ -19,6 +19,7 @@ import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,6 @@ public final class DiskJournal implements BatchStore, Closeable {
   /** A higher age is stored as this one, about 35,000 years, so that no sum overflows. */
   private static final long AGE_MAX = 1L << 50;
 
-  private static final int COPY_BYTES = 1 << 20;
-
   private final SegmentStore store;
   private final BatchIndex index;
   private final BatchReader reader;
@@ -50,7 +49,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final JournalWriter writer;
   private final @Nullable Thread thread;
 
-  // Held while a topic is copied or deleted: a copy must not bring deleted messages back.
+  // Held while a topic is deleted.
   private final Object rewriting = new Object();
 
   /**
@@ -164,11 +163,24 @@ public final class DiskJournal implements BatchStore, Closeable {
         if (index.has(fetched.batch())) {
           return AddResult.STORED;
         }
-        EvictionPolicy.Plan plan = store.eviction.plan(retentionClass, record.diskBytes());
+        boolean isHistory = isHistory(fetched);
+        EvictionPolicy.Plan plan =
+            store.eviction.plan(retentionClass, record.diskBytes(), isHistory);
         if (age > plan.ageMax()) {
           return AddResult.TOO_OLD;
         }
         if (plan.isBlocked() || !writer.isBackfillBelow(JournalWriter.BACKFILL_MAX)) {
+          return AddResult.LATER;
+        }
+        if (plan.victims().stream().anyMatch(one -> !store.reservedTopics(one).isEmpty())) {
+          store.awaitEviction(() -> {
+            EvictionPolicy.Plan later =
+                store.eviction.plan(retentionClass, record.diskBytes(), isHistory);
+            return later.isBlocked() || now() - record.time > later.ageMax()
+                ? List.of()
+                : later.victims();
+          });
+          writer.markDirty();
           return AddResult.LATER;
         }
         writer.add(record);
@@ -176,6 +188,22 @@ public final class DiskJournal implements BatchStore, Closeable {
         return AddResult.STORED;
       }
     }
+  }
+
+  @Override
+  public AddResult addIfSpare(StoredBatch fetched, RetentionClass retentionClass) {
+    synchronized (writer) {
+      synchronized (index) {
+        return store.eviction.hasSpareRoom(retentionClass, fetched.batch().size())
+            ? addFetched(fetched, retentionClass)
+            : AddResult.TOO_OLD;
+      }
+    }
+  }
+
+  @Override
+  public boolean isHistory(StoredBatch batch) {
+    return store.usePeriod(batch.batch().topic()).isHistory(batch.age(), now());
   }
 
   @Override
@@ -249,43 +277,17 @@ public final class DiskJournal implements BatchStore, Closeable {
     }
   }
 
-  /**
-   * Copies the batches of a topic that has come into use to the WANTED class. Returns their number.
-   */
-  public long want(String topic) throws IOException {
-    long count = 0;
-    synchronized (rewriting) {
-      for (LogLocations log : index.logsOf(topic)) {
-        RangeSet left = index.batches(log, kind -> kind.retentionClass() == RetentionClass.OTHERS);
-        left.removeAll(index.batches(log, kind -> kind.retentionClass() == RetentionClass.WANTED));
-        while (!left.isEmpty()) {
-          long from = left.next(1);
-          long to = left.nextAbsent(from) - 1;
-          for (BatchReader.Found one : reader.read(new LogRange(log.id, from, to), COPY_BYTES)) {
-            count += copyToWanted(one) ? 1 : 0;
-            to = one.stored().batch().number();
-          }
-          left.remove(from, to);
-          if (!writer.isBackfillBelow(COPY_BYTES)) {
-            awaitFsync();
-          }
-        }
-      }
-    }
-    return count;
+  /** Saves that a topic is in use. Its batches stay when their segments of other topics are evicted. */
+  public void want(String topic) {
+    putMetadata(TopicUsePeriod.PREFIX + topic, store.usePeriod(topic).extended(now()));
   }
 
-  private boolean copyToWanted(BatchReader.Found one) {
-    synchronized (writer) {
-      synchronized (index) {
-        boolean isStored = index.has(one.stored().batch()); // else it was reported as removed
-        if (isStored) {
-          writer.add(new QueuedRecord(
-              new SegmentKind(RetentionClass.WANTED, one.isFetched()), one.stored(), true));
-        }
-        return isStored;
-      }
-    }
+  /** The last use of each topic, in milliseconds since 1970. */
+  public Map<String, Long> lastUses() {
+    Map<String, Long> uses = new HashMap<>();
+    metadata(TopicUsePeriod.PREFIX)
+        .forEach((topic, record) -> uses.put(topic, TopicUsePeriod.of(record).last()));
+    return uses;
   }
 
   /** Deletes a topic, and raises the floors of its logs. */

@@ -79,7 +79,20 @@ final class EvictionPolicy {
         retentionClass, Math.min(Batch.SIZE_MAX, options.keepBytes(retentionClass) / RESERVE));
   }
 
+  /** Whether these bytes leave a quarter free, of the class and of the directory. */
+  boolean hasSpareRoom(RetentionClass retentionClass, long bytes) {
+    long total = options.retentionClasses().stream().mapToLong(this::withQueue).sum();
+    return total + bytes <= options.keepBytes() / 4 * 3
+        && (retentionClass.rule() == null
+            || withQueue(retentionClass) + bytes <= options.keepBytes(retentionClass) / 4 * 3);
+  }
+
   Plan plan(RetentionClass retentionClass, long bytes) {
+    return plan(retentionClass, bytes, false);
+  }
+
+  /** History, which is older than its topic's use, takes no share back from newer batches. */
+  Plan plan(RetentionClass retentionClass, long bytes, boolean isHistory) {
     boolean isShared = retentionClass.rule() == null;
     long keepBytes = isShared ? sharedBytes(this::withQueue) : options.keepBytes(retentionClass);
     long others = withQueue(RetentionClass.OTHERS);
@@ -92,7 +105,7 @@ final class EvictionPolicy {
     while (total > keepBytes - keepBytes / RESERVE) {
       RetentionClass from = isShared ? RetentionClass.tooLarge(others, keepBytes) : retentionClass;
       boolean reclaimsShare =
-          retentionClass == RetentionClass.WANTED && from == RetentionClass.OTHERS;
+          !isHistory && retentionClass == RetentionClass.WANTED && from == RetentionClass.OTHERS;
       SegmentInfo victim = oldest(from, victims, reclaimsShare);
       if (victim == null) { // unless the queue has that space, the batch is too large for good
         return new Plan(victims, index.queuedBytes(from) > 0 ? ageMax : -1, true, false);

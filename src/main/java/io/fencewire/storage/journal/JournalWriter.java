@@ -29,7 +29,7 @@ final class JournalWriter {
   /** A queue of this size is written without waiting for the full second. */
   private static final long EARLY_BYTES = 8L << 20;
 
-  /** How many bytes of fetched and copied batches may wait, besides the live ones. */
+  /** How many bytes of fetched batches may wait, besides the live ones. */
   static final long BACKFILL_MAX = 16L << 20;
 
   private static final int LOGS_MAX = 65_536;
@@ -137,7 +137,7 @@ final class JournalWriter {
         || backfillBytes > Math.min(BACKFILL_MAX, store.options.keepBytes()) / 16;
   }
 
-  /** Whether the disk works, and fewer bytes of fetched and copied batches wait. */
+  /** Whether the disk works, and fewer bytes of fetched batches wait. */
   synchronized boolean isBackfillBelow(long bytes) {
     return trouble.isEmpty() && !closing && backfillBytes < bytes;
   }
@@ -252,7 +252,7 @@ final class JournalWriter {
 
   void step() {
     Work work = take();
-    store.tryDeleteRemoved();
+    store.evictAwaited();
     try {
       if (!work.group.isEmpty()) {
         files.put(work.group);

@@ -14,7 +14,7 @@ final class QueuedRecord {
   final String name;
   final Bytes value;
 
-  /** Fetched and copied batches have their own part of the queue. */
+  /** Fetched batches have their own part of the queue. */
   final boolean isBackfill;
 
   /** Its offset in the segment that it was last put into. */

@@ -18,6 +18,10 @@ final class SegmentInfo {
   static final String DRAFT = ".draft";
 
   final long number;
+
+  /** Whether it begins with all metadata records. */
+  final boolean hasMetadata;
+
   private final String stem;
   SegmentKind kind;
   int syncMarker;
@@ -69,6 +73,7 @@ final class SegmentInfo {
   SegmentInfo(long number, SegmentKind kind) {
     this.number = number;
     this.kind = kind;
+    this.hasMetadata = kind.equals(SegmentKind.WANTED);
     this.stem = String.format(Locale.ROOT, "%019d-%s", number, kind.word());
   }
 
@@ -118,5 +123,10 @@ final class SegmentInfo {
   /** Whether a closed segment may have bytes of this topic. */
   boolean mayHave(String topic) {
     return isTorn || foreign > 0 || Arrays.binarySearch(topics, topic.hashCode()) >= 0;
+  }
+
+  /** How many topics the file of a closed segment has. */
+  int topicCount() {
+    return topics.length;
   }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,6 +53,10 @@ final class SegmentStore {
   final StateFile state;
   final BatchIndex index;
   final EvictionPolicy eviction;
+  final SegmentRewriter rewriter;
+
+  /** Whether a batch was written since the last eviction. The record of a topic's use evicts nothing. */
+  volatile boolean hasGrown = true;
 
   /** Judges each batch that is read. */
   volatile Supplier<Authorizer> authorizer = () -> Authorizer.OPEN;
@@ -60,6 +65,7 @@ final class SegmentStore {
   private final Map<String, Bytes> metadata;
   private final Set<SegmentInfo> toDelete = new LinkedHashSet<>();
   private long damaged;
+  private Supplier<List<SegmentInfo>> awaitedVictims = List::of;
 
   // Guarded by the file lock.
   private final Map<SegmentInfo, SegmentIndex> cached = new BoundedMap<>(CACHED_MAX, true);
@@ -80,6 +86,7 @@ final class SegmentStore {
     state = new StateFile(disk, context.random(), failures);
     index = new BatchIndex(context.self(), state::raiseFloor);
     eviction = new EvictionPolicy(index, retention, options);
+    rewriter = new SegmentRewriter(this);
     new SegmentSplitter(this).run();
     Map<PeerId, PeerId> authors = new HashMap<>();
     for (String name : disk.names()) {
@@ -364,7 +371,11 @@ final class SegmentStore {
         }
       }
     }
-    evict(Map.of());
+    if (hasGrown) {
+      evict(Map.of());
+    } else {
+      tryDeleteRemoved();
+    }
   }
 
   /**
@@ -382,16 +393,94 @@ final class SegmentStore {
   }
 
   private void evict(Map<SegmentInfo, Long> indexSizes) {
-    Map<RetentionClass, Long> extra = new HashMap<>();
-    indexSizes.forEach(
-        (segment, size) -> extra.merge(segment.kind.retentionClass(), size, Long::sum));
+    evictEach(() -> {
+      Map<RetentionClass, Long> extra = new HashMap<>();
+      indexSizes.forEach((segment, size) -> extra.merge(
+          segment.kind.retentionClass(), index.isListed(segment) ? size : 0, Long::sum));
+      return eviction.surplus(extra);
+    });
+    // What is too much now is in open segments, and goes when they close.
+    hasGrown =
+        options.retentionClasses().stream().mapToLong(index::bytes).sum() > options.keepBytes()
+            || options.rules().retentionClasses().stream()
+                .anyMatch(one -> index.bytes(one) > options.keepBytes(one));
+  }
+
+  /** A fetched batch needs the space of segments that only the writer's thread can evict. */
+  void awaitEviction(Supplier<List<SegmentInfo>> victims) {
     synchronized (index) {
-      for (SegmentInfo one = eviction.surplus(extra); one != null; one = eviction.surplus(extra)) {
-        remove(one, Removal.DISCARDED);
-        extra.merge(one.kind.retentionClass(), -indexSizes.getOrDefault(one, 0L), Long::sum);
+      awaitedVictims = victims;
+    }
+  }
+
+  /** Evicts those, and deletes the files of all removed segments. */
+  void evictAwaited() {
+    evictEach(() -> {
+      List<SegmentInfo> victims = awaitedVictims.get();
+      if (victims.isEmpty()) {
+        awaitedVictims = List::of;
+        return null;
+      }
+      return victims.get(0);
+    });
+  }
+
+  /** Topics that have come into use stay in a victim. So a use itself needs no space. */
+  private void evictEach(Supplier<@Nullable SegmentInfo> victims) {
+    while (true) {
+      SegmentInfo victim;
+      Set<String> kept;
+      synchronized (index) {
+        victim = victims.get();
+        if (victim == null) {
+          break;
+        }
+        kept = reservedTopics(victim);
+        if (kept.isEmpty()) {
+          remove(victim, Removal.DISCARDED);
+        } else {
+          index.reserve(victim, kept);
+        }
+      }
+      if (!kept.isEmpty() && kept.size() < victim.topicCount()) {
+        keepOnly(victim, kept);
       }
     }
     tryDeleteRemoved();
+  }
+
+  private void keepOnly(SegmentInfo segment, Set<String> topics) {
+    tryDeleteRemoved();
+    saveState();
+    try {
+      rewriter.rewrite(segment, reader -> {
+        Batch batch = reader.batch();
+        return batch != null && !topics.contains(batch.topic());
+      });
+    } catch (IOException problem) { // it stays whole, until its new class evicts it
+      failures.report("rewrite an old segment", problem);
+    }
+  }
+
+  /** The topics in use that have their only copy in a segment of other topics. Needs the index's lock. */
+  Set<String> reservedTopics(SegmentInfo segment) {
+    Set<String> topics = new HashSet<>();
+    if (segment.kind.retentionClass() == RetentionClass.OTHERS) {
+      long now = context.wallMillis().getAsLong();
+      for (LogLocations log : index.logsOf(segment)) {
+        if (usePeriod(log.topic).isInUse(now)
+            && log.extents(segment).stream()
+                .anyMatch(one -> log.batches(
+                            one.from(),
+                            one.to(),
+                            kind -> kind.retentionClass() == RetentionClass.WANTED)
+                        .count()
+                    < one.count())) {
+          topics.add(log.topic);
+        }
+      }
+    }
+    return topics;
   }
 
   void tryDeleteRemoved() {
@@ -473,6 +562,12 @@ final class SegmentStore {
   void putMetadata(String name, Bytes value) {
     synchronized (index) {
       metadata.put(name, value);
+    }
+  }
+
+  TopicUsePeriod usePeriod(String topic) {
+    synchronized (index) {
+      return TopicUsePeriod.of(metadata.get(TopicUsePeriod.PREFIX + topic));
     }
   }
 }

@@ -1,8 +1,5 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.ByteReader;
-import io.fencewire.protocol.wire.WireException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -57,16 +54,9 @@ final class TopicPurger {
     for (SegmentInfo one : sorted.subList(0, Math.min(INDEXES_FREED, sorted.size()))) {
       disk.delete(one.indexName());
     }
+    byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
     for (SegmentInfo one : sorted) {
-      String draft = one.name() + SegmentInfo.DRAFT;
-      try {
-        copy(one, draft);
-        replace(one, draft);
-      } catch (NoSuchFileException problem) {
-        store.missing(one, problem);
-      } finally {
-        disk.delete(draft);
-      }
+      store.rewriter.rewrite(one, reader -> reader.isBatch(utf8));
     }
     store.deleteRemoved();
     disk.fsyncDirectory();
@@ -82,44 +72,5 @@ final class TopicPurger {
             .flatMap(log -> log.extents().stream())
             .mapToLong(SegmentBatchRange::count)
             .sum();
-  }
-
-  private void copy(SegmentInfo segment, String draft) throws IOException {
-    byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
-    try (SegmentReader reader = new SegmentReader(disk.open(segment.name()));
-        SegmentWriter copy =
-            new SegmentWriter(disk.create(draft), segment.number, store.newSyncMarker())) {
-      while (reader.next()) {
-        Batch batch = reader.batch();
-        if (reader.isBatch(utf8) || reader.kind() == SegmentWriter.ORDER) {
-          continue;
-        }
-        if (batch != null) {
-          copy.putBatch(batch, reader.time(), reader.order());
-        } else {
-          ByteReader in = reader.body();
-          byte[] body = in.array(in.remaining(), "body");
-          copy.put(reader.kind(), reader.time(), body.length, out -> out.put(body));
-        }
-      }
-      copy.fsync();
-      store.countDamage(segment, reader.damaged() - segment.damaged);
-    } catch (WireException impossible) {
-      throw new IOException(impossible);
-    }
-  }
-
-  private void replace(SegmentInfo segment, String draft) throws IOException {
-    SegmentIndex entries = store.scan(segment, draft);
-    synchronized (store.fileLock) {
-      if (store.index.isListed(segment)) { // else it was evicted meanwhile
-        segment.isIndexSaved = false; // a rename that fails may have happened
-        disk.delete(segment.indexName());
-        disk.rename(draft, segment.name());
-        segment.isTorn = false;
-        segment.damaged = 0;
-        store.replaceIndex(segment, entries);
-      }
-    }
   }
 }

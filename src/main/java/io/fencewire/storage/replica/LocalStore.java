@@ -304,13 +304,13 @@ public final class LocalStore {
 
   /**
    * After a restart, gossip takes again what the disk has evicted or purged. It is stored like a
-   * fetched batch: only for a cursor, and never in place of a newer one.
+   * fetched batch: only for a cursor, and never in place of another.
    */
   private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
     long order = publishOrder(age);
     RetentionClass retentionClass = gossip.retentionClass(batch.topic());
     if (log.topic.cursors.isEmpty()
-        || folder.addFetched(new StoredBatch(batch, age, order), retentionClass)
+        || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
             != AddResult.STORED) {
       return order - EVICTED_OFFSET;
     }
@@ -364,6 +364,12 @@ public final class LocalStore {
     }
   }
 
+  /** Whether the background has declined a batch, or an edge node would not have asked for it. */
+  private boolean isOnlyForReading(BatchStore folder, LogIndex log, StoredBatch stored) {
+    return log.isTooOld(stored.batch().number())
+        || (gossip.filter() != null && folder.isHistory(stored));
+  }
+
   /** Stores a validated batch if there is space, and offers it to the cursors in any case. */
   AddResult addFetched(AgedBatch fetched) {
     applyRemovals();
@@ -379,7 +385,9 @@ public final class LocalStore {
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
     AddResult result = disk == null
         ? AddResult.TOO_OLD
-        : disk.addFetched(stored, gossip.retentionClass(batch.topic()));
+        : wasEvicted || isOnlyForReading(disk, log, stored)
+            ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
+            : disk.addFetched(stored, gossip.retentionClass(batch.topic()));
     if (result == AddResult.STORED) {
       log.onDisk.add(batch.number());
       add(log, batch);

@@ -230,6 +230,16 @@ final class LogIndex {
             replica, one.epoch, one.table, one.revision, one.ranges, Math.max(number, one.tooOld)));
   }
 
+  /** Whether a batch is listed, and too old at each replica that lists it. */
+  boolean isTooOld(long number) {
+    return number
+        <= listings.stream()
+            .filter(one -> one.table == null && one.ranges.has(number))
+            .mapToLong(Listing::tooOld)
+            .min()
+            .orElse(0);
+  }
+
   /** A replica does not have this range after all. */
   void unlist(ReplicaState replica, @Nullable String table, LogRange range) {
     for (Listing old : List.copyOf(listings)) {

@@ -83,7 +83,7 @@ class StoreModelTest {
           case 2, 3 -> store.pass(random.nextInt(3_000));
           case 4 -> restart();
           case 5 -> damage();
-          case 6 -> want(log);
+          case 6 -> store.journal.want("topic " + log / 2);
           case 7 -> delete(log);
           case 8 -> setFull(fills && !isFull);
           case 9, 10, 11, 12 -> check(log);
@@ -129,17 +129,6 @@ class StoreModelTest {
       }
       if (!fills) {
         Arrays.setAll(savedFloors, log -> store.journal.floor(log(log)));
-      }
-    }
-
-    private void want(int log) throws IOException {
-      store.journal.want("topic " + log / 2);
-      flush();
-      if (!store
-          .journal
-          .trouble()
-          .isEmpty()) { // the original may be evicted before its copy is written
-        durable.clear();
       }
     }
 
