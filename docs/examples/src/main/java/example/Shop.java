@@ -48,7 +48,7 @@ public final class Shop {
   }
 
   private static void run(Node node, String[] args) {
-    PublishOptions safe = new PublishOptions().setCopies(0);
+    PublishOptions safe = new PublishOptions().setCopies(0).setAcceptLoss(false);
     if (args.length > 2) {
       safe.setCopies(1).setReplicas(node.network().connect(args[2]).await().peer());
     }

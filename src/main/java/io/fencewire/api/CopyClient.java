@@ -23,8 +23,8 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
       return Future.succeededFuture(
           failure("the node's JVM runs a release that does not support copies"));
     }
-    AwaitCopies command =
-        new AwaitCopies(messages, null, wanted.copies(), wanted.replicas(), wanted.timeoutMillis());
+    AwaitCopies command = new AwaitCopies(
+        messages, null, wanted.copies(), wanted.replicas(), wanted.timeoutMillis(), false);
     return bus.ask(writer, command, wanted.timeoutMillis() + GRACE_MILLIS, CopyResult.class)
         .otherwise(problem -> failure("the node did not answer: " + problem));
   }

@@ -90,7 +90,8 @@ public final class JsonCommands {
 
   private Future<JsonObject> flush(JsonCommandParser request) {
     String topic = request.has("topic") ? request.text("topic", JsonCommands::topic) : null;
-    PublishOptions options = copies(request, 1);
+    PublishOptions options =
+        copies(request, 1).setAcceptLoss(!request.has("acceptLoss") || request.flag("acceptLoss"));
     request.end();
     return network
         .flush(topic, options)

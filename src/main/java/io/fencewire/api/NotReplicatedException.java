@@ -41,7 +41,7 @@ public final class NotReplicatedException extends IllegalStateException {
 
   /**
    * How many of those can't get their copies: this node has evicted them, or the replicas decline
-   * them. They are reported once. Later flushes leave them out.
+   * them. Later flushes leave them out, unless {@link PublishOptions#setAcceptLoss} is false.
    */
   public long abandoned() {
     return abandoned;

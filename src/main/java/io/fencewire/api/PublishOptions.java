@@ -27,6 +27,7 @@ public final class PublishOptions {
   private int copies = 1;
   private List<PeerId> replicas = List.of();
   private Duration timeout = DEFAULT_TIMEOUT;
+  private boolean acceptsLoss = true;
 
   /** One copy at any node that retains the topic. */
   public PublishOptions() {}
@@ -69,6 +70,21 @@ public final class PublishOptions {
     return this;
   }
 
+  /**
+   * Sets whether a flush accepts the loss of {@linkplain NotReplicatedException#abandoned abandoned}
+   * messages, once a flush has reported them. The default is true. With false, every retry fails too,
+   * until a flush with true has accepted the loss.
+   */
+  public PublishOptions setAcceptLoss(boolean accept) {
+    acceptsLoss = accept;
+    return this;
+  }
+
+  /** Whether a flush accepts a reported loss. */
+  public boolean isAcceptLoss() {
+    return acceptsLoss;
+  }
+
   /** The number of copies. */
   public int getCopies() {
     return copies;
@@ -91,6 +107,8 @@ public final class PublishOptions {
       throw new IllegalArgumentException(
           copies + " copies need as many named replicas, not " + replicas.size());
     }
-    return copies == 0 ? null : new AwaitCopies(null, topic, copies, replicas, timeout.toMillis());
+    return copies == 0
+        ? null
+        : new AwaitCopies(null, topic, copies, replicas, timeout.toMillis(), acceptsLoss);
   }
 }

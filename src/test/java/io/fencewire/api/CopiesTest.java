@@ -213,6 +213,22 @@ class CopiesTest {
   }
 
   @Test
+  void whatARestartedReplicaHasEvictedStillCounts() {
+    Node hub = using(start("hub", "storage.maxBytes", "1MiB"));
+    Node till = connect(start("till"), hub);
+    for (int i = 0; i < 30; i++) {
+      await(
+          till.network().publish("orders", Buffer.buffer(new byte[100_000]), new PublishOptions()));
+    }
+    await(hub.close());
+    connect(till, using(start("hub", "storage.maxBytes", "1MiB")));
+
+    await(till.network().publish("orders", ORDER, new PublishOptions()));
+
+    assertThat(unreplicated(till)).isZero();
+  }
+
+  @Test
   void theCopiesOfAReplicaThatLostItsFolderCountNoMore() {
     Node hub = using(start("hub"));
     Node till = connect(start("till"), hub);

@@ -166,7 +166,7 @@ class GuideTest {
     await(network.connect(replica.address()));
     PeerId hub = replica.identity();
 
-    PublishOptions safe = new PublishOptions().setReplicas(hub); // one copy, at this node
+    PublishOptions safe = new PublishOptions().setReplicas(hub).setAcceptLoss(false);
     network
         .publish("orders", Buffer.buffer("tea"), safe)
         .onSuccess(id -> System.out.println("safe"));

@@ -105,7 +105,7 @@ public final class OperationsSchedule implements Schedule {
       for (int left = 1 + choices.pick(2); left > 0; left--) {
         tills.add(add(network.draws(Fault.EDGE_NODES), large));
       }
-      atHub = new PublishOptions().setReplicas(identity(hub));
+      atHub = new PublishOptions().setReplicas(identity(hub)).setAcceptLoss(false);
       checker = new OrderChecker(world, billing, troubles);
       billing.onStart = checker::started;
     }

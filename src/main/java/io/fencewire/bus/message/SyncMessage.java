@@ -229,7 +229,12 @@ public sealed interface SyncMessage extends BusRecord {
    * @param lastBatch the log's last batch
    * @param messages ranges of message numbers, ascending
    */
-  record AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {}
+  record AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {
+    /** Whether it asks to confirm earlier acknowledgements. Such a query has one open range. */
+    public boolean isConfirmation() {
+      return messages.size() == 1 && messages.get(0).to() == LogRange.NUMBER_MAX;
+    }
+  }
 
   /** The answers to an {@link AckRequest}, in the order of its logs. */
   record AckReply(long store, StoreKind kind, List<LogAck> logs) implements SyncReply {}
@@ -240,9 +245,26 @@ public sealed interface SyncMessage extends BusRecord {
    * @param isRetained whether the node uses the topic, or has retention configured for it
    * @param isFinal whether it will take nothing more up to the last batch: the rest was refused, or
    *     is beyond its retention
+   * @param retainedFrom in a confirmation: messages before this one have left in due course. 0 if it
+   *     does not say
    */
   record LogAck(
-      boolean isRetained, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {}
+      boolean isRetained,
+      boolean isFinal,
+      List<LogRange> received,
+      List<LogRange> fsynced,
+      long retainedFrom) {
+    /** An answer that says nothing of evictions. */
+    public LogAck(
+        boolean isRetained, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {
+      this(isRetained, isFinal, received, fsynced, 0);
+    }
+
+    /** The same as a confirmation. */
+    public LogAck retaining(long from) {
+      return new LogAck(isRetained, isFinal, received, fsynced, from);
+    }
+  }
 
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {
@@ -381,13 +403,15 @@ public sealed interface SyncMessage extends BusRecord {
    * @param messages a range of message numbers; null for all that was published
    * @param topic limits "all" to one topic; or null
    * @param replicas the nodes that count; empty for all that retain the topic
+   * @param acceptsLoss whether abandoned messages are left out once a flush has reported them
    */
   record AwaitCopies(
       @Nullable LogRange messages,
       @Nullable String topic,
       int copies,
       List<PeerId> replicas,
-      long timeoutMillis)
+      long timeoutMillis,
+      boolean acceptsLoss)
       implements SyncMessage {}
 
   /**

@@ -158,6 +158,11 @@ final class SyncCodec {
           in.ranges(asked.log(), AckRequest.RANGES_MAX),
           in.ranges(asked.log(), AckRequest.RANGES_MAX)));
     }
+    if (in.bytes.remaining() > 0 && request.logs().stream().anyMatch(AckQuery::isConfirmation)) {
+      for (int i = 0; i < logs.size(); i++) {
+        logs.set(i, logs.get(i).retaining(in.number("first retained message", NUMBER_MAX)));
+      }
+    }
     return new AckReply(store, kind, logs);
   }
 
@@ -167,6 +172,9 @@ final class SyncCodec {
       for (LogAck one : ack.logs()) {
         out.flag(one.isRetained()).flag(one.isFinal()).ranges(one.received());
         out.ranges(one.fsynced());
+      }
+      if (ack.logs().stream().anyMatch(one -> one.retainedFrom() > 0)) {
+        ack.logs().forEach(one -> out.number(one.retainedFrom()));
       }
       return out.finish();
     }

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class BatchIndex {
   record HiddenLog(String topic, Set<@Nullable PeerId> issuers, RangeSet numbers) {}
 
   private final @Nullable PeerId self;
-  private final ObjLongConsumer<LogId> raiseFloor;
+  private final BiConsumer<LogId, LogFloor> raiseFloor;
   private final TreeMap<Long, SegmentInfo> segments = new TreeMap<>();
   private final Map<LogId, LogLocations> logs = new LinkedHashMap<>();
   private final Map<String, List<LogLocations>> topics = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ final class BatchIndex {
   private Consumer<String> topicListener = topic -> {};
   private Runnable removedListener = () -> {};
 
-  BatchIndex(@Nullable PeerId self, ObjLongConsumer<LogId> raiseFloor) {
+  BatchIndex(@Nullable PeerId self, BiConsumer<LogId, LogFloor> raiseFloor) {
     this.self = self;
     this.raiseFloor = raiseFloor;
   }
@@ -166,7 +166,7 @@ final class BatchIndex {
                 segment, entries.entries(log.id), slot, entry -> before.has(entry.number()))
             .forEach(log::add);
       }
-      report(log, before, Removal.LOST);
+      report(log, before, 0, Removal.LOST);
     }
     update(segment, entries.summary);
     List<LogId> ids = entries.summary.logs.stream()
@@ -195,7 +195,7 @@ final class BatchIndex {
       log.dequeue(batch.number(), record);
       RangeSet numbers = new RangeSet();
       numbers.add(batch.number());
-      report(log, numbers, why);
+      report(log, numbers, batch.first() + batch.count() - 1, why);
     }
   }
 
@@ -207,13 +207,16 @@ final class BatchIndex {
       parts.forEach(log::add);
       RangeSet numbers = new RangeSet();
       numbers.add(extent.from(), extent.to());
-      report(log, numbers, why);
+      report(log, numbers, extent.nextMessage() - 1, why);
     }
   }
 
   /** Removes a segment's batches. The segment stays listed. */
   synchronized void clear(SegmentInfo segment, Removal why) {
-    logsOf(segment).forEach(log -> report(log, log.removeAll(segment), why));
+    for (LogLocations log : logsOf(segment)) {
+      long last = lastMessage(log.extents(segment));
+      report(log, log.removeAll(segment), last, why);
+    }
     segment.oldestIndexed = Long.MAX_VALUE;
   }
 
@@ -228,7 +231,8 @@ final class BatchIndex {
   synchronized void reserve(SegmentInfo segment, Set<String> kept) {
     for (LogLocations log : logsOf(segment)) {
       if (!kept.contains(log.topic)) {
-        report(log, log.removeAll(segment), Removal.DISCARDED);
+        long last = lastMessage(log.extents(segment));
+        report(log, log.removeAll(segment), last, Removal.DISCARDED);
       }
     }
     written.merge(segment.kind.retentionClass(), -segment.bytes, Long::sum);
@@ -240,13 +244,18 @@ final class BatchIndex {
   synchronized void purge(String topic) {
     for (LogLocations log : logsOf(topic)) {
       RangeSet before = log.batches(1, LogLocations.NUMBER_MAX, kind -> true);
+      long last = lastMessage(log.extents());
       log.extents().removeSegments(segment -> !segment.isOpen());
-      report(log, before, Removal.DISCARDED);
+      report(log, before, last, Removal.DISCARDED);
     }
   }
 
+  private static long lastMessage(List<SegmentBatchRange> extents) {
+    return extents.stream().mapToLong(extent -> extent.nextMessage() - 1).max().orElse(0);
+  }
+
   /** Reports those of these batches that have no copy left. */
-  private void report(LogLocations log, RangeSet numbers, Removal why) {
+  private void report(LogLocations log, RangeSet numbers, long lastMessage, Removal why) {
     if (numbers.isEmpty()) {
       return;
     }
@@ -256,7 +265,7 @@ final class BatchIndex {
     }
     if (!numbers.isEmpty() && why != Removal.VOID) {
       if (why == Removal.DISCARDED) {
-        raiseFloor.accept(log.id, numbers.last());
+        raiseFloor.accept(log.id, new LogFloor(numbers.last(), lastMessage));
       }
       boolean isFirst = removed.isEmpty();
       removed.computeIfAbsent(log.id, none -> new RangeSet()).addAll(numbers);

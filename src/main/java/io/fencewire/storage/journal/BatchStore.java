@@ -148,6 +148,9 @@ public interface BatchStore {
   /** The highest batch of a log that was evicted, expired or purged; 0 if none. It is saved. */
   long floor(LogId log);
 
+  /** The same with its message number. */
+  LogFloor floorOf(LogId log);
+
   /** Raises a floor. */
   void raiseFloor(LogId log, long number);
 

@@ -383,6 +383,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public LogFloor floorOf(LogId log) {
+    return store.state.floorOf(log);
+  }
+
+  @Override
   public long floor(LogId log) {
     return store.state.floor(log);
   }

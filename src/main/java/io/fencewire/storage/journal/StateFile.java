@@ -37,7 +37,7 @@ final class StateFile {
 
   private final StorageDirectory disk;
   private final Object saving = new Object();
-  private final Map<LogId, Long> floors = new BoundedMap<>(FLOORS_MAX);
+  private final Map<LogId, LogFloor> floors = new BoundedMap<>(FLOORS_MAX);
   private final Map<RefusedBatch, Boolean> refused = new BoundedMap<>(REFUSED_MAX);
   private ByteWriter unsaved = new ByteWriter(64);
   private long id;
@@ -91,7 +91,7 @@ final class StateFile {
           return false;
         }
         if (kind == FLOOR) {
-          putFloor(log, number);
+          putFloor(log, new LogFloor(number, in.remaining() > 0 ? in.u64("message") : 0));
         } else {
           refused.put(
               new RefusedBatch(
@@ -114,21 +114,30 @@ final class StateFile {
   }
 
   synchronized long floor(LogId log) {
-    return floors.getOrDefault(log, 0L);
+    return floorOf(log).batch();
   }
 
-  private boolean putFloor(LogId log, long number) {
-    if (number <= floor(log)) {
+  synchronized LogFloor floorOf(LogId log) {
+    return floors.getOrDefault(log, LogFloor.NONE);
+  }
+
+  private boolean putFloor(LogId log, LogFloor floor) {
+    LogFloor raised = floorOf(log).max(floor);
+    if (raised.equals(floorOf(log))) {
       return false;
     }
     floors.remove(log); // the floor that was raised longest ago is forgotten first
-    floors.put(log, number);
+    floors.put(log, raised);
     return true;
   }
 
-  synchronized void raiseFloor(LogId log, long number) {
-    if (putFloor(log, number)) {
-      append(body(FLOOR, log, number));
+  void raiseFloor(LogId log, long number) {
+    raiseFloor(log, new LogFloor(number, 0));
+  }
+
+  synchronized void raiseFloor(LogId log, LogFloor floor) {
+    if (putFloor(log, floor)) {
+      append(body(log, floorOf(log)));
     }
   }
 
@@ -147,7 +156,7 @@ final class StateFile {
     for (RefusedBatch batch : refused()) {
       if (batch.topic().equals(topic)) {
         refused.remove(batch);
-        putFloor(batch.log(), batch.number());
+        putFloor(batch.log(), new LogFloor(batch.number(), batch.nextMessage() - 1));
         mustRewrite = true;
       }
     }
@@ -163,6 +172,10 @@ final class StateFile {
 
   private static ByteWriter body(int kind, LogId log, long number) {
     return new ByteWriter(64).u8(kind).log(log).u64(number);
+  }
+
+  private static ByteWriter body(LogId log, LogFloor floor) {
+    return body(FLOOR, log, floor.batch()).u64(floor.message());
   }
 
   private static ByteWriter body(RefusedBatch batch) {
@@ -217,7 +230,7 @@ final class StateFile {
   }
 
   private void rewrite() throws IOException {
-    Map<LogId, Long> allFloors;
+    Map<LogId, LogFloor> allFloors;
     List<RefusedBatch> allRefused;
     synchronized (this) {
       allFloors = new LinkedHashMap<>(floors);
@@ -228,7 +241,7 @@ final class StateFile {
     }
     ByteWriter out = new ByteWriter(64).u64(MAGIC).u32(FORMAT);
     frame(new ByteWriter(16).u8(ID).u64(id), out);
-    allFloors.forEach((log, number) -> frame(body(FLOOR, log, number), out));
+    allFloors.forEach((log, floor) -> frame(body(log, floor), out));
     allRefused.forEach(batch -> frame(body(batch), out));
     disk.replace(NAME, out.toArray());
     size = out.size();

@@ -92,6 +92,10 @@ final class AckClient {
     private int failures;
     private long retryAt;
     private int requests;
+
+    /** Counts the checks of its store. Only the latest one confirms. */
+    private long check;
+
     private final Map<OwnLogCopies, RangeSet> asked = new HashMap<>();
 
     // The background: logs to ask about now, and when to ask about all without a copy.
@@ -152,11 +156,26 @@ final class AckClient {
   /** A peer has connected. It may have restarted, with another directory or release. */
   void connected(PeerId id) {
     PeerState old = peers.remove(id);
-    inBackground.remove(old);
+    if (old != null) {
+      inBackground.remove(old);
+      old.check++;
+    }
     checkStore(id);
   }
 
-  /** Asks a node which store it has. What an earlier one acknowledged may be gone. */
+  /** No reconnect shows the restart of a replica that is no peer. So a flush asks it first. */
+  void checkFarStores(List<PeerId> named) {
+    for (PeerId id :
+        named.isEmpty() ? folders().stream().map(ReplicaState::peer).toList() : named) {
+      if (replicas.hasLinks()
+          && !replicas.isConnected(new ReplicaAddress(id, ""))
+          && !ledger.isSuspended(id)) {
+        checkStore(id);
+      }
+    }
+  }
+
+  /** Has a node confirm what it has acknowledged. It may have lost its directory, or restored it. */
   void checkStore(PeerId id) {
     PeerState known = peers.get(id);
     if (known != null) {
@@ -165,22 +184,46 @@ final class AckClient {
     }
     if (ledger.knows(id)) {
       ledger.suspend(id);
-      send(peer(id), AckMode.NOW, Map.of());
+      PeerState peer = peer(id);
+      confirm(peer, ++peer.check);
+    }
+  }
+
+  private void confirm(PeerState peer, long check) {
+    List<AckQuery> queries = ledger.toConfirm(peer.id);
+    AckRequest request = new AckRequest(AckMode.NOW, queries);
+    port.send(
+        new SendRequest(new ReplicaAddress(peer.id, ""), 0, request, List.of(), List.of()),
+        answer -> {
+          if (peer.check != check) {
+            return;
+          }
+          if (answer instanceof AckReply reply) {
+            answered(peer, reply);
+            ledger.confirm(peer.id, queries, reply).forEach(waiters::acknowledged);
+            sweep(peer);
+            continueCheck(peer, check);
+          } else {
+            failed(peer, answer instanceof SyncFailure failure ? failure : null);
+            retryCheck(peer, check);
+          }
+          task.soon();
+        });
+  }
+
+  private void continueCheck(PeerState peer, long check) {
+    if (peer.check == check && ledger.isSuspended(peer.id)) {
+      confirm(peer, check);
     }
   }
 
   /** The check goes on while the peer is connected. Otherwise its last answers count again. */
-  private void retryCheck(PeerState peer) {
-    if (peer.isUnsupported || !replicas.isConnected(new ReplicaAddress(peer.id, ""))) {
+  private void retryCheck(PeerState peer, long check) {
+    if (replicas.isConnected(new ReplicaAddress(peer.id, "")) && !peer.isUnsupported) {
+      clock.task(() -> continueCheck(peer, check)).at(peer.retryAt);
+    } else {
       ledger.resume(peer.id).forEach(waiters::acknowledged);
-      return;
     }
-    TaskScheduler.Task retry = clock.task(() -> {
-      if (ledger.isSuspended(peer.id) && peer.equals(peers.get(peer.id))) {
-        send(peer, AckMode.NOW, Map.of());
-      }
-    });
-    retry.at(peer.retryAt);
   }
 
   /** A node stores or reads history, and may have more than before. */
@@ -413,9 +456,6 @@ final class AckClient {
             hasProgress = take(peer, request, logs, reply);
           } else {
             failed(peer, answer instanceof SyncFailure failure ? failure : null);
-            if (logs.isEmpty()) {
-              retryCheck(peer);
-            }
           }
           if (mode != AckMode.NOW) {
             TaskScheduler.Task release = clock.task(() -> release(peer, logs, queries));
@@ -443,12 +483,7 @@ final class AckClient {
   /** Returns whether the reply acknowledges something that was asked for. */
   private boolean take(
       PeerState peer, AckRequest request, List<OwnLogCopies> logs, AckReply reply) {
-    peer.kind = reply.kind();
-    peer.isUnsupported = false;
-    peer.failures = 0;
-    peer.failure = "";
-    ledger.setStore(peer.id, reply.store());
-    ledger.resume(peer.id).forEach(waiters::acknowledged);
+    answered(peer, reply);
     boolean hasProgress = false;
     for (int i = 0; i < logs.size(); i++) {
       OwnLogCopies log = logs.get(i);
@@ -463,7 +498,10 @@ final class AckClient {
       boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
       RangeSet absent = rest.copy();
       absent.remove(
-          Math.min(lastCovered(ack.received()), lastCovered(ack.fsynced())) + 1,
+          Math.min(
+                  MessageRanges.lastCovered(ack.received()),
+                  MessageRanges.lastCovered(ack.fsynced()))
+              + 1,
           LogRange.NUMBER_MAX + 1);
       if (ack.isFinal()) {
         copy.declined.addAll(absent);
@@ -486,11 +524,12 @@ final class AckClient {
     return hasProgress;
   }
 
-  /** A full list says nothing of the messages after its last range. */
-  private static long lastCovered(List<LogRange> ranges) {
-    return ranges.size() < AckRequest.RANGES_MAX
-        ? LogRange.NUMBER_MAX
-        : ranges.get(ranges.size() - 1).to();
+  private void answered(PeerState peer, AckReply reply) {
+    peer.kind = reply.kind();
+    peer.isUnsupported = false;
+    peer.failures = 0;
+    peer.failure = "";
+    ledger.setStore(peer.id, reply.store());
   }
 
   private void failed(PeerState peer, @Nullable SyncFailure failure) {
@@ -530,7 +569,7 @@ final class AckClient {
       if (!wants(peer.id, log)) {
         return "it is an edge node that does not want '" + log.topic + "'";
       }
-      if (copy == null || copy.isSuspended) {
+      if (copy == null || copy.isSuspended()) {
         return "it has not answered";
       }
       if (!quorum.counts(peer.id, copy)) {

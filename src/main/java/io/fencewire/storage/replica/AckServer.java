@@ -11,7 +11,9 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.LogFloor;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -155,7 +157,14 @@ final class AckServer {
         isRetained(query),
         isFinal(query) && !isWriting,
         MessageRanges.toList(query.log(), received(query), first),
-        MessageRanges.toList(query.log(), fsynced, first));
+        MessageRanges.toList(query.log(), fsynced, first),
+        disk != null && query.isConfirmation() ? retainedFrom(disk.floorOf(query.log())) : 0);
+  }
+
+  private static long retainedFrom(LogFloor floor) {
+    return floor.batch() > 0 && floor.message() == 0
+        ? 0
+        : Math.min(floor.message(), LogRange.NUMBER_MAX - 1) + 1;
   }
 
   private boolean isRetained(AckQuery query) {

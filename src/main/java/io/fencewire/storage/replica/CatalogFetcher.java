@@ -195,13 +195,14 @@ final class CatalogFetcher {
       if (page.store() != replica.store() && replica.source().isPersistent()) {
         replicas.retireListings(replica);
       }
+      boolean hasRestarted = page.store() != replica.store() || page.epoch() != epoch;
       if (page.epoch() != epoch || firstSequence < 0) {
         since = page.epoch() == epoch ? since : 0;
         epoch = page.epoch();
         firstSequence = page.sequence();
         replica.catalog().pagesBegan(since);
       }
-      if (page.store() != replica.store() && !replica.isConnected()) {
+      if (hasRestarted && !replica.isConnected()) {
         acks.checkStore(replica.peer());
       }
       replica.pageArrived(page);

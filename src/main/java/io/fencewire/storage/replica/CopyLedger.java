@@ -1,12 +1,20 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.replica.OwnLogCopies.PeerCopy;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +31,10 @@ final class CopyLedger {
   private static final long GRACE_MILLIS = 5_000;
 
   private static final long GRACE_ALONE_MILLIS = 100;
+
+  /** A crash loses the last acknowledgements. The replicas get this long to repeat them. */
+  private static final long RECOVERY_MILLIS = 60_000;
+
   private static final long SAVE_MILLIS = 10_000;
   private static final long LOG_MILLIS = 10_000;
   private static final int LOGS_PER_LINE = 20;
@@ -41,12 +53,14 @@ final class CopyLedger {
   private final Set<OwnLogCopies> uncopied = new LinkedHashSet<>();
   private final Set<OwnLogCopies> evicting = new LinkedHashSet<>();
   private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
-  private final Map<PeerId, List<OwnLogCopies>> suspended = new HashMap<>();
+  private final Map<PeerId, Map<OwnLogCopies, PeerCopy>> suspended = new HashMap<>();
   private final TaskScheduler.Task evictionCheck;
   private final TaskScheduler.Task save;
   private final TaskScheduler.Task lossLog;
   private final Map<OwnLogCopies, RangeSet> unlogged = new LinkedHashMap<>();
   private long loggedAt = TaskScheduler.NEVER;
+  private Set<OwnLogCopies> recovering = Set.of();
+  private long recoveredAt;
   private boolean isDirty;
   private boolean expectsCopies;
   private long lostCount;
@@ -84,11 +98,15 @@ final class CopyLedger {
     for (OwnLogCopies log : logs.values()) {
       log.evicted = log.tracked.minus(store.messages(log.id));
       RangeSet lost = log.evicted.intersect(log.uncopied()).minus(log.lost);
-      if (!lost.isEmpty()) {
+      if (!lost.isEmpty() && stores.isEmpty()) {
         recordLoss(log, lost);
+      } else if (!lost.isEmpty()) {
+        evicted(log.id);
       }
       update(log);
     }
+    recovering = stores.isEmpty() ? Set.of() : new HashSet<>(uncopied);
+    recoveredAt = clock.now() + RECOVERY_MILLIS;
   }
 
   private OwnLogCopies obtain(LogIndex index) {
@@ -129,13 +147,16 @@ final class CopyLedger {
     return stores.containsKey(peer);
   }
 
-  /** A peer's copies count for no caller until {@link #resume}. It may have lost its directory. */
+  /** A peer's copies count for no caller until it confirms them. The newest logs come first. */
   void suspend(PeerId peer) {
-    List<OwnLogCopies> affected =
-        logs.values().stream().filter(log -> log.copies.containsKey(peer)).toList();
-    setSuspended(peer, affected, true);
-    if (!affected.isEmpty()) {
-      suspended.put(peer, affected);
+    List<OwnLogCopies> all = new ArrayList<>(logs.values());
+    Collections.reverse(all);
+    for (OwnLogCopies log : all) {
+      PeerCopy copy = log.copies.get(peer);
+      if (copy != null && !copy.fsynced.isEmpty()) {
+        copy.unconfirmedFrom = 1;
+        suspended.computeIfAbsent(peer, none -> new LinkedHashMap<>()).put(log, copy);
+      }
     }
   }
 
@@ -143,27 +164,61 @@ final class CopyLedger {
     return suspended.containsKey(peer);
   }
 
-  /** Ends {@link #suspend}. Returns the logs that may have more copies now. */
-  List<OwnLogCopies> resume(PeerId peer) {
-    List<OwnLogCopies> affected = Objects.requireNonNullElse(suspended.remove(peer), List.of());
-    setSuspended(peer, affected, false);
-    return affected;
+  /** The next queries. They name batch 1, so "final" says whether the peer has had the log's start. */
+  List<AckQuery> toConfirm(PeerId peer) {
+    return suspended.getOrDefault(peer, Map.of()).entrySet().stream()
+        .limit(AckRequest.LOGS_MAX)
+        .map(one -> new AckQuery(
+            one.getKey().topic,
+            one.getKey().id,
+            1,
+            List.of(new LogRange(
+                one.getKey().id, one.getValue().unconfirmedFrom, LogRange.NUMBER_MAX))))
+        .toList();
   }
 
-  private static void setSuspended(PeerId peer, List<OwnLogCopies> logs, boolean isSuspended) {
-    for (OwnLogCopies log : logs) {
-      OwnLogCopies.PeerCopy copy = log.copies.get(peer);
-      if (copy != null) {
-        copy.isSuspended = isSuspended;
+  /** Takes the answers to those. Returns the logs that may have more copies now. */
+  List<OwnLogCopies> confirm(PeerId peer, List<AckQuery> queries, AckReply reply) {
+    Map<OwnLogCopies, PeerCopy> open = suspended.getOrDefault(peer, new HashMap<>());
+    List<OwnLogCopies> done = new ArrayList<>();
+    for (int i = 0; i < queries.size(); i++) {
+      OwnLogCopies log = logs.get(queries.get(i).log());
+      PeerCopy copy = open.get(log);
+      if (log == null || copy == null) {
+        continue;
+      }
+      long before = copy.fsynced.count();
+      copy.confirm(reply.logs().get(i));
+      if (copy.fsynced.count() < before) {
+        changed(log);
+        evicted(log.id);
+      }
+      if (!copy.isSuspended()) {
+        open.remove(log);
+        done.add(log);
       }
     }
+    if (open.isEmpty()) {
+      suspended.remove(peer);
+    }
+    return done;
+  }
+
+  /** The peer can't be asked, so its last answers count. Returns their logs. */
+  Set<OwnLogCopies> resume(PeerId peer) {
+    Map<OwnLogCopies, PeerCopy> open = Objects.requireNonNullElse(suspended.remove(peer), Map.of());
+    open.values().forEach(copy -> copy.unconfirmedFrom = 0);
+    return open.keySet();
   }
 
   /** This store answers for a peer now. What its previous one acknowledged may be gone. */
   void setStore(PeerId peer, long number) {
+    if (knows(peer)) {
+      recoveredAt = Math.min(recoveredAt, clock.now() + GRACE_MILLIS);
+    }
     if (!Objects.equals(stores.put(peer, number), number)) {
       for (OwnLogCopies log : logs.values()) {
-        OwnLogCopies.PeerCopy copy = log.copies.get(peer);
+        PeerCopy copy = log.copies.get(peer);
         if (copy != null && copy.store != number) {
           log.copies.remove(peer);
           changed(log);
@@ -194,6 +249,7 @@ final class CopyLedger {
   void abandon(OwnLogCopies log, RangeSet messages) {
     log.abandoned.addAll(messages);
     log.tracked.removeAll(messages);
+    log.reported.removeAll(messages);
     changed(log);
   }
 
@@ -211,7 +267,9 @@ final class CopyLedger {
 
   /** A message is lost if it has no copy one grace period after it was seen to be evicted. */
   private void checkEvictions() {
-    for (OwnLogCopies log : List.copyOf(evicting)) {
+    recovering = clock.now() < recoveredAt ? recovering : Set.of();
+    for (OwnLogCopies log :
+        evicting.stream().filter(one -> !recovering.contains(one)).toList()) {
       RangeSet evicted = log.tracked.minus(store.messages(log.id));
       RangeSet unsafe = evicted.intersect(log.uncopied()).minus(log.lost);
       RangeSet lost = unsafe.intersect(log.evicted);

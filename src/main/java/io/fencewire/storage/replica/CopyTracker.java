@@ -81,6 +81,9 @@ public final class CopyTracker {
       return;
     }
     ledger.expectCopies();
+    if (command.messages() == null) {
+      client.checkFarStores(command.replicas());
+    }
     waiters.await(command, result);
     client.wake();
   }
@@ -91,7 +94,7 @@ public final class CopyTracker {
     ledger.logs().stream()
         .filter(log -> log.topic.equals(topic) && !log.tracked.isEmpty())
         .forEach(log -> purged.put(log, log.tracked.copy()));
-    waiters.abandon(purged, "were deleted by purge");
+    waiters.abandon(purged, "were deleted by purge", true);
   }
 
   /** Starts or ends asking the peers whether they have received everything. */

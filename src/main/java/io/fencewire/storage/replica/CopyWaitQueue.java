@@ -112,6 +112,9 @@ final class CopyWaitQueue {
       flushes++;
       for (OwnLogCopies log : ledger.logs()) {
         if (command.topic() == null || log.topic.equals(command.topic())) {
+          if (command.acceptsLoss() && !log.reported.isEmpty()) {
+            ledger.abandon(log, log.reported.copy());
+          }
           add(waiter, log, log.tracked);
         }
       }
@@ -233,7 +236,8 @@ final class CopyWaitQueue {
               + diagnosis.apply(waiter.quorum, waiter.open.keySet()) + "); replication continues",
           0);
     } else {
-      abandon(hopeless, "were evicted here, or declined by the replicas");
+      abandon(
+          hopeless, "were evicted here, or declined by the replicas", waiter.command.acceptsLoss());
     }
   }
 
@@ -255,8 +259,8 @@ final class CopyWaitQueue {
     return hopeless;
   }
 
-  /** Fails all who wait for these messages. Later flushes leave them out. */
-  void abandon(Map<OwnLogCopies, RangeSet> messages, String why) {
+  /** Fails all who wait for these messages. Once the loss is accepted, flushes leave them out. */
+  void abandon(Map<OwnLogCopies, RangeSet> messages, String why, boolean isAccepted) {
     Map<Waiter, Long> affected = new LinkedHashMap<>();
     messages.forEach((log, numbers) -> waitersOf(log)
         .forEach(waiter ->
@@ -270,7 +274,7 @@ final class CopyWaitQueue {
         fail(waiter, cause + why, count);
       }
     });
-    messages.forEach(ledger::abandon);
+    messages.forEach(isAccepted ? ledger::abandon : (log, some) -> log.reported.addAll(some));
   }
 
   /** Fails all. */

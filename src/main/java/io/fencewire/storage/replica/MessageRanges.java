@@ -25,4 +25,11 @@ final class MessageRanges {
             new LogRange(log, range.getKey(), Math.min(range.getValue(), LogRange.NUMBER_MAX)))
         .toList();
   }
+
+  /** A full list says nothing of the messages after its last range. */
+  static long lastCovered(List<LogRange> ranges) {
+    return ranges.size() < AckRequest.RANGES_MAX
+        ? LogRange.NUMBER_MAX
+        : ranges.get(ranges.size() - 1).to();
+  }
 }

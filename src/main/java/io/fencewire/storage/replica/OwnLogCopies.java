@@ -30,6 +30,9 @@ final class OwnLogCopies {
   final RangeSet tracked = new RangeSet();
 
   /** What a flush has reported as beyond help. */
+  final RangeSet reported = new RangeSet();
+
+  /** Those of them whose loss the application has accepted. */
   final RangeSet abandoned = new RangeSet();
 
   /** What had left the store at the last check. */
@@ -50,8 +53,8 @@ final class OwnLogCopies {
     /** Whether it was asked as a named node. */
     boolean wasNamed;
 
-    /** Whether the peer is back, and has not yet said that it still has this store. */
-    boolean isSuspended;
+    /** The peer is back, and has yet to confirm the messages from this one on; 0 if it need not. */
+    long unconfirmedFrom;
 
     /** What it will not take. */
     final RangeSet declined = new RangeSet();
@@ -61,6 +64,33 @@ final class OwnLogCopies {
 
     PeerCopy(long store) {
       this.store = store;
+    }
+
+    boolean isSuspended() {
+      return unconfirmedFrom > 0;
+    }
+
+    /** Takes one page of a confirmation. What the peer has evicted in due course still counts. */
+    void confirm(LogAck ack) {
+      long end = MessageRanges.lastCovered(ack.fsynced());
+      RangeSet gone = fsynced.minus(MessageRanges.toSet(ack.fsynced()));
+      gone.remove(0, Math.max(unconfirmedFrom, retainedFrom(ack)) - 1);
+      gone.remove(end + 1, LogRange.NUMBER_MAX + 1);
+      fsynced.removeAll(gone);
+      received.removeAll(gone);
+      unconfirmedFrom = end >= unconfirmedFrom && end < fsynced.last() ? end + 1 : 0;
+    }
+
+    /** The third release does not say. If it knows the log, a missing start is taken as evicted. */
+    private long retainedFrom(LogAck ack) {
+      if (ack.retainedFrom() > 0 || unconfirmedFrom > 1) {
+        return ack.retainedFrom();
+      }
+      List<LogRange> held = ack.fsynced().isEmpty() ? ack.received() : ack.fsynced();
+      if (ack.fsynced().isEmpty() && ack.isFinal()) {
+        return LogRange.NUMBER_MAX;
+      }
+      return held.isEmpty() ? 1 : held.get(0).from();
     }
 
     /** Those that it lacks. A request has few ranges, so declined ones wait for all others. */
@@ -134,7 +164,7 @@ final class OwnLogCopies {
 
   private List<RangeSet> fsynced(Quorum quorum, boolean withSuspended) {
     return copies.entrySet().stream()
-        .filter(one -> withSuspended || !one.getValue().isSuspended)
+        .filter(one -> withSuspended || !one.getValue().isSuspended())
         .filter(one -> quorum.counts(one.getKey(), one.getValue()))
         .map(one -> one.getValue().fsynced)
         .toList();

@@ -25,8 +25,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An author whose only replica answers when the test says so. */
 class CopyTrackerTest {
@@ -43,14 +46,121 @@ class CopyTrackerTest {
       SELF, 1, 1, 1, Fakes.of(GossipView.class), Fakes.port(this::sent, losses::add), 0);
   private long millis;
   private int topics;
+  private boolean acceptsLoss;
 
   @Test
   void aFlushDoesNotCountAReconnectedReplicaThatHasLostItsFolder() {
     reconnectAndFlush();
     assertThat(results).isEmpty();
-    calls.remove().reply.accept(new AckReply(8, StoreKind.FOLDER, List.of()));
+    calls
+        .remove()
+        .reply
+        .accept(new AckReply(
+            8, StoreKind.FOLDER, List.of(new LogAck(true, false, List.of(), List.of(), 1))));
     pass(20_000);
     assertThat(results).extracting(CopyResult::missing).containsExactly(1L);
+  }
+
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      # The hub has acknowledged 1 to 10. It now has from, to; retains from; is final. Lost:
+      1, 10,  1, true,   0
+      1,  4,  1, true,   6
+      8, 10,  1, false,  7
+      8, 10,  8, true,   0
+      8, 10,  5, true,   3
+      0,  0, 11, true,   0
+      0,  0,  5, true,   6
+      # The third release.
+      1,  4,  0, true,   6
+      8, 10,  0, true,   0
+      0,  0,  0, true,   0
+      0,  0,  0, false, 10
+      """)
+  void aRestoreLosesCopiesButAnEvictionDoesNot(
+      long from, long to, long retainedFrom, boolean isFinal, long lost) {
+    reconnectWithCopies(10);
+    List<LogRange> held =
+        from == 0 ? List.of() : List.of(new LogRange(new LogId(SELF, 1), from, to));
+    answer(new LogAck(true, isFinal, held, held, retainedFrom));
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::missing).containsExactly(lost);
+  }
+
+  @Test
+  void aConfirmationWithManyHolesHasPages() {
+    reconnectWithCopies(40);
+    List<LogRange> odd = LongStream.range(0, 20)
+        .mapToObj(i -> new LogRange(new LogId(SELF, 1), 2 * i + 1, 2 * i + 1))
+        .toList();
+    answer(new LogAck(true, true, List.of(), odd.subList(0, 16), 1));
+    answer(new LogAck(true, true, List.of(), odd.subList(16, 20), 1));
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::missing).containsExactly(20L);
+  }
+
+  @Test
+  void aFlushAsksAReplicaThatIsNoPeerAgain() {
+    engine.connected(new ReplicaAddress(Fakes.peer(3), ""), true);
+    publish();
+    acknowledgeAll();
+    await(null);
+    answer(new LogAck(true, false, List.of(), List.of(), 1));
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::missing).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aRetriedFlushFailsUntilTheLossIsAccepted() {
+    publishTo("orders", 1, 2);
+    for (boolean accepts : List.of(false, false, true, false)) {
+      acceptsLoss = accepts;
+      await(null);
+      pass(20_000);
+    }
+    assertThat(results).extracting(CopyResult::abandoned).containsExactly(1L, 1L, 0L, 0L);
+    assertThat(results.get(3).problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 3"})
+  void afterACrashTheReplicaIsAskedBeforeALossIsReported(boolean hubReturns, long lost) {
+    OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
+    log.tracked.add(1, 5);
+    List<LogRange> saved = List.of(new LogRange(log.id, 1, 2));
+    log.acknowledge(HUB, 7, new LogAck(true, false, saved, saved));
+    engine.copies().open(CopyFile.encode(List.of(log)));
+    pass(20_000);
+    if (hubReturns) {
+      engine.connected(ADDRESS, true);
+      engine.copies().client().sawStore(HUB);
+    }
+    for (int second = 0; second < 60; second++) {
+      acknowledgeAll();
+      pass(1_000);
+    }
+    assertThat(engine.copies().lostCount()).isEqualTo(lost);
+  }
+
+  private void reconnectWithCopies(int count) {
+    engine.connected(ADDRESS, true);
+    LongStream.rangeClosed(1, count).forEach(number -> publishTo("orders", 1, number));
+    await(null);
+    acknowledgeAll();
+    results.clear();
+    engine.disconnected(ADDRESS);
+    engine.connected(ADDRESS, true);
+    await(null);
+  }
+
+  /** Answers the open confirmation. */
+  private void answer(LogAck ack) {
+    Call call = calls.stream()
+        .filter(one -> one.request.logs().get(0).isConfirmation())
+        .findFirst()
+        .orElseThrow();
+    calls.remove(call);
+    call.reply.accept(new AckReply(7, StoreKind.FOLDER, List.of(ack)));
   }
 
   @Test
@@ -183,7 +293,9 @@ class CopyTrackerTest {
   }
 
   private void await(@Nullable LogRange messages) {
-    engine.copies().await(new AwaitCopies(messages, null, 1, List.of(HUB), 20_000), results::add);
+    engine
+        .copies()
+        .await(new AwaitCopies(messages, null, 1, List.of(HUB), 20_000, acceptsLoss), results::add);
     pass(1);
   }
 
